@@ -26,7 +26,9 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes that may be asked, tried in turn: one is current until it fails, then the next is.
  *
- * <p>Opens one connection for each, when first needed. Any thread; closed by who made it, after
- * everything that uses it.
+ * <p>Opens one connection for each, when first needed, and again when the own certificate is
+ * renewed. Any thread; closed by who made it, after everything that uses it.
  */
 public final class ServerList implements AutoCloseable {
   /** How long one server may take to accept a connection before the next is tried. */
@@ -66,6 +68,8 @@ public final class ServerList implements AutoCloseable {
   @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
 
   @GuardedBy("this") private @Nullable EventLoopGroup loops;
+
+  @GuardedBy("this") private final @Nullable ClientTls tls;
 
   @GuardedBy("this") private int current;
 
@@ -109,6 +113,7 @@ public final class ServerList implements AutoCloseable {
     this.security = security;
     this.doubt = doubt;
     this.isOwnNode = isOwnNode;
+    tls = security == null ? null : new ClientTls(security);
     channels = new ManagedChannel[addresses.size()];
   }
 
@@ -179,6 +184,10 @@ public final class ServerList implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("a closed list of servers");
     }
+    if (tls != null && tls.takeRenewed()) {
+      // A node takes no call by the old certificate once that has ended. Calls under way go on.
+      Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
+    }
     ManagedChannel channel = channels[current];
     if (channel == null) {
       HostPort address = addresses.get(current);
@@ -199,9 +208,7 @@ public final class ServerList implements AutoCloseable {
       if (isOwnNode) {
         builder.proxyDetector(target -> null);
       }
-      channel =
-          (security == null ? builder.usePlaintext() : builder.sslContext(security.context()))
-              .build();
+      channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls.context())).build();
       channels[current] = channel;
     }
     return new Server(current, addresses.get(current), channel);

@@ -182,7 +182,8 @@ public final class LiveTls {
     return new LiveTrust(this, true, PeerNames.ANY, (end, reason) -> {});
   }
 
-  void lookIfDue() {
+  /** Does a {@link #look}, unless there was one within the last second. */
+  public void lookIfDue() {
     if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
       look();
     }

@@ -135,13 +135,16 @@ final class ApiTlsTest {
     assertWritten("node n9 is no member");
   }
 
+  private static FeedStream open(ServerList servers, String source) throws Exception {
+    return FeedStream.open(
+        servers,
+        new FeederId(source, "f1", 1),
+        FeedOptions.DEFAULT.withGiveUpAfter(PATIENCE),
+        acked -> {});
+  }
+
   private static void feed(ServerList servers, String source) throws Exception {
-    try (FeedStream stream =
-        FeedStream.open(
-            servers,
-            new FeederId(source, "f1", 1),
-            FeedOptions.DEFAULT.withGiveUpAfter(PATIENCE),
-            acked -> {})) {
+    try (FeedStream stream = open(servers, source)) {
       stream.put(Fed.items(1, 1).get(0));
       stream.finish();
     }
@@ -356,6 +359,26 @@ final class ApiTlsTest {
           made.client("kea-1", Role.FEEDER, "kea1"),
           servers -> feed(servers, "kea1"));
     }
+  }
+
+  // The old one may end at any time, and a call by it ends a feeder for good. Other rights show
+  // which of the two a call is made by.
+  @Test
+  void renewedCertificate_onAnOpenConnection_isShownFromTheNextCallOn() throws Exception {
+    LiveTls own = LiveTls.open(edge.client("kea-2", Role.FEEDER, "kea1"));
+    try (ServerList servers = new ServerList(List.of(api.address()), ApiSecurity.ofHosts(own));
+        FeedStream before = open(servers, "kea1")) {
+      edge.client("kea-2", Role.FEEDER, "kea2");
+
+      await()
+          .atMost(PATIENCE)
+          .ignoreException(ApiException.class) // the files are looked at once a second
+          .untilAsserted(() -> feed(servers, "kea2"));
+      before.put(Fed.items(1, 1).get(0));
+      before.finish();
+    }
+    assertThat(log.applied("kea2/f1")).hasSize(1);
+    assertThat(log.applied("kea1/f1")).as("the stream that was open goes on").hasSize(1);
   }
 
   @Test
