@@ -132,7 +132,9 @@ public final class Commands {
     root.setExecutionStrategy(
         parsed -> {
           PrintWriter err = VisibleWriter.to(root.getErr());
-          if (!twins.unknown(root, Set.of()).isEmpty()) { // by the options of these few commands
+          // Each look knows more names than the one before, and takes longer.
+          if (!twins.unknown(root, Set.of()).isEmpty()
+              && !twins.unknown(root, others.variables()).isEmpty()) {
             twins
                 .unknown(whole.get(), others.variables())
                 .forEach(warning -> err.println("Warning: " + warning));

@@ -5,12 +5,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -35,6 +35,7 @@ final class DevCluster implements AutoCloseable {
   private static final Duration READY_MAX = Duration.ofMinutes(2);
   private static final Duration STOP_MAX = Duration.ofSeconds(20);
   private static final long READY_POLL_MILLIS = 200;
+  private static final int LOOK_MILLIS_MAX = 2_000;
 
   private final DevLayout layout;
   private final PrintWriter err;
@@ -190,12 +191,11 @@ final class DevCluster implements AutoCloseable {
    * minutes.
    */
   void awaitReady() throws InterruptedException {
-    HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     long deadline = System.nanoTime() + READY_MAX.toNanos();
     for (int node = 1; node <= layout.nodes(); node++) {
       boolean ready = false;
       while (!ready && processes.get(node - 1).isAlive() && System.nanoTime() - deadline < 0) {
-        ready = isReady(http, node) && processes.get(node - 1).isAlive();
+        ready = isReady(node) && processes.get(node - 1).isAlive();
         if (!ready) {
           Thread.sleep(READY_POLL_MILLIS);
         }
@@ -218,13 +218,18 @@ final class DevCluster implements AutoCloseable {
     err.flush();
   }
 
-  private boolean isReady(HttpClient http, int node) throws InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + layout.http(node) + "/readyz"))
-            .timeout(Duration.ofSeconds(2))
-            .build();
+  // HttpClient would set up TLS first, while the nodes want the processors.
+  private boolean isReady(int node) {
     try {
-      return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+      URL page = URI.create("http://" + layout.http(node) + "/readyz").toURL();
+      HttpURLConnection connection = (HttpURLConnection) page.openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(LOOK_MILLIS_MAX);
+      connection.setReadTimeout(LOOK_MILLIS_MAX);
+      try {
+        return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+      } finally {
+        connection.disconnect();
+      }
     } catch (IOException e) {
       return false; // not listening yet
     }
