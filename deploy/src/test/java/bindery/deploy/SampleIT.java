@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,9 @@ final class SampleIT {
   private static DevRun cluster;
   private static KeaOracle oracle;
   private static String said = "";
+
+  /** The frames that the first node has sent in this test. */
+  private final List<byte[]> answered = new ArrayList<>();
 
   @BeforeAll
   static void feedSample() throws Exception {
@@ -169,13 +173,14 @@ final class SampleIT {
   }
 
   /** Asks every node; each must answer exactly the expected bindings, in one well-formed answer. */
-  private static void check(byte[] query, List<Binding> expected, boolean relayData)
-      throws Exception {
+  private void check(byte[] query, List<Binding> expected, boolean relayData) throws Exception {
     for (int node = 1; node <= 3; node++) {
       Answer answer = RawRequestor.ask(cluster.leasequeryPort(node), query);
       checkShape(answer);
       checkContent(answer.data(), expected, relayData);
-      checkOctets(node, answer);
+      if (node == 1) { // one reading of the octets is enough: the content is compared at each
+        answered.addAll(answer.frames());
+      }
     }
   }
 
@@ -238,16 +243,17 @@ final class SampleIT {
     }
   }
 
-  /** The only message that tshark may find malformed is the empty DONE, which it does not know. */
-  private static void checkOctets(int node, Answer answer) throws Exception {
-    if (node != 1) {
-      return; // one reading of the octets is enough: the content was compared at each
-    }
-    List<Verdict> verdicts = Capture.judge(folder, cluster.leasequeryPort(node), answer.frames());
-    assertThat(verdicts).hasSameSizeAs(answer.frames());
+  /**
+   * The only message that tshark may find malformed is the empty DONE, which it does not know. It
+   * reads all answers of a test at once, since its start takes longer than that.
+   */
+  @AfterEach
+  void checkOctets() throws Exception {
+    List<Verdict> verdicts = Capture.judge(folder, cluster.leasequeryPort(1), answered);
+    assertThat(verdicts).hasSameSizeAs(answered);
     for (int i = 0; i < verdicts.size(); i++) {
       Verdict verdict = verdicts.get(i);
-      byte[] frame = answer.frames().get(i);
+      byte[] frame = answered.get(i);
       assertThat(verdict.messageType()).isEqualTo(frame[2]);
       if (verdict.malformed()) {
         assertThat(frame[2]).isEqualTo((byte) RawRequestor.DONE);
