@@ -46,7 +46,8 @@ final class NextLevel {
 
   /** Makes a copy of the packaged program in {@code folder} that knows the next level. */
   static PackagedProgram build(Path folder) throws IOException, InterruptedException {
-    PackagedProgram program = PackagedProgram.unpack(folder, "bindery-next");
+    PackagedProgram program =
+        PackagedProgram.unpack(folder, "bindery-next", Installation.builtTar());
     Path sources = Files.createDirectories(folder.resolve("next-sources"));
     copy(Path.of(System.getProperty("bindery.store.sources")), sources);
     for (Edit edit : EDITS) {
@@ -55,6 +56,7 @@ final class NextLevel {
     Path classes = Files.createDirectories(folder.resolve("next-classes"));
     compile(sources, program.lib(), classes);
     replaceClasses(classes, only(program.lib(), "store-"));
+    Installation.archiveClasses(program.home());
     return program;
   }
 

@@ -6,17 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The program as unpacked from its tar into a folder of the test's. */
 public final class PackagedProgram {
   /** How long any one command of a test may take before it counts as hanging. */
   private static final long COMMAND_SECONDS_MAX = 240;
-
-  private static final Map<Path, Path> WHOLE = new HashMap<>();
 
   private final Path home;
   private final Path folder;
@@ -26,59 +22,19 @@ public final class PackagedProgram {
     this.folder = folder;
   }
 
-  /** Unpacks the tar that the build made. */
+  /** Unpacks the tar that the build made. Other tests share its {@link #lib}. */
   public static PackagedProgram unpack(Path folder) throws IOException, InterruptedException {
-    return unpack(folder, "bindery");
-  }
-
-  /** Unpacks it beside others, under another name. */
-  static PackagedProgram unpack(Path folder, String name) throws IOException, InterruptedException {
-    return unpack(folder, name, Path.of(System.getProperty("bindery.package")));
-  }
-
-  /** Unpacks that of another build. */
-  static PackagedProgram unpack(Path folder, String name, Path tar)
-      throws IOException, InterruptedException {
-    Path home = folder.toAbsolutePath().resolve(name);
-    Files.createDirectories(folder);
-    // Links to the same files, so that Java's archive of their classes fits every copy.
-    execute("cp", "-al", whole(tar).toString(), home.toString());
+    Path home = folder.toAbsolutePath().resolve("bindery");
+    Installation.copyBuilt(home);
     return new PackagedProgram(home, folder);
   }
 
-  // Unpacked once for all tests, with the archive that an installed program has.
-  private static Path whole(Path tar) throws IOException, InterruptedException {
-    synchronized (WHOLE) {
-      Path known = WHOLE.get(tar);
-      if (known != null) {
-        return known;
-      }
-      Path temporary = Files.createTempDirectory("bindery-program-");
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAll(temporary)));
-      Path whole = Files.createDirectory(temporary.resolve("bindery"));
-      execute("tar", "-xzf", tar.toString(), "-C", whole.toString(), "--strip-components=1");
-      if (Files.exists(whole.resolve("lib").resolve("classes.txt"))) {
-        execute(whole.resolve("bin").resolve("bindery").toString(), "--archive-classes");
-      }
-      WHOLE.put(tar, whole);
-      return whole;
-    }
-  }
-
-  private static void deleteAll(Path folder) {
-    try {
-      execute("rm", "-rf", folder.toString());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void execute(String... command) throws IOException, InterruptedException {
-    if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
-      throw new IOException("failed: " + String.join(" ", command));
-    }
+  /** Unpacks a tar beside that one, under another name, without an archive of its classes yet. */
+  static PackagedProgram unpack(Path folder, String name, Path tar)
+      throws IOException, InterruptedException {
+    Path home = folder.toAbsolutePath().resolve(name);
+    Installation.extract(tar, home);
+    return new PackagedProgram(home, folder);
   }
 
   /** The folder it was unpacked into. */
@@ -157,7 +113,14 @@ public final class PackagedProgram {
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     for (String pair : environment) {
       int equals = pair.indexOf('=');
-      builder.environment().put(pair.substring(0, equals), pair.substring(equals + 1));
+      String name = pair.substring(0, equals);
+      // Options of Java come behind those that the build gives to all tests.
+      builder
+          .environment()
+          .merge(
+              name,
+              pair.substring(equals + 1),
+              (given, own) -> name.equals("BINDERY_JAVA_OPTS") ? given + " " + own : own);
     }
     return builder.start();
   }

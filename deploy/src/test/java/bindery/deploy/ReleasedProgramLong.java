@@ -19,6 +19,7 @@ final class ReleasedProgramLong {
     PackagedProgram released =
         PackagedProgram.unpack(
             folder, "bindery-released", Path.of(System.getProperty("released.package")));
+    Installation.archiveClasses(released.home());
     PackagedProgram today = PackagedProgram.unpack(folder);
 
     try (MixedCluster cluster = MixedCluster.start(released, folder)) {

@@ -50,6 +50,7 @@ public final class Namespaces {
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx512m",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             "-Dbindery.package=" + System.getProperty("bindery.package"),
