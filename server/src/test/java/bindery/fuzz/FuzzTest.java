@@ -10,14 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Coverage-guided fuzzing by Jazzer, each target in a process of its own: some seconds in every run
- * of the tests, as long as one likes by {@code deploy/fuzz}.
+ * Coverage-guided fuzzing by Jazzer, each target in a process of its own: a number of inputs in
+ * every run of the tests, however busy the machine is; as long as one likes by {@code deploy/fuzz}.
  *
- * <p>{@code -Dfuzz.seconds=N} says how long a target runs, {@code -Dfuzz.corpus=DIR} where its
- * inputs are kept from run to run, a folder of the build if left out.
+ * <p>{@code -Dfuzz.seconds=N} says how long a target runs instead, {@code -Dfuzz.corpus=DIR} where
+ * its inputs are kept from run to run, a folder of the build if left out.
  */
 final class FuzzTest {
-  private static final int SECONDS = Integer.getInteger("fuzz.seconds", 8);
+  private static final int SECONDS = Integer.getInteger("fuzz.seconds", 0); // 0: by inputs
+  private static final int SEED = 20_261_128;
   private static final String CORPUS = System.getProperty("fuzz.corpus", "target/fuzz");
   private static final int START_SECONDS_MAX = 240;
   private static final int TAIL_CHARS = 4_000;
@@ -31,10 +32,12 @@ final class FuzzTest {
       Files.write(corpus.resolve("seed-" + i), target.seeds().get(i));
     }
     Path log = home.resolve("log");
+    boolean isCounted = SECONDS == 0;
     Process jazzer =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
+                "-XX:TieredStopAtLevel=" + (isCounted ? 1 : 4),
                 "-XX:+EnableDynamicAgentLoading",
                 "-cp",
                 classPath(),
@@ -49,6 +52,8 @@ final class FuzzTest {
                 "-rss_limit_mb=2048",
                 "-print_final_stats=1",
                 "-max_total_time=" + SECONDS,
+                "-runs=" + (isCounted ? target.inputs() : -1),
+                "-seed=" + (isCounted ? SEED : 0),
                 corpus.toString())
             .directory(home.toFile())
             .redirectErrorStream(true)
@@ -67,8 +72,8 @@ final class FuzzTest {
             .filter(line -> line.startsWith("stat::number_of_executed_units:"))
             .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':', 6) + 1).strip()))
             .sum();
-    assertThat(inputs).as(tail).isPositive();
-    System.out.println(target + ": " + inputs + " inputs in " + SECONDS + " s, nothing found");
+    assertThat(inputs).as(tail).isGreaterThanOrEqualTo(isCounted ? target.inputs() : 1);
+    System.out.println(target + ": " + inputs + " inputs, nothing found");
   }
 
   // Surefire starts tests from a jar that only names the others.

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
  * @param seeds what it begins with: rows, the vectors, every input that once failed, and those that
  *     reach what no other does ({@code fuzz/TYPE.txt}: why in a line that begins with #, then the
  *     octets in a line)
+ * @param inputs how many it is given in every run of the tests
  */
-record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds) {
+record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inputs) {
   private static final List<String> NAMES =
       List.of("Q1", "Q2", "Q3", "Q4", "Q5", "R1", "R3", "A1", "A4");
 
@@ -40,12 +41,12 @@ record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds) {
       streams.add(Bytes.parseHex("00" + frames).toArray());
     }
     return Stream.of(
-        of(FrameDecoderFuzz.class, FrameDecoderFuzz::fuzzerTestOneInput, streams),
-        of(QueryDecoderFuzz.class, QueryDecoderFuzz::fuzzerTestOneInput, messages),
-        of(RowCodecFuzz.class, RowCodecFuzz::fuzzerTestOneInput, RowSeeds.all()));
+        of(FrameDecoderFuzz.class, FrameDecoderFuzz::fuzzerTestOneInput, streams, 120_000),
+        of(QueryDecoderFuzz.class, QueryDecoderFuzz::fuzzerTestOneInput, messages, 230_000),
+        of(RowCodecFuzz.class, RowCodecFuzz::fuzzerTestOneInput, RowSeeds.all(), 380_000));
   }
 
-  private static Target of(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds)
+  private static Target of(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inputs)
       throws IOException {
     List<byte[]> all = new ArrayList<>(seeds);
     String findings = "/fuzz/" + type.getSimpleName() + ".txt";
@@ -55,7 +56,7 @@ record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds) {
           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
           .forEach(line -> all.add(Bytes.parseHex(line.replace(" ", "")).toArray()));
     }
-    return new Target(type, once, all);
+    return new Target(type, once, all, inputs);
   }
 
   @Override
