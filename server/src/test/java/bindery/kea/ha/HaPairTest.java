@@ -3,18 +3,12 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.kea.FakeCluster;
 import bindery.v1.Alive;
 import bindery.v1.EndSync;
-import bindery.v1.Exchange;
 import bindery.v1.Item;
-import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,65 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The connector between a pair of Keas, whatever the two go through, and a cluster. */
-class HaPairTest {
-  @TempDir private Path folder = Path.of("");
-
-  private KeaListener first;
-  private KeaListener second;
-  private HaScene scene;
-  private FakeCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    first = new KeaListener();
-    second = new KeaListener();
-    first.pairWith(second);
-    second.pairWith(first);
-    be("hot-standby", "hot-standby");
-    scene = new HaScene(folder);
-    cluster = scene.cluster();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    scene.close();
-    first.close();
-    second.close();
-  }
-
-  private void be(String ofFirst, String ofSecond) {
-    first.be(ofFirst);
-    second.be(ofSecond);
-  }
-
-  private void connect() throws IOException {
-    connect(HaScene.SELDOM);
-  }
-
-  private void connect(Duration reconcileEvery) throws IOException {
-    scene.connect(List.of(first.uri(), second.uri()), reconcileEvery, Optional.empty());
-  }
-
-  private void connectAndReconcile() throws IOException {
-    scene.connectAndReconcile(List.of(first.uri(), second.uri()));
-  }
-
-  private static ObjectNode lease(int number, long ageSeconds) {
-    return KeaListener.lease(number).put("cltt", Instant.now().getEpochSecond() - ageSeconds);
-  }
-
-  private static void hold(KeaListener kea, ObjectNode lease) {
-    kea.leases.put(lease.path("ip-address").asText(), lease);
-  }
-
+class HaPairTest extends HaPairScene {
   // Each says of itself for ever that the other was not told something.
   @Test
   void pair_thatWasCutAndHealed_isComparedWithBoth() throws Exception {
@@ -263,207 +204,6 @@ class HaPairTest {
     scene.connect(List.of(first.uri(), second.uri()), new KeptMax(10, 10, ended, 10, 10, 10, 10));
     scene.awaitNoGap();
     assertThat(cluster.held()).containsExactly(6);
-  }
-
-  @Test
-  void recheck_asksBoth() throws Exception {
-    connectAndReconcile();
-    ObjectNode lease = KeaListener.lease(9);
-    hold(second, lease); // the first has not heard of it
-    scene.tell(List.of(), List.of(lease));
-    scene.tell(List.of(lease), List.of()); // came late
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().contains(9));
-  }
-
-  @Test
-  void recheck_ofWhatNobodyHolds_isUndoneByAComparison() throws Exception {
-    connectAndReconcile();
-    ObjectNode lease = KeaListener.lease(9);
-    scene.tell(List.of(lease), List.of());
-    scene.tell(List.of(), List.of(lease)); // came late
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().isEmpty());
-    hold(first, lease); // it was on its way from one to the other
-    first.restart();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().contains(9));
-  }
-
-  @Test
-  void recheck_ofAKeaWhosePagesAreInTheOrderOfText_findsTheLease() throws Exception {
-    first.orderByText();
-    second.orderByText();
-    first.tellByAddress();
-    second.tellByAddress();
-    recheckInTheOrderOfText();
-  }
-
-  @Test
-  void recheck_ofAKeaThatTellsNoSingleLease_andPagesInTheOrderOfText_comparesAll()
-      throws Exception {
-    first.orderByText();
-    second.orderByText();
-    recheckInTheOrderOfText();
-  }
-
-  // In the order of text 80 stands between 7 and 8.
-  private void recheckInTheOrderOfText() throws IOException {
-    ObjectNode lease = KeaListener.lease(0x8);
-    for (int number : List.of(0x7, 0x80, 0x9, 0x10, 0x100)) {
-      first.hold(number);
-      second.hold(number);
-    }
-    first.hold(0x70);
-    connectAndReconcile();
-    assertThat(cluster.held()).containsExactlyInAnyOrder(0x7, 0x70, 0x80, 0x9, 0x10, 0x100);
-    hold(first, lease);
-    hold(second, lease);
-    scene.tell(List.of(), List.of(lease));
-    scene.tell(List.of(lease), List.of()); // came late
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().contains(0x8));
-  }
-
-  // While the two were cut from each other one ended a lease, or granted its address anew, and has
-  // taken the older one back from the other since; the connector was started anew meanwhile.
-  @Test
-  void lease_thatKeaGoesBackTo_isHeldAgain_asKeaHasIt() throws Exception {
-    connectAndReconcile();
-    ObjectNode released = lease(2, 200);
-    scene.tell(List.of(), List.of(released));
-    scene.tell(List.of(released), List.of());
-    scene.tell(List.of(), List.of(lease(3, 100)));
-    scene.tell(List.of(), List.of(lease(4, 100)));
-    scene.tell(List.of(lease(4, 100)), List.of());
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(3)));
-    ObjectNode older = lease(4, 300);
-    for (KeaListener kea : List.of(first, second)) {
-      hold(kea, released);
-      hold(kea, lease(3, 300));
-      hold(kea, older);
-    }
-    connectAndReconcile();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(2, 3, 4)));
-    await().atMost(HaScene.PATIENCE).until(() -> wentBackTo().contains(3));
-    // It ends with the CLT that Kea has of it.
-    scene.tell(List.of(older), List.of());
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(2, 3)));
-  }
-
-  // One has declined it while they were cut, the other extended it, and forgotten that since.
-  @Test
-  void lease_thatOneHasEnded_andTheOtherWentBackOn_isOver() throws Exception {
-    connectAndReconcile();
-    scene.tell(List.of(), List.of(lease(2, 50)));
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(2)));
-    hold(first, lease(2, 100).put("state", 1));
-    hold(second, lease(2, 200));
-    connectAndReconcile();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().isEmpty());
-  }
-
-  // Of what it told before, the connector knows nothing any more.
-  @Test
-  void lease_thatKeaGoesBackTo_isHeldAgain_thoughWhatWasReportedIsForgotten() throws Exception {
-    connectAndReconcile();
-    ObjectNode released = lease(2, 200);
-    scene.tell(List.of(), List.of(released, lease(5, 200)));
-    scene.tell(List.of(released), List.of());
-    scene.tell(List.of(), List.of(lease(3, 100)));
-    scene.tell(List.of(lease(3, 100)), List.of());
-    ObjectNode ahead = lease(4, -60); // by its server's clock
-    scene.tell(List.of(), List.of(ahead));
-    scene.tell(List.of(ahead), List.of());
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(5)));
-    scene.disconnect();
-    for (String kept : List.of("alone", "epoch", "gap", "looked-into", "reports")) {
-      Files.deleteIfExists(folder.resolve(kept));
-    }
-    hold(second, lease(5, 200));
-    first.end(); // and comes back with the leases that it had when it died
-    connectAndReconcile();
-    assertThat(cluster.held()).containsExactly(5);
-    hold(first, released);
-    hold(first, lease(3, 300));
-    hold(first, ahead);
-    hold(first, lease(5, 200));
-    first.comeBack();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(2, 3, 4, 5)));
-    assertThat(wentBackTo()).containsExactlyInAnyOrder(2, 3, 4);
-  }
-
-  // The cluster lets no instant that is yet to come outrank what it is told, be it older.
-  @Test
-  void client_ofAServerWhoseClockIsAhead_isSaidToBeSeen_whenItWasHeardLast() throws Exception {
-    ObjectNode older = lease(1, 100);
-    ObjectNode newer = lease(2, -10).put("duid", older.path("duid").asText());
-    hold(first, older);
-    hold(first, newer);
-    hold(second, older);
-    first.setClock(10);
-    connectAndReconcile();
-    assertThat(
-            cluster.items().stream()
-                .map(Item::getExchange)
-                .filter(told -> told.getLeasesCount() > 0)
-                .filter(told -> told.getLeases(0).getOperation() == LeaseUpdate.Operation.SEEN)
-                .map(Exchange::getCltt))
-        .hasSize(2)
-        .containsOnly(newer.path("cltt").asLong());
-  }
-
-  // One has ended a lease that the other still holds; then it forgets that, and fetches the lease.
-  @Test
-  void lease_thatAComparisonEnded_andKeaGoesBackTo_isHeldAgain() throws Exception {
-    ObjectNode lease = lease(7, 100);
-    hold(first, lease);
-    hold(second, lease.deepCopy().put("state", 3).put("valid-lft", 0));
-    connectAndReconcile();
-    assertThat(cluster.held()).isEmpty();
-    hold(second, lease);
-    second.restart();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().contains(7));
-  }
-
-  // The other connector of the pair has told the lease with a newer CLT than Kea has of it.
-  @Test
-  void end_thatTheClusterTakesForOld_isTold_unlessAServerHoldsTheLease() throws Exception {
-    connectAndReconcile();
-    for (int number = 2; number <= 3; number++) {
-      scene.tell(List.of(), List.of(lease(number, 100)));
-    }
-    hold(second, lease(3, 100));
-    scene.tell(List.of(lease(2, 300), lease(3, 300)), List.of());
-    assertThat(cluster.held()).containsExactlyInAnyOrder(2, 3);
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.held().equals(Set.of(3)));
-    // Where each server had leased it to another client, the cluster may know of the other one.
-    assertThat(cluster.items().stream().map(Item::getExchange).filter(told -> told.getCltt() > 0))
-        .last()
-        .extracting(Exchange::getClient)
-        .isEqualTo(ByteString.EMPTY);
-  }
-
-  @Test
-  void lease_thatAServerMayHoldAsReported_staysSo() throws Exception {
-    connectAndReconcile();
-    ObjectNode reported = lease(2, 100);
-    scene.tell(List.of(), List.of(reported));
-    hold(first, lease(2, 300));
-    hold(second, reported);
-    second.fail(true);
-    connect();
-    await().atMost(HaScene.PATIENCE).until(() -> cluster.lastEnd().orElseThrow().getIncomplete());
-    long looks = first.asked("status-get");
-    await().atMost(HaScene.PATIENCE).until(() -> first.asked("status-get") > looks);
-    second.fail(false);
-    scene.awaitNoGap();
-    assertThat(wentBackTo()).isEmpty();
-  }
-
-  // Leases that were told with another CLT than that of their grant.
-  private List<Integer> wentBackTo() {
-    return cluster.items().stream()
-        .flatMap(item -> item.getExchange().getLeasesList().stream())
-        .filter(lease -> lease.getGranted() > 0)
-        .map(LeaseUpdate::getIaid)
-        .toList();
   }
 
   @Test
