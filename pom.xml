@@ -23,6 +23,8 @@
 
   <properties>
     <argLine></argLine> <!-- of test processes: the profile coverage sets it -->
+    <!-- Processes of tests of the packaged program at a time; more than one need networks of their own (deploy/verify). -->
+    <it.forkCount>1</it.forkCount>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- One fixed instant for every archive, so that two builds of one commit give the same octets. -->
@@ -119,6 +121,7 @@
           <configuration>
             <!-- The second compiler does not pay in processes that live for minutes. -->
             <argLine>@{argLine} -XX:TieredStopAtLevel=1 -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid</argLine>
+            <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

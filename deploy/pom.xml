@@ -171,6 +171,10 @@
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
+          <argLine>@{argLine} -XX:TieredStopAtLevel=1</argLine>
+          <forkCount>${it.forkCount}</forkCount>
+          <!-- The long ones, in packages of their own, come first: no process is left alone with one at the end. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <bindery.package>${project.build.directory}/bindery-${project.version}.tar.gz</bindery.package>
             <bindery.debs>${project.build.directory}</bindery.debs>

@@ -1,5 +1,8 @@
 # What the scripts of this folder share: sourced by them, from the top of the checkout.
 
+# A build is over before Java's second compiler pays: without it, it takes half the processor time.
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseParallelGC}
+
 # need_program COMMAND PACKAGE: the command is there afterwards, installed by Debian's package if it was not and may be.
 need_program() {
   command -v "$1" >/dev/null || need_package "$2" "$1"

@@ -14,6 +14,7 @@ public final class ChildProcess {
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
             "-Djava.util.concurrent.ForkJoinPool.common.parallelism=8",
             "-cp",
             System.getProperty("java.class.path"),
