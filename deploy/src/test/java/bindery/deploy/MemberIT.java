@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,60 +17,58 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberIT {
   private static final int LINES = 500;
 
-  @TempDir private static Path folder;
+  @TempDir private Path folder;
 
-  private static PackagedProgram program;
-  private static DevRun cluster;
+  private PackagedProgram program;
+  private DevRun cluster;
 
-  @BeforeAll
-  static void startCluster() throws Exception {
+  @BeforeEach
+  void startCluster() throws Exception {
     program = PackagedProgram.unpack(folder);
     cluster = DevRun.start(program, folder.resolve("cluster"));
   }
 
-  @AfterAll
-  static void stopCluster() {
+  @AfterEach
+  void stopCluster() {
     cluster.close();
   }
 
   // All members but one are lost for good: it is the beginning of a new cluster.
   @Test
   void snapshot_savedWithoutAMajority_isTheBeginningOfANewCluster() throws Exception {
-    Path other = folder.resolve("other");
     Path file = folder.resolve("saved.snapshot");
-    try (DevRun old = DevRun.start(program, other)) {
-      program.ok("link", "put", "a", "2001:db8:a::/64", "--server", old.api(1));
-      old.feed(1, PutLine.of(0, LINES));
-      program.ok("snapshot", "save", folder.resolve("whole").toString(), "--server", old.api(2));
-      program.ok("snapshot", "verify", folder.resolve("whole").toString());
-      old.kill9(2);
-      old.kill9(3);
-      PackagedProgram.Outcome refused =
-          program.run("snapshot", "save", file.toString(), "--server", old.api(1));
-      assertThat(refused.exit()).isNotZero();
-      assertThat(file).doesNotExist();
-      program.ok("snapshot", "save", file.toString(), "--local", "--server", old.api(1));
-      old.kill9(1);
+    program.ok("link", "put", "a", "2001:db8:a::/64", "--server", cluster.api(1));
+    cluster.feed(1, PutLine.of(0, LINES));
+    program.ok("snapshot", "save", folder.resolve("whole").toString(), "--server", cluster.api(2));
+    program.ok("snapshot", "verify", folder.resolve("whole").toString());
+    cluster.kill9(2);
+    cluster.kill9(3);
+    PackagedProgram.Outcome refused =
+        program.run("snapshot", "save", file.toString(), "--server", cluster.api(1));
+    assertThat(refused.exit()).isNotZero();
+    assertThat(file).doesNotExist();
+    program.ok("snapshot", "save", file.toString(), "--local", "--server", cluster.api(1));
+    cluster.kill9(1);
 
-      PackagedProgram.Outcome restored =
-          program.ok(
-              "snapshot",
-              "restore",
-              file.toString(),
-              "--data",
-              old.data(4).toString(),
-              "--node",
-              "n4",
-              "--cluster",
-              "dev");
-      assertThat(restored.out()).contains("leases " + LINES);
-      old.startAlone(4);
-      old.awaitServing(4);
-      old.awaitBindings(4, "2001:db8:a::1", LINES);
-      old.feed(4, PutLine.of(LINES, LINES));
-      old.awaitBindings(4, "2001:db8:a::1", 2 * LINES);
-    }
-    program.ok("snapshot", "verify", other.resolve("n4").resolve("data").toString());
+    PackagedProgram.Outcome restored =
+        program.ok(
+            "snapshot",
+            "restore",
+            file.toString(),
+            "--data",
+            cluster.data(4).toString(),
+            "--node",
+            "n4",
+            "--cluster",
+            "dev");
+    assertThat(restored.out()).contains("leases " + LINES);
+    cluster.startAlone(4);
+    cluster.awaitServing(4);
+    cluster.awaitBindings(4, "2001:db8:a::1", LINES);
+    cluster.feed(4, PutLine.of(LINES, LINES));
+    cluster.awaitBindings(4, "2001:db8:a::1", 2 * LINES);
+    cluster.stop(4);
+    program.ok("snapshot", "verify", cluster.data(4).toString());
     byte[] octets = Files.readAllBytes(file);
     octets[octets.length / 2] ^= 1;
     Files.write(file, octets);

@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,39 +21,28 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a terminal, as routes that Linux takes, as a capture that tshark reads, with many keys and
  * several servers.
  */
-final class QueryIT {
+abstract class SampleQueries {
   private static final String EAST = "0003000102005e100001";
   private static final String WEST = "000200007ed977657374";
   private static final int SECONDS_MAX = 120;
 
-  @TempDir private static Path folder;
+  private final Path folder;
 
-  private static PackagedProgram program;
-  private static DevRun cluster;
-  private static KeaOracle oracle;
+  private final PackagedProgram program;
+  private final DevRun cluster;
+  private final KeaOracle oracle;
 
-  @BeforeAll
-  static void feedSample() throws Exception {
-    Path sample = Path.of(System.getProperty("bindery.sample"));
-    Path config = sample.resolve("kea-dhcp6.conf");
-    Path leases = sample.resolve("kea-leases6.csv");
-    oracle = KeaOracle.read(config, leases);
-    program = PackagedProgram.unpack(folder);
-    cluster = DevRun.start(program, folder.resolve("cluster"));
-    program.ok(
-        "link", "import-kea", config.toString(), "--source", "kea", "--server", cluster.api(1));
-    program.ok("feed", "kea-csv", leases.toString(), "--source", "kea", "--server", cluster.api(1));
-  }
-
-  @AfterAll
-  static void stopCluster() throws Exception {
-    cluster.close();
+  SampleQueries(SampleCluster sample, Path folder) {
+    this.folder = folder;
+    program = sample.program();
+    cluster = sample.nodes();
+    oracle = sample.oracle();
   }
 
   private record Said(int exit, String out) {}
 
   /** Runs a shell's command, what it says on both outputs together. */
-  private static Said shell(String command) throws Exception {
+  private Said shell(String command) throws Exception {
     Path out = Files.createTempFile(folder, "shell", ".out");
     Process process =
         new ProcessBuilder("bash", "-c", command)
@@ -73,7 +59,7 @@ final class QueryIT {
   }
 
   /** Runs it on a terminal of that size. */
-  private static Said onTerminal(int columns, String command) throws Exception {
+  private Said onTerminal(int columns, String command) throws Exception {
     return shell(
         "set -o pipefail; script -qefc 'stty rows 24 cols "
             + columns
@@ -82,7 +68,7 @@ final class QueryIT {
             + "' /dev/null | tr -d '\\r'");
   }
 
-  private static String query(String arguments) {
+  private String query(String arguments) {
     return program.commands().resolve("bindery") + " query " + arguments;
   }
 
