@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Prometheus's own opinion of the alert rules, and what they say of series made up for them. */
 final class AlertRulesIT {
@@ -29,9 +31,10 @@ final class AlertRulesIT {
     assertThat(promtool("check", "rules", rules)).containsPattern("SUCCESS: \\d+ rules found");
   }
 
-  @Test
-  void rules_onSeriesOfFaults_fireAsTheyShould() throws Exception {
-    String series = Path.of("src", "test", "resources", "alerts.test.yaml").toString();
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.test.yaml", "alerts-days.test.yaml"})
+  void rules_onSeriesOfFaults_fireAsTheyShould(String file) throws Exception {
+    String series = Path.of("src", "test", "resources", file).toString();
     assertThat(promtool("test", "rules", series)).contains("SUCCESS");
   }
 }

@@ -26,6 +26,9 @@ final class Capture {
   /** Passes the frames of an answer, as sent from {@code port}, through tshark. */
   static List<Verdict> judge(Path folder, int port, List<byte[]> frames)
       throws IOException, InterruptedException {
+    if (frames.isEmpty()) {
+      return List.of();
+    }
     Path file = Files.createTempFile(folder, "answer", ".pcap");
     write(file, port, frames);
     Path out = Files.createTempFile(folder, "tshark", ".txt");

@@ -66,7 +66,7 @@ final class ContainerFilesIT {
     program = PackagedProgram.unpack(folder);
     tls = folder.resolve("tls");
     program.ok("cert", "ca", "--cluster", "edge-north", "--dir", tls.toString());
-    String tar = Path.of(System.getProperty("bindery.package")).getFileName().toString();
+    String tar = Installation.builtTar().getFileName().toString();
     version = tar.replaceAll("^bindery-|\\.tar\\.gz$", "");
     objects = documents("kubernetes/bindery.yaml");
     compose = documents("container/compose.yaml").get(0);

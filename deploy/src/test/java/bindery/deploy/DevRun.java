@@ -7,10 +7,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A running {@code bindery dev}: real processes that a test may kill and start again. */
 final class DevRun implements AutoCloseable {
-  private static final Duration READY_MAX = Duration.ofMinutes(2);
   private static final int EPHEMERAL_PORTS = 32_768; // Linux: net.ipv4.ip_local_port_range
 
   private final PackagedProgram program;
@@ -66,9 +62,7 @@ final class DevRun implements AutoCloseable {
             "--base-port",
             String.valueOf(basePort));
     DevRun run = new DevRun(program, folder, basePort, pairs, dev);
-    for (int node = 1; node <= 3; node++) {
-      run.awaitServing(node);
-    }
+    run.awaitServing(1, 2, 3);
     return run;
   }
 
@@ -250,15 +244,16 @@ final class DevRun implements AutoCloseable {
     return text.toString();
   }
 
-  /** Waits until a node says of itself, by the command too, that it is well. */
-  void awaitServing(int node) {
-    awaitReady(node);
+  /** Waits until each of those nodes says of itself, by the command too, that it is well. */
+  void awaitServing(int... nodes) {
+    IntStream.of(nodes).forEach(this::awaitReady);
+    String servers = IntStream.of(nodes).mapToObj(this::api).collect(Collectors.joining(","));
     await()
-        .atMost(READY_MAX)
+        .atMost(ReadyPage.READY_MAX)
         .pollInterval(Duration.ofMillis(300))
         .untilAsserted(
             () -> {
-              PackagedProgram.Outcome outcome = program.run("status", "--server", api(node));
+              PackagedProgram.Outcome outcome = program.run("status", "--server", servers);
               assertThat(outcome.exit()).as(() -> outcome.err() + logs()).isZero();
             });
   }
@@ -267,7 +262,7 @@ final class DevRun implements AutoCloseable {
   void awaitListening(int node) {
     int port = basePort + 10 * (node - 1) + 3;
     await()
-        .atMost(READY_MAX)
+        .atMost(ReadyPage.READY_MAX)
         .ignoreExceptions() // not listening yet
         .until(
             () -> {
@@ -279,15 +274,7 @@ final class DevRun implements AutoCloseable {
 
   /** Waits until a node says by HTTP that it is ready, without a command for each look. */
   void awaitReady(int node) {
-    HttpClient http = HttpClient.newHttpClient();
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(node) + "/readyz"))
-            .build();
-    await()
-        .atMost(READY_MAX)
-        .ignoreExceptions() // not listening yet
-        .until(
-            () -> http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+    ReadyPage.awaitReady(httpPort(node));
   }
 
   /** Feeds lines of JSON to a node; fails unless all are accepted. */

@@ -8,11 +8,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
 /** The steps by which a tar becomes a folder that the program runs from. Any thread. */
-final class Installation {
+public final class Installation {
   private Installation() {}
 
   /** The tar that the build made. */
-  static Path builtTar() {
+  public static Path builtTar() {
     return Path.of(System.getProperty("bindery.package"));
   }
 

@@ -21,7 +21,7 @@ final class QuickstartIT {
         new ProcessBuilder(quickstart.toString(), "--once")
             .redirectErrorStream(true)
             .redirectOutput(said.toFile());
-    builder.environment().put("BINDERY_QUICKSTART_PACKAGE", System.getProperty("bindery.package"));
+    builder.environment().put("BINDERY_QUICKSTART_PACKAGE", Installation.builtTar().toString());
     builder
         .environment()
         .put("BINDERY_QUICKSTART_BASE_PORT", String.valueOf(DevRun.freeBasePort()));

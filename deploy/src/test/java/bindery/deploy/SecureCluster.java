@@ -1,16 +1,9 @@
 package bindery.deploy;
 
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +17,6 @@ import java.util.stream.IntStream;
  */
 final class SecureCluster implements AutoCloseable {
   static final String NAME = "edge";
-
-  private static final Duration READY_MAX = Duration.ofMinutes(2);
 
   private final PackagedProgram program;
   private final Path folder;
@@ -150,14 +141,7 @@ final class SecureCluster implements AutoCloseable {
 
   /** Waits until a node says by HTTP that it is ready. */
   void awaitReady(int node) {
-    HttpClient http = HttpClient.newHttpClient();
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(node, 4) + "/readyz")).build();
-    await()
-        .atMost(READY_MAX)
-        .ignoreExceptions() // not listening yet
-        .until(
-            () -> http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+    ReadyPage.awaitReady(port(node, 4));
   }
 
   private int port(int node, int which) {

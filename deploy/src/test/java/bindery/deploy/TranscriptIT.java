@@ -8,9 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +30,10 @@ final class TranscriptIT {
   private static final int PORT = 547;
   private static final int EMPTY_DONE = 6;
   private static final int REPLY = 7;
+
+  // Where the frames of each transcript begin among the verdicts.
+  private static final Map<String, Integer> firstFrames = new HashMap<>();
+  private static List<Verdict> verdicts = List.of();
 
   static List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(FILES)) {
@@ -60,17 +68,27 @@ final class TranscriptIT {
     return frames;
   }
 
+  // All at once, since the start of tshark takes longer than its reading.
+  @BeforeAll
+  static void judgeAll(@TempDir Path folder) throws IOException, InterruptedException {
+    List<byte[]> all = new ArrayList<>();
+    for (String name : names()) {
+      firstFrames.put(name, all.size());
+      all.addAll(frames(name));
+    }
+    verdicts = Capture.judge(folder, PORT, all);
+    assertThat(verdicts).hasSameSizeAs(all);
+  }
+
   @ParameterizedTest
   @MethodSource("names")
-  void messages_ofEachKind_areSoundToTshark(String name, @TempDir Path folder)
-      throws IOException, InterruptedException {
+  void messages_ofEachKind_areSoundToTshark(String name) throws IOException {
     List<byte[]> frames = frames(name);
-    List<Verdict> verdicts = Capture.judge(folder, PORT, frames);
+    int first = Objects.requireNonNull(firstFrames.get(name));
 
-    assertThat(verdicts).hasSameSizeAs(frames);
     for (int i = 0; i < frames.size(); i++) {
       byte[] frame = frames.get(i);
-      Verdict verdict = verdicts.get(i);
+      Verdict verdict = verdicts.get(first + i);
       boolean isUnknown = (frame.length == EMPTY_DONE && frame[2] == 16) || frame[2] == REPLY;
       assertThat(verdict.octets()).isEqualTo(frame.length);
       assertThat(verdict.messageType()).as("message %s of %s", i, name).isEqualTo(frame[2] & 0xff);

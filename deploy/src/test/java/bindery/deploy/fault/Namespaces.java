@@ -3,6 +3,7 @@ package bindery.deploy.fault;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.deploy.Installation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,10 +51,11 @@ public final class Namespaces {
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx512m",
+            "-XX:-UsePerfData", // each is process 1, so all would want the same file
             "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
-            "-Dbindery.package=" + System.getProperty("bindery.package"),
+            "-Dbindery.package=" + Installation.builtTar(),
             program.getName()));
     command.addAll(List.of(arguments));
     String text = program.getSimpleName() + " " + String.join(" ", arguments);

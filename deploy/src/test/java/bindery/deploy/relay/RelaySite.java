@@ -2,6 +2,7 @@ package bindery.deploy.relay;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.Installation;
 import bindery.deploy.fault.Shell;
 import bindery.deploy.kea.Daemon;
 import java.io.IOException;
@@ -70,7 +71,7 @@ final class RelaySite implements AutoCloseable {
 
   // The package for relays where there is one: it must not need what it does not bring.
   private static List<String> keeper(Path folder, String program) throws IOException {
-    Path tar = Path.of(System.getProperty("bindery.package"));
+    Path tar = Installation.builtTar();
     String version = tar.getFileName().toString().replace("bindery-", "").replace(".tar.gz", "");
     Path deb = tar.resolveSibling("bindery-routes_" + version + "_all.deb");
     if (!Files.exists(deb)) {
