@@ -58,7 +58,7 @@
 
     <!-- Override with -Dwarnings= to see all warnings of a build instead of the first. -->
     <warnings>-Werror</warnings>
-    <checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</checks>
+    <checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</checks>
   </properties>
 
   <dependencyManagement>
@@ -213,6 +213,11 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- The static checks in a folder of their own, so that they can run beside the tests: mvn -Plint test-compile. -->
+      <id>lint</id>
+      <build><directory>${project.basedir}/target/lint</directory></build>
     </profile>
     <profile>
       <!-- The program alone, for who wants to see it run: mvn -Dquick package. -->

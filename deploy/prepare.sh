@@ -1,11 +1,17 @@
 # What the scripts of this folder share: sourced by them, from the top of the checkout.
 
 # A build is over before Java's second compiler pays: without it, it takes half the processor time.
-export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseParallelGC}
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1}
 
 # need_program COMMAND PACKAGE: the command is there afterwards, installed by Debian's package if it was not and may be.
 need_program() {
   command -v "$1" >/dev/null || need_package "$2" "$1"
+}
+
+# update_packages: fetches apt's lists, once in a run.
+are_packages_updated=
+update_packages() {
+  [ -n "$are_packages_updated" ] || { apt-get update && are_packages_updated=yes; }
 }
 
 # need_package PACKAGE [WHAT]: installs Debian's package, since WHAT is missing.
@@ -17,7 +23,7 @@ need_package() {
   echo "installing $1 ..." >&2
   local said
   said=$(mktemp)
-  if ! { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$1"; } \
+  if ! { update_packages && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$1"; } \
       >"$said" 2>&1; then
     tail -5 "$said" >&2
     rm -f "$said"
