@@ -21,13 +21,18 @@ import javax.net.ssl.TrustManager;
 /** TLS over a connection to a node, whose certificate must name the host that was asked. */
 final class TlsLayer implements SocketLayer {
   private final LiveTls tls;
-  private final SSLContext context;
 
   TlsLayer(LiveTls tls) {
     this.tls = tls;
+  }
+
+  // One for each connection: it would resume its last session, and that goes on with the
+  // certificate from before a renewal.
+  private SSLContext context() {
     try {
-      context = SSLContext.getInstance("TLS");
+      SSLContext context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {tls.keys()}, new TrustManager[] {tls.trustOfHosts()}, null);
+      return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime cannot do TLS: " + e.getMessage(), e);
     }
@@ -37,7 +42,9 @@ final class TlsLayer implements SocketLayer {
   public Socket over(Socket connected, HostPort server) throws IOException {
     SSLSocket secured =
         (SSLSocket)
-            context.getSocketFactory().createSocket(connected, server.host(), server.port(), true);
+            context()
+                .getSocketFactory()
+                .createSocket(connected, server.host(), server.port(), true);
     SSLParameters parameters = secured.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     secured.setSSLParameters(parameters);
