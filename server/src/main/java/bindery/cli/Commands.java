@@ -78,12 +78,14 @@ public final class Commands {
     return root(invocation, new Given(variables, ofFolders), name -> true);
   }
 
-  private record Given(Set<String> variables, List<Callable<Integer>> ofFolders) implements Others {
+  /** What the program has beside them, for a process that needs no preparation. */
+  record Given(Set<String> variables, List<Callable<Integer>> ofFolders) implements Others {
     @Override
     public void prepare() {}
   }
 
-  private static CommandLine root(Invocation invocation, Others others, Predicate<String> wanted) {
+  /** The commands that are wanted, for another environment and standard input. */
+  static CommandLine root(Invocation invocation, Others others, Predicate<String> wanted) {
     EnvironmentTwins twins = new EnvironmentTwins(invocation.environment());
     return running(
         tree(invocation, twins, others, wanted),

@@ -23,7 +23,7 @@ record CommandRun(int exit, String out, String err) {
   static CommandRun with(Map<String, String> environment, String input, String... arguments) {
     Map<String, String> variables = new HashMap<>(environment);
     InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-    CommandLine root = Commands.root(new Invocation(variables, in, false), Set.of(), List.of());
+    CommandLine root = root(new Invocation(variables, in, false), arguments);
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(out));
@@ -35,12 +35,20 @@ record CommandRun(int exit, String out, String err) {
   /** Begins one that does not end by itself; it does when {@code out} takes no more. */
   static Thread begin(Writer out, Writer err, String... arguments) {
     InputStream in = new ByteArrayInputStream(new byte[0]);
-    CommandLine root = Commands.root(new Invocation(Map.of(), in, false), Set.of(), List.of());
+    CommandLine root = root(new Invocation(Map.of(), in, false), arguments);
     root.setOut(new PrintWriter(out));
     root.setErr(new PrintWriter(err));
     Thread command = new Thread(() -> root.execute(arguments), "command");
     command.start();
     return command;
+  }
+
+  // The named command alone, as in the program: to make them all takes longer than most tests.
+  private static CommandLine root(Invocation invocation, String... arguments) {
+    Commands.Others none = new Commands.Given(Set.of(), List.of());
+    CommandLine named =
+        Commands.root(invocation, none, name -> arguments.length > 0 && arguments[0].equals(name));
+    return named.getSubcommands().isEmpty() ? Commands.root(invocation, none, name -> true) : named;
   }
 
   /** The lines of standard output. */
