@@ -163,8 +163,16 @@ public final class Topology {
     return only(pool.length() > onLink.length() ? pool.values() : onLink.values());
   }
 
+  // No stream: each lease comes by here, also in the replay after a start, when nothing is
+  // compiled.
   private static Optional<Link> only(List<Link> candidates) {
-    boolean one = candidates.stream().map(Link::getId).distinct().count() == 1;
-    return one ? Optional.of(candidates.get(0)) : Optional.empty();
+    Link found = null;
+    for (Link candidate : candidates) {
+      if (found != null && found.getId() != candidate.getId()) {
+        return Optional.empty();
+      }
+      found = candidate;
+    }
+    return Optional.ofNullable(found);
   }
 }
