@@ -182,8 +182,9 @@
             <bindery.store.sources>${project.basedir}/../store/src/main/java</bindery.store.sources>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Nodes that live for a minute take a third less of the processor without Java's second compiler. -->
-            <BINDERY_JAVA_OPTS>-XX:TieredStopAtLevel=1</BINDERY_JAVA_OPTS>
+            <!-- Nodes that live for a minute take a third less of the processor without Java's second compiler.
+                 At its own address the archive of classes is not copied, so all nodes share it. -->
+            <BINDERY_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</BINDERY_JAVA_OPTS>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
