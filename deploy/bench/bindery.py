@@ -27,17 +27,53 @@ def port(node, role):
     return BASE_PORT + 10 * (node - 1) + role
 
 
-class Cluster:
-    """A `bindery dev` under a folder."""
-
-    def __init__(self, folder):
-        self.folder = folder
-        package = sorted(glob.glob(os.path.join(HERE, "..", "target", "bindery-*.tar.gz")))
-        if not package:
+def install(folder, package=None):
+    """Unpacks a tar, the one that was built if none is named, to a new folder; returns its command."""
+    if package is None:
+        built = glob.glob(os.path.join(HERE, "..", "target", "bindery-*.tar.gz"))
+        if not built:
             sys.exit("Error: no package (expected deploy/target/bindery-*.tar.gz: run mvn -DskipTests package)")
-        os.makedirs(os.path.join(folder, "bindery"))
-        subprocess.run(["tar", "-xzf", package[-1], "-C", os.path.join(folder, "bindery"), "--strip-components=1"], check=True)
-        self.program = os.path.join(folder, "bindery", "bin", "bindery")
+        package = max(built)
+    os.makedirs(folder)
+    program = os.path.join(folder, "bin", "bindery")
+    if subprocess.run(["tar", "-xzf", package, "-C", folder, "--strip-components=1"]).returncode != 0 or not os.path.exists(program):
+        sys.exit(f"Error: {package} is no package of Bindery (expected a bindery-VERSION.tar.gz, as mvn package makes it)")
+    # Else the first command has it done beside what is measured. Early versions have no archive.
+    if os.path.exists(os.path.join(folder, "lib", "classes.txt")):
+        subprocess.run([program, "--archive-classes"], check=True)
+    return program
+
+
+def await_condition(holds, what):
+    """Waits until a condition holds, with a look every 20 ms; ends the program if it never does."""
+    until = time.monotonic() + READY_SECONDS_MAX
+    while not holds():
+        if time.monotonic() > until:
+            sys.exit(f"Error: waited {READY_SECONDS_MAX} s for {what}")
+        time.sleep(0.02)
+
+
+def start_until(command, log, holds):
+    """Starts a process that goes on, and waits until the condition holds; returns the process, which the caller ends, and the seconds."""
+    started = time.monotonic()
+    with open(log, "a") as said:
+        process = subprocess.Popen(command, stdout=said, stderr=said)
+    try:
+        await_condition(lambda: holds() or process.poll() is not None, f"{' '.join(command)}; its log: {log}")
+    except BaseException:
+        process.terminate()
+        raise
+    if process.poll() is not None:
+        sys.exit(f"Error: {' '.join(command)} ended with {process.returncode}; its log: {log}")
+    return process, time.monotonic() - started
+
+
+class Cluster:
+    """A `bindery dev` under a folder, of the program that was built unless another is named."""
+
+    def __init__(self, folder, program=None):
+        self.folder = folder
+        self.program = program or install(os.path.join(folder, "bindery"))
         self.home = os.path.join(folder, "cluster")
         os.makedirs(self.home)
         self.log = open(os.path.join(folder, "dev.log"), "w")
@@ -111,25 +147,24 @@ class Cluster:
 
     def restart_until_ready(self, node, while_down=lambda: None):
         """Kills a node and starts it again; the seconds from its start until it says that it is ready. Nobody has asked it by then."""
-        killed = self.pid(node)
-        os.kill(killed, signal.SIGKILL)
-        if node in self.again:
-            self.again[node].wait(timeout=30)
-        for _ in range(600):
-            if not os.path.exists(f"/proc/{killed}"):
-                break
-            time.sleep(0.05)
+        self.end(node, signal.SIGKILL)
         while_down()
-        started = time.monotonic()
-        log = open(os.path.join(self.home, f"n{node}", "log"), "a")
-        self.again[node] = subprocess.Popen(
-            [self.program, "node", "--config", os.path.join(self.home, f"n{node}", "bindery.yaml")],
-            stdout=log, stderr=log)
-        while time.monotonic() - started < READY_SECONDS_MAX:
-            if is_ready(port(node, 4)):
-                return time.monotonic() - started
-            time.sleep(0.02)
-        sys.exit(f"Error: n{node} was not ready within {READY_SECONDS_MAX} s of its start")
+        return self.start_until(node, lambda: is_ready(port(node, 4)))
+
+    def end(self, node, by_signal):
+        """Sends a signal to a node, and waits until it has ended."""
+        ending = self.pid(node)
+        os.kill(ending, by_signal)
+        if node in self.again:
+            self.again[node].wait(timeout=READY_SECONDS_MAX)
+        await_condition(lambda: not os.path.exists(f"/proc/{ending}"), f"the end of n{node}")
+
+    def start_until(self, node, holds):
+        """Starts a node that has ended; the seconds until the condition holds."""
+        home = os.path.join(self.home, f"n{node}")
+        self.again[node], seconds = start_until(
+            [self.program, "node", "--config", os.path.join(home, "bindery.yaml")], os.path.join(home, "log"), holds)
+        return seconds
 
     def stop(self):
         for process in [*self.again.values(), self.dev]:
@@ -147,8 +182,8 @@ def is_ready(health_port):
         return False
 
 
-def answered(to_port):
-    """Whether a query by client, for one that is held, gets a REPLY without a status."""
+def ask(to_port):
+    """The REPLY to a query for the first client of `bindery bench feed`; empty if none comes."""
     client = bytes.fromhex("000300010211") + struct.pack(">I", 0)
     own = bytes.fromhex("0003000102005e10000a")
     body = b"\x02" + bytes(16) + struct.pack(">HH", 1, len(client)) + client
@@ -159,10 +194,15 @@ def answered(to_port):
             connection.sendall(struct.pack(">H", len(message)) + message)
             size = connection.recv(2, socket.MSG_WAITALL)
             if len(size) < 2:
-                return False
-            reply = connection.recv(struct.unpack(">H", size)[0], socket.MSG_WAITALL)
+                return b""
+            return connection.recv(struct.unpack(">H", size)[0], socket.MSG_WAITALL)
     except OSError:
-        return False
+        return b""
+
+
+def answered(to_port):
+    """Whether a query by client, for one that is held, gets a REPLY without a status."""
+    reply = ask(to_port)
     at = 4
     while at + 4 <= len(reply):
         code, length = struct.unpack_from(">HH", reply, at)
