@@ -99,7 +99,7 @@ final class Engine implements Proposals.Leadership {
     Parameters parameters = new Parameters();
     GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
     security.secure(parameters);
-    RaftProperties settings = RaftSettings.of(options, listen, folder.raft());
+    RaftProperties settings = RaftSettings.of(options, listen, folder);
     prompt.attach(settings, parameters);
     RaftGroupId group = RaftGroupId.valueOf(id);
     RaftServer server =

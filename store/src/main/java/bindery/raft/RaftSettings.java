@@ -1,7 +1,8 @@
 package bindery.raft;
 
+import bindery.raft.folder.DataFolder;
+import bindery.raft.folder.FolderMarker;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
@@ -18,37 +19,54 @@ final class RaftSettings {
   private static final long SEGMENT_BYTES_MAX = 32L << 20;
   private static final long SEGMENT_BYTES_MIN = 64L << 10;
   private static final long RETRY_SECONDS = 30;
+  private static final int QUICK_TRIES = 300;
+  private static final long ALONE_ELECTION_MILLIS = 50;
   // The engine writes so much ahead of the entries at once, and Linux may then write all of it
-  // again
-  // with each entry that is forced to disk, however small (ext4 since 6.16).
+  // again with each entry that is forced to disk, however small (ext4 since 6.16).
   private static final SizeInBytes FILL_BYTES = SizeInBytes.valueOf(16L << 10);
   private static final SizeInBytes APPEND_BYTES = SizeInBytes.valueOf(4L << 20);
 
   private RaftSettings() {}
 
-  /** For a replica whose log lives below {@code folder}. */
-  static RaftProperties of(ReplicaOptions options, InetSocketAddress listen, Path folder) {
+  /** For a replica with that data folder. */
+  static RaftProperties of(ReplicaOptions options, InetSocketAddress listen, DataFolder folder) {
     RaftProperties settings = new RaftProperties();
-    RaftServerConfigKeys.setStorageDir(settings, List.of(folder.toFile().getAbsoluteFile()));
+    RaftServerConfigKeys.setStorageDir(settings, List.of(folder.raft().toFile().getAbsoluteFile()));
     GrpcConfigKeys.Server.setHost(settings, listen.getHostString());
     GrpcConfigKeys.Server.setPort(settings, listen.getPort());
-    elections(settings, options);
+    elections(settings, options, beginsAlone(options.seat(), folder));
     log(settings, options);
     requests(settings);
     return settings;
   }
 
-  private static void elections(RaftProperties settings, ReplicaOptions options) {
+  // Later on its log may name members that its options do not.
+  private static boolean beginsAlone(ReplicaOptions.Seat seat, DataFolder folder) {
+    return seat.members().size() == 1
+        && !seat.isJoining()
+        && folder.marker().state() != FolderMarker.State.JOINED;
+  }
+
+  private static void elections(RaftProperties settings, ReplicaOptions options, boolean isAlone) {
     long least = options.timing().election().toMillis();
     RaftServerConfigKeys.Rpc.setTimeoutMin(settings, millis(least));
     RaftServerConfigKeys.Rpc.setTimeoutMax(settings, millis(2 * least));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(least / 2));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(least));
+    // A node that is alone has no leader to wait for.
+    long first = isAlone ? ALONE_ELECTION_MILLIS : least;
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(first / 2));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(first));
     RaftServerConfigKeys.Rpc.setRequestTimeout(settings, millis(Math.max(5_000, 2 * least)));
     // The default waits 5 s between two tries, longer than an election: a member that came back
-    // would flap between follower and candidate.
+    // would flap between follower and candidate. The first tries come sooner still, since a member
+    // that restarts answers no relay until the leader has reached it.
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(
-        settings, Math.max(1, least / 2) + "ms,1000000000");
+        settings,
+        Math.max(1, least / 10)
+            + "ms,"
+            + QUICK_TRIES
+            + ","
+            + Math.max(1, least / 2)
+            + "ms,1000000000");
     // A long pause of the process is for the other members to judge, not for the server to die of.
     RaftServerConfigKeys.setCloseThreshold(settings, TimeDuration.valueOf(3650, TimeUnit.DAYS));
     RaftServerConfigKeys.setStagingTimeout(settings, TimeDuration.valueOf(60, TimeUnit.SECONDS));

@@ -9,6 +9,7 @@ import bindery.model.Member;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplicaTest {
+  @Test
+  void start_newAndAlone_waitsForNoElectionTimeout(@TempDir Path folder) throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(folder, 1)
+            .with(options -> TestCluster.electingAfter(Duration.ofHours(1), options))) {
+      cluster.start("n1");
+
+      assertThat(cluster.leader()).isEqualTo("n1");
+      TestCluster.propose(cluster.get("n1"), TestCluster.link("one"));
+      assertThat(TestCluster.links(cluster.get("n1"))).contains("one");
+    }
+  }
+
   // Its machine was set up anew, for quite another cluster.
   @Test
   void member_whoseAddressIsANodeOfAnotherClusterNow_endsNobody(@TempDir Path folder)
