@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.model.FileShortage;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -44,8 +45,15 @@ final class Fatal {
       first.run();
       String text = reason + where(reason + cause);
       LOG.error("event=replica-failed {}", text, cause);
-      told.accept(text + ": " + cause);
+      told.accept(withRemedy(text + ": " + cause, cause));
     }
+  }
+
+  // Whichever part opens the next file meets the shortage.
+  private static String withRemedy(String text, Throwable cause) {
+    return FileShortage.isCauseOf(cause) && !text.contains(FileShortage.REMEDY)
+        ? text + "; " + FileShortage.REMEDY
+        : text;
   }
 
   private String where(String text) {
