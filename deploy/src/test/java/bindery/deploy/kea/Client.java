@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** One client of the DHCPv6 server: who it is, how its messages get there, what it holds. */
 final class Client {
@@ -103,6 +105,15 @@ final class Client {
    */
   boolean isUnsettled() {
     return isUnsettled;
+  }
+
+  /** The remote-IDs of where it is now, as {@link Truth.Lease#remotes} has them. */
+  Set<String> remotes() {
+    return hops.stream()
+        .flatMap(hop -> WireOption.parse(hop.options(), 0, hop.options().length).stream())
+        .filter(option -> option.code() == Message.REMOTE_ID)
+        .map(option -> HexFormat.of().formatHex(option.data()))
+        .collect(Collectors.toSet());
   }
 
   /** It was answered. */

@@ -158,6 +158,8 @@ final class Comparison {
 
   private void ids() throws IOException {
     Map<String, Truth.Lease> newest = truth.newest();
+    followMoves(newest);
+
     Set<String> relays = all(newest.values().stream().map(Truth.Lease::relays).toList());
     for (String relay : relays) {
       held("relay " + relay, newest, Told.ofRelay(node, relay), l -> l.relays().contains(relay));
@@ -173,6 +175,26 @@ final class Comparison {
           Told.ofRemote(node, remote),
           l -> l.remotes().contains(remote));
     }
+  }
+
+  // A node that has a client where it really renewed last is right, also if Kea has lost that.
+  private void followMoves(Map<String, Truth.Lease> newest) throws IOException {
+    for (Map.Entry<String, Truth.Lease> binding : newest.entrySet()) {
+      Truth.Lease lease = binding.getValue();
+      Set<String> remotes = truth.renewedAt(lease);
+      if (!lease.remotes().isEmpty() && !lease.remotes().equals(remotes) && hasAll(remotes)) {
+        binding.setValue(lease.movedTo(remotes));
+      }
+    }
+  }
+
+  private boolean hasAll(Set<String> remotes) throws IOException {
+    for (String remote : remotes) {
+      if (Told.ofRemote(node, remote).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Set<String> all(Collection<Set<String>> sets) {

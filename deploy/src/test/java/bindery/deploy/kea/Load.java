@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,7 @@ final class Load implements AutoCloseable {
   private final LongAdder checked = new LongAdder();
   private final Set<String> letGo = ConcurrentHashMap.newKeySet();
   private final Set<String> comeBack = ConcurrentHashMap.newKeySet();
+  private final Map<String, Set<String>> renewedAt = new ConcurrentHashMap<>();
   private final AtomicBoolean isEnding = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
   private volatile @Nullable Throwable failure;
@@ -137,6 +139,16 @@ final class Load implements AutoCloseable {
   /** The clients that did, by their DUIDs in hexadecimal. */
   Set<String> comeBack() {
     return Set.copyOf(comeBack);
+  }
+
+  /** A client's Renew or Rebind was answered. */
+  void renews(Client client) {
+    renewedAt.put(HexFormat.of().formatHex(client.duid()), client.remotes());
+  }
+
+  /** The remote-IDs of each client's last one, by its DUID in hexadecimal. */
+  Map<String, Set<String>> renewedAt() {
+    return Map.copyOf(renewedAt);
   }
 
   void fail(Throwable cause) {

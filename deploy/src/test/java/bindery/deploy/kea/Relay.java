@@ -129,6 +129,7 @@ final class Relay implements Runnable {
     if (!reply.isEmpty()) {
       List<Client.Lease> told = client.take(reply);
       client.settle();
+      load.renews(client);
       show(client, told, List.of());
     }
   }

@@ -26,6 +26,7 @@ final class Truth {
 
   private final long at;
   private final Map<String, Lease> leases = new TreeMap<>();
+  private final Map<String, Set<String>> renewedAt = new HashMap<>();
   private boolean isPartial;
 
   /**
@@ -65,6 +66,12 @@ final class Truth {
     private Lease withoutRelays() {
       return new Lease(
           link, client, cltt, preferredUntil, validUntil, Set.of(), Set.of(), isDisputed, ahead);
+    }
+
+    /** The same behind other remote-IDs. */
+    Lease movedTo(Set<String> others) {
+      return new Lease(
+          link, client, cltt, preferredUntil, validUntil, relays, others, isDisputed, ahead);
     }
 
     private Lease grantedAhead(long seconds) {
@@ -151,6 +158,22 @@ final class Truth {
   void passOverRelays(Set<String> clients) {
     leases.replaceAll(
         (key, lease) -> clients.contains(lease.client()) ? lease.withoutRelays() : lease);
+  }
+
+  /**
+   * Adds where clients renewed last, by their own word. Kea can lose that: a client moves and
+   * renews with one of two servers that each serve alone, and once they meet, the other's lease
+   * replaces the renewed one.
+   *
+   * @param remotes remote-IDs by DUID
+   */
+  void addRenewals(Map<String, Set<String>> remotes) {
+    renewedAt.putAll(remotes);
+  }
+
+  /** The remote-IDs of the last renewal of a lease's client; Kea's if none is known. */
+  Set<String> renewedAt(Lease lease) {
+    return renewedAt.getOrDefault(lease.client(), lease.remotes());
   }
 
   /** A server's clock was so many seconds ahead from one instant to another, by the true clock. */
