@@ -20,6 +20,7 @@ final class RaftSettings {
   private static final long SEGMENT_BYTES_MIN = 64L << 10;
   private static final long RETRY_SECONDS = 30;
   private static final int QUICK_TRIES = 300;
+  private static final int SLOW_TRIES = 1_000_000_000;
   private static final long ALONE_ELECTION_MILLIS = 50;
   // The engine writes so much ahead of the entries at once, and Linux may then write all of it
   // again with each entry that is forced to disk, however small (ext4 since 6.16).
@@ -60,16 +61,14 @@ final class RaftSettings {
     // would flap between follower and candidate. The first tries come sooner still, since a member
     // that restarts answers no relay until the leader has reached it.
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(
-        settings,
-        Math.max(1, least / 10)
-            + "ms,"
-            + QUICK_TRIES
-            + ","
-            + Math.max(1, least / 2)
-            + "ms,1000000000");
+        settings, tries(QUICK_TRIES, least / 10) + "," + tries(SLOW_TRIES, least / 2));
     // A long pause of the process is for the other members to judge, not for the server to die of.
     RaftServerConfigKeys.setCloseThreshold(settings, TimeDuration.valueOf(3650, TimeUnit.DAYS));
     RaftServerConfigKeys.setStagingTimeout(settings, TimeDuration.valueOf(60, TimeUnit.SECONDS));
+  }
+
+  private static String tries(int count, long pauseMillis) {
+    return Math.max(1, pauseMillis) + "ms," + count;
   }
 
   private static void log(RaftProperties settings, ReplicaOptions options) {

@@ -163,8 +163,7 @@ public final class Topology {
     return only(pool.length() > onLink.length() ? pool.values() : onLink.values());
   }
 
-  // No stream: each lease comes by here, also in the replay after a start, when nothing is
-  // compiled.
+  // No stream: each lease comes by here, also right after a start, when nothing is compiled.
   private static Optional<Link> only(List<Link> candidates) {
     Link found = null;
     for (Link candidate : candidates) {
