@@ -177,11 +177,11 @@ final class Comparison {
     }
   }
 
-  // A node that has a client where it really renewed last is right, also if Kea has lost that.
+  // A node that has a client where it really was last is right, also if Kea has lost that.
   private void followMoves(Map<String, Truth.Lease> newest) throws IOException {
     for (Map.Entry<String, Truth.Lease> binding : newest.entrySet()) {
       Truth.Lease lease = binding.getValue();
-      Set<String> remotes = truth.renewedAt(lease);
+      Set<String> remotes = truth.grantedAt(lease);
       if (!lease.remotes().isEmpty() && !lease.remotes().equals(remotes) && hasAll(remotes)) {
         binding.setValue(lease.movedTo(remotes));
       }

@@ -30,7 +30,7 @@ final class Load implements AutoCloseable {
   private final LongAdder checked = new LongAdder();
   private final Set<String> letGo = ConcurrentHashMap.newKeySet();
   private final Set<String> comeBack = ConcurrentHashMap.newKeySet();
-  private final Map<String, Set<String>> renewedAt = new ConcurrentHashMap<>();
+  private final Map<String, Set<String>> grantedAt = new ConcurrentHashMap<>();
   private final AtomicBoolean isEnding = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
   private volatile @Nullable Throwable failure;
@@ -141,14 +141,14 @@ final class Load implements AutoCloseable {
     return Set.copyOf(comeBack);
   }
 
-  /** A client's Renew or Rebind was answered. */
-  void renews(Client client) {
-    renewedAt.put(HexFormat.of().formatHex(client.duid()), client.remotes());
+  /** A client's Solicit, Renew or Rebind was answered. */
+  void noteGrant(Client client) {
+    grantedAt.put(HexFormat.of().formatHex(client.duid()), client.remotes());
   }
 
   /** The remote-IDs of each client's last one, by its DUID in hexadecimal. */
-  Map<String, Set<String>> renewedAt() {
-    return Map.copyOf(renewedAt);
+  Map<String, Set<String>> grantedAt() {
+    return Map.copyOf(grantedAt);
   }
 
   void fail(Throwable cause) {

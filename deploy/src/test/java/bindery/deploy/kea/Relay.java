@@ -115,6 +115,7 @@ final class Relay implements Runnable {
     }
     List<WireOption> reply = exchange(client.solicit(++transaction));
     if (!reply.isEmpty()) {
+      load.noteGrant(client);
       show(client, client.take(reply), List.of());
     }
   }
@@ -129,7 +130,7 @@ final class Relay implements Runnable {
     if (!reply.isEmpty()) {
       List<Client.Lease> told = client.take(reply);
       client.settle();
-      load.renews(client);
+      load.noteGrant(client);
       show(client, told, List.of());
     }
   }

@@ -151,7 +151,7 @@ final class Site implements AutoCloseable {
       // The clients of the next load ask for leases anew, whatever they had let go of before.
       boolean isNewest = load == loads.get(loads.size() - 1);
       truth.passOverRelays(isNewest ? load.comeBack() : load.letGo());
-      truth.addRenewals(load.renewedAt());
+      truth.addGrants(load.grantedAt());
     }
     if (skewedFrom > 0) {
       truth.passOverClock(skewSeconds, skewedFrom, skewedTo);

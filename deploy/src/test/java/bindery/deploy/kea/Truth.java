@@ -26,7 +26,7 @@ final class Truth {
 
   private final long at;
   private final Map<String, Lease> leases = new TreeMap<>();
-  private final Map<String, Set<String>> renewedAt = new HashMap<>();
+  private final Map<String, Set<String>> grantedAt = new HashMap<>();
   private boolean isPartial;
 
   /**
@@ -161,19 +161,19 @@ final class Truth {
   }
 
   /**
-   * Adds where clients renewed last, by their own word. Kea can lose that: a client moves and
-   * renews with one of two servers that each serve alone, and once they meet, the other's lease
-   * replaces the renewed one.
+   * Adds where clients were granted leases last, by their own word. Kea can lose that: a client
+   * moves and renews with one of two servers that each serve alone, and once they meet, the other's
+   * lease replaces the renewed one.
    *
    * @param remotes remote-IDs by DUID
    */
-  void addRenewals(Map<String, Set<String>> remotes) {
-    renewedAt.putAll(remotes);
+  void addGrants(Map<String, Set<String>> remotes) {
+    grantedAt.putAll(remotes);
   }
 
-  /** The remote-IDs of the last renewal of a lease's client; Kea's if none is known. */
-  Set<String> renewedAt(Lease lease) {
-    return renewedAt.getOrDefault(lease.client(), lease.remotes());
+  /** The remote-IDs of the last grant to a lease's client; Kea's if none is known. */
+  Set<String> grantedAt(Lease lease) {
+    return grantedAt.getOrDefault(lease.client(), lease.remotes());
   }
 
   /** A server's clock was so many seconds ahead from one instant to another, by the true clock. */
