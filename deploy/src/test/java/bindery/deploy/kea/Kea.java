@@ -33,6 +33,10 @@ final class Kea implements AutoCloseable {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("KEA_PIDFILE_DIR", "/run/kea", "KEA_LOCKFILE_DIR", "none");
 
+  // The clean-up is a child of Kea, and in 2.2 it inherits the lock of the control socket.
+  private static final List<String> CLEAN_UP_IN_THE_WAY =
+      List.of("while the lease file cleanup is in", "cannot lock socket lockfile");
+
   // Newer versions want nobody else to see what is theirs.
   private static final FileAttribute<?> OWN =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---"));
@@ -103,7 +107,7 @@ final class Kea implements AutoCloseable {
 
   private boolean isServing() throws IOException {
     if (!daemon.isAlive()) {
-      if (!daemon.log().contains("while the lease file cleanup is in")) {
+      if (CLEAN_UP_IN_THE_WAY.stream().noneMatch(daemon.log()::contains)) {
         daemon.requireAlive();
       }
       daemon.start();
