@@ -11,6 +11,7 @@ import bindery.store.BindingStore;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -94,6 +95,7 @@ final class BindingStateMachine extends BaseStateMachine {
   private final EngineFiles engineFiles;
   private final boolean logHoldsApplied;
   private final AtomicLong octetsSinceFlush = new AtomicLong();
+  private volatile @Nullable EntryEviction eviction; // set by initialize
   private volatile @Nullable SnapshotInfo told;
   private volatile long flushedNanos = System.nanoTime();
   // The updater's thread alone: the last entry it handed over.
@@ -139,6 +141,7 @@ final class BindingStateMachine extends BaseStateMachine {
             () -> {
               super.initialize(server, group, storage);
               engineFiles.opened(storage);
+              eviction = new EntryEviction(server.getDivision(group));
               AppliedIndex held = store.applied();
               handed = logHoldsApplied ? held.index() - 1 : held.index();
               told = snapshot(TermIndex.valueOf(held.term(), handed));
@@ -198,6 +201,20 @@ final class BindingStateMachine extends BaseStateMachine {
         .build();
   }
 
+  /**
+   * Called for an entry that was not proposed here: when it is appended, and when it is applied.
+   */
+  @Override
+  public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+    eviction().dropTransaction(entry);
+    eviction().count(entry);
+    return super.startTransaction(entry, role);
+  }
+
+  private EntryEviction eviction() {
+    return Objects.requireNonNull(eviction, "the state machine is not initialized");
+  }
+
   /** What the leader keeps of an entry until it applies it. */
   private record Stamped(CommandMessage message, Command command) {}
 
@@ -228,6 +245,7 @@ final class BindingStateMachine extends BaseStateMachine {
       waits.applied(handed);
       if (transaction.getStateMachineContext() != null) {
         prompt.tell(handed); // proposed through this node, which leads
+        eviction().count(entry);
       }
       return CompletableFuture.completedFuture(
           KeptResult.of(

@@ -16,7 +16,9 @@ import org.apache.ratis.util.TimeDuration;
  * the engine's own reads are not used.
  */
 final class RaftSettings {
-  private static final long SEGMENT_BYTES_MAX = 32L << 20;
+  /** Ratis caches and reloads whole segments, and several of them are on the heap at a time. */
+  static final long SEGMENT_BYTES_MAX = 4L << 20;
+
   private static final long SEGMENT_BYTES_MIN = 64L << 10;
   private static final long RETRY_SECONDS = 30;
   private static final int QUICK_TRIES = 300;
@@ -25,7 +27,9 @@ final class RaftSettings {
   // The engine writes so much ahead of the entries at once, and Linux may then write all of it
   // again with each entry that is forced to disk, however small (ext4 since 6.16).
   private static final SizeInBytes FILL_BYTES = SizeInBytes.valueOf(16L << 10);
-  private static final SizeInBytes APPEND_BYTES = SizeInBytes.valueOf(4L << 20);
+  // The limit of one append request, and so of one entry. A follower holds up to eight requests on
+  // its heap while it writes them.
+  private static final SizeInBytes APPEND_BYTES = SizeInBytes.valueOf(1L << 20);
 
   private RaftSettings() {}
 

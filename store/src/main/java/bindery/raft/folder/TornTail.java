@@ -46,7 +46,7 @@ final class TornTail {
 
   /**
    * Cuts off a torn end, on disk for good when it returns; nothing happens to a segment without
-   * one. Holds the segment in memory, 32 MiB and an entry at most.
+   * one. Reads the whole segment into memory.
    *
    * @param entryBytesMax the most octets of an entry
    * @throws IOException if the segment is damaged otherwise, with its name and where, or cannot be
