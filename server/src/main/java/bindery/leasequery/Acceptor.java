@@ -62,15 +62,15 @@ final class Acceptor extends ChannelInitializer<SocketChannel> {
     }
     FrameDecoder frames = new FrameDecoder();
     ConnectionHandler connection =
-        new ConnectionHandler(requestor, parts, access, channel, frames, security);
-    int most = rule.get().maxConnections().orElse(limits.maxConnectionsPerRequestor());
+        new ConnectionHandler(requestor, rule.get(), parts, access, channel, frames, security);
     Connections.Admission admission =
-        parts.connections().add(connection, rule.get(), most, now.lastSlot());
+        parts.connections().add(connection, rule.get(), now.lastSlot());
     if (admission != Connections.Admission.ADMITTED) {
-      turnAway(channel, requestor, admission, most);
+      turnAway(channel, requestor, admission, limits.maxOpen(rule.get()));
       return;
     }
     parts.stats().countAccepted();
+    parts.connections().evictIdle();
     channel
         .config()
         .setRecvByteBufAllocator(
@@ -90,25 +90,25 @@ final class Acceptor extends ChannelInitializer<SocketChannel> {
         parts.stats().count(FrontCount.OVER_CAP);
         notice =
             "event=connections_exhausted limit="
-                + limits.maxConnections()
-                + " option=leasequery.max-connections";
+                + limits.maxOpen()
+                + " option=leasequery.max-waiting";
       }
       case REQUESTOR_FULL -> {
         parts.stats().count(FrontCount.OVER_REQUESTOR_CAP);
         notice =
             "event=requestor_exhausted limit="
                 + most
-                + " option=\"leasequery.max-connections-per-requestor, or max-connections of its"
-                + " entry\"";
+                + " option=\"leasequery.max-waiting, leasequery.max-connections-per-requestor, or"
+                + " max-connections of its entry\"";
       }
       case KEPT_FOR_OTHERS -> {
         parts.stats().count(FrontCount.KEPT_FOR_OTHERS);
         notice =
             "event=last_slot_kept open="
-                + (limits.maxConnections() - 1)
+                + (limits.maxOpen() - limits.waiting().reserved())
                 + " limit="
-                + limits.maxConnections()
-                + " option=leasequery.max-connections";
+                + limits.maxOpen()
+                + " option=leasequery.max-waiting";
       }
       case STOPPING, ADMITTED -> {}
     }

@@ -44,6 +44,11 @@ public record ActiveOptions(
         offer, maxQueries, takesStartTls, Duration.ofMinutes(1), Duration.ofMinutes(2));
   }
 
+  /** Returns how many subscriptions can exist. Each has one connection and one page of memory. */
+  public int maxSubscriptions() {
+    return offer == Offer.NONE ? 0 : maxQueries;
+  }
+
   /** Whether it is offered on a connection. */
   boolean isOffered(boolean isSecure) {
     return offer == Offer.ANY || (offer == Offer.TLS && isSecure);

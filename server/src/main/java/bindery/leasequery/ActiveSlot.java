@@ -27,7 +27,7 @@ final class ActiveSlot {
   private final InetSocketAddress requestor;
   private final FrontParts parts;
   private final Channel channel;
-  private final ActivePump.Owner owner;
+  private final ConnectionHandler owner;
 
   // With the entry that held for the requestor when it began.
   private @Nullable ActivePump pump;
@@ -39,7 +39,7 @@ final class ActiveSlot {
    * @param owner told when the query is over; frees the slot then
    */
   ActiveSlot(
-      InetSocketAddress requestor, FrontParts parts, Channel channel, ActivePump.Owner owner) {
+      InetSocketAddress requestor, FrontParts parts, Channel channel, ConnectionHandler owner) {
     this.requestor = requestor;
     this.parts = parts;
     this.channel = channel;
@@ -68,16 +68,14 @@ final class ActiveSlot {
           new Status(StatusCode.NOT_ALLOWED, "this requestor may not ask by active leasequery");
       return Optional.of(refused(query, status, true));
     }
-    if (!parts.stats().activeBegun(front.options().maxQueries())) {
-      if (parts.notices().admits()) {
-        LOG.warn(
-            "event=active_queries_exhausted limit={} option=leasequery.max-active from={}",
-            front.options().maxQueries(),
-            requestor);
-      }
-      Status status =
-          new Status(StatusCode.QUERY_TERMINATED, "too many active queries; ask again later");
-      return Optional.of(refused(query, status, true));
+    int limit = front.options().maxQueries();
+    if (!parts.stats().activeBegun(limit)) {
+      return Optional.of(overLimit(query, limit, "leasequery.max-active"));
+    }
+    int ownLimit = parts.limits().maxConnections(allowed);
+    if (!parts.connections().subscribe(owner, ownLimit)) {
+      parts.stats().activeEnded();
+      return Optional.of(overLimit(query, ownLimit, "leasequery.max-connections-per-requestor"));
     }
     ActivePump begun =
         new ActivePump(query, allowed.scope(), parts, front, requestor, channel, owner);
@@ -85,6 +83,16 @@ final class ActiveSlot {
     pump = begun;
     begun.start(parts.answers().admit(query));
     return Optional.empty();
+  }
+
+  private Incoming.Refused overLimit(ActiveQuery query, int limit, String option) {
+    if (parts.notices().admits()) {
+      LOG.warn(
+          "event=active_queries_exhausted limit={} option={} from={}", limit, option, requestor);
+    }
+    Status status =
+        new Status(StatusCode.QUERY_TERMINATED, "too many active queries; ask again later");
+    return refused(query, status, true);
   }
 
   private static Incoming.Refused refused(ActiveQuery query, Status status, boolean closes) {

@@ -35,6 +35,9 @@ final class AnswerPump {
 
   /** Who asked for the pump; called on the event loop. */
   interface Owner {
+    /** The read barrier has passed. The owner calls {@link #proceed} when it has a slot. */
+    void admitted(AnswerPump pump);
+
     /** The answer is over and its snapshot released; called once. */
     void ended(AnswerPump pump, boolean closesConnection);
 
@@ -45,6 +48,8 @@ final class AnswerPump {
   private enum Phase {
     /** The read barrier is asked. */
     ADMITTING,
+    /** The connection waits for a slot. */
+    QUEUED,
     /** Pages are filled and written. */
     ANSWERING,
     /** Over. */
@@ -138,9 +143,19 @@ final class AnswerPump {
     }
     if (failure != null) {
       endReason = String.valueOf(FutureFailure.cause(failure).getMessage());
+      submit(); // a refusal is one short message, and needs no slot
+      return;
     }
     point = admitted;
-    submit();
+    phase = Phase.QUEUED;
+    owner.admitted(this);
+  }
+
+  /** Starts the answer to an admitted query, unless it was terminated meanwhile. */
+  void proceed() {
+    if (phase == Phase.QUEUED) {
+      submit();
+    }
   }
 
   /**
@@ -177,7 +192,9 @@ final class AnswerPump {
   /** Ends the answer without another octet: the connection is gone. */
   void abandon() {
     isAbandoned = true;
-    if (phase == Phase.ANSWERING && !isStepping) {
+    if (phase == Phase.QUEUED) {
+      end();
+    } else if (phase == Phase.ANSWERING && !isStepping) {
       submit();
     }
   }

@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,8 +40,12 @@ import org.slf4j.LoggerFactory;
  * that cannot be answered, an answer that failed, the idle time-out - drains the connection: the
  * queries in progress are answered to their end, and {@link Linger} closes it.
  *
- * <p>All of it runs on the connection's event loop, save {@link #roomAgain}, {@link #stop} and
- * {@link #cutOff}.
+ * <p>A query is read and passes its read barrier before the connection has a slot; see {@link
+ * ConnectionSlot}. Only a message above {@value #SMALL_FRAME_BYTES_MAX} bytes needs the slot before
+ * it is read, so that thousands of waiting connections use little memory.
+ *
+ * <p>All of it runs on the connection's event loop, except {@link #roomAgain}, {@link #evict},
+ * {@link #stop} and {@link #cutOff}.
  */
 // What becomes of a write or a close shows as an event of the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -49,6 +55,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
 
   /** Why a connection ends whose requestor was taken from the list. */
   static final String NOT_LISTED = "this requestor is not listed any more";
+
+  /** The largest frame that is read without a slot. Relays' queries have less than half of it. */
+  static final int SMALL_FRAME_BYTES_MAX = 512;
 
   private enum State {
     /** Reading queries and answering them. */
@@ -71,6 +80,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private final EmptyReplies emptyReplies;
   private final Acceptor.Security security;
   private final ActiveSlot active;
+  private final ConnectionSlot slot;
+  private RequestorRule lastRule; // stays when the requestor is removed from the list
 
   // At most maxQueriesPerConnection, by transaction-id.
   private final Map<Integer, AnswerPump> outstanding = new HashMap<>();
@@ -80,6 +91,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private boolean hasReceived;
   private boolean isSecure;
   private boolean isSecuring; // its requestor was told to begin with TLS
+  private boolean isHandshaking;
 
   private boolean hasLeft;
   private volatile @Nullable ChannelHandlerContext context;
@@ -89,11 +101,13 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
    * Of one connection.
    *
    * @param requestor its other end
+   * @param rule the entry that matches the requestor now
    * @param access who may ask what, as it stands whenever it is asked
    * @param security what TLS there is
    */
   ConnectionHandler(
       InetSocketAddress requestor,
+      RequestorRule rule,
       FrontParts parts,
       Supplier<AccessList> access,
       Channel channel,
@@ -107,6 +121,19 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     this.security = security;
     emptyReplies = new EmptyReplies(requestor, parts);
     active = new ActiveSlot(requestor, parts, channel, this);
+    lastRule = rule;
+    slot =
+        new ConnectionSlot(
+            parts.slots(), parts.stats(), channel.eventLoop(), this::ticket, this::resumeReading);
+  }
+
+  private SlotQueue.Ticket ticket(Consumer<SlotQueue.Ticket> onGrant) {
+    lastRule = access.get().find(requestor).orElse(lastRule);
+    return new SlotQueue.Ticket(
+        requestor.getAddress(),
+        AccessList.network(lastRule.from()),
+        parts.limits().maxConnections(lastRule),
+        onGrant);
   }
 
   /** The other end. Any thread. */
@@ -129,10 +156,19 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     SecureConnections tls = security.tls().orElseThrow();
     isSecure = true;
     isSecuring = false;
+    isHandshaking = true;
+    SslHandler handler = tls.handler(channel);
+    handler
+        .handshakeFuture()
+        .addListener(
+            done -> {
+              isHandshaking = false;
+              deadlines.idleBegun();
+              reportActivity();
+            });
     channel
         .pipeline()
-        .addFirst(
-            tls.handler(channel), new SecureInput(requestor, tls, parts.stats(), this::readBytes));
+        .addFirst(handler, new SecureInput(requestor, tls, parts.stats(), this::readBytes));
   }
 
   // Reading.
@@ -159,6 +195,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     deadlines.frameNotAwaited();
     if (state != State.OPEN) {
       return;
+    }
+    if (!isBusy()) {
+      deadlines.waitBegun();
     }
     byte[] message = new byte[frame.readableBytes()];
     frame.readBytes(message);
@@ -227,12 +266,21 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     readMore(reading);
   }
 
+  private void resumeReading() {
+    ChannelHandlerContext open = context;
+    if (open != null && state == State.OPEN) {
+      readMore(open);
+    }
+  }
+
   private void readMore(ChannelHandlerContext reading) {
+    reportActivity();
     if (state == State.OPEN
         && !isInputEnded
         && !isSecuring
         && hasRoom()
-        && reading.channel().isWritable()) {
+        && reading.channel().isWritable()
+        && mayReadFrame()) {
       if (frames.isInFrame()) {
         deadlines.frameAwaited();
       }
@@ -240,6 +288,45 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     } else {
       deadlines.frameNotAwaited();
     }
+  }
+
+  /** A large frame needs the slot, and no other frame is read until its query has ended. */
+  private boolean mayReadFrame() {
+    if (!isInLargeFrame()) {
+      return !slot.isReserved();
+    }
+    if (!isBusy() && !slot.isQueued()) {
+      deadlines.waitBegun();
+    }
+    return slot.reserve();
+  }
+
+  private boolean isInLargeFrame() {
+    return state == State.OPEN && frames.frameSize() > SMALL_FRAME_BYTES_MAX;
+  }
+
+  /** Updates {@link Connections}, and releases the slot of a large message that is done. */
+  private void reportActivity() {
+    boolean isLargeQueryOutstanding = slot.isReserved() && (!outstanding.isEmpty() || held != null);
+    if (!isInLargeFrame() && !isLargeQueryOutstanding) {
+      slot.endReservation();
+    }
+    parts.connections().update(this, activity());
+  }
+
+  private Connections.Activity activity() {
+    if (active.isTaken()) {
+      return Connections.Activity.SUBSCRIBED;
+    }
+    if (isBusy()) {
+      return Connections.Activity.BUSY;
+    }
+    if (state != State.OPEN) {
+      return Connections.Activity.CLOSING;
+    }
+    return isSecuring || isHandshaking || frames.isInFrame()
+        ? Connections.Activity.BUSY
+        : Connections.Activity.IDLE;
   }
 
   @Override
@@ -429,8 +516,15 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   }
 
   @Override
+  public void admitted(AnswerPump pump) {
+    slot.start(pump);
+  }
+
+  @Override
   public void ended(AnswerPump pump, boolean closesConnection) {
     outstanding.remove(pump.transactionId());
+    slot.ended(pump);
+    deadlines.waitBegun();
     taking.ended(pump);
     giveBack();
     boolean isLast = closesConnection || emptyReplies.areTooMany(pump.outcome());
@@ -454,6 +548,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     if (state == State.OPEN) {
       state = State.DRAINING;
     }
+    reportActivity();
     if (isBusy()) {
       return;
     }
@@ -479,6 +574,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
       LOG.debug("event=connection_idle from={}", requestor);
       drain(checked);
     }
+    parts.connections().evictIdle();
+    if (isWaiting() && deadlines.isWaitOverdue(now, parts.limits().waiting().maxWait())) {
+      endWait(checked);
+    }
     if (active.isStalled(now)) {
       reset(checked.channel());
       return;
@@ -499,6 +598,47 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
         }
       }
       pump.rest(); // at every look: so it holds no memory table for much longer than a second
+    }
+  }
+
+  /** Whether other connections keep this one from being answered. */
+  private boolean isWaiting() {
+    // Below the connection limit a held query waits only for its own requestor's answers.
+    return slot.isQueued()
+        || (held != null && outstanding.isEmpty() && parts.connections().isOverLimit());
+  }
+
+  private void endWait(ChannelHandlerContext waited) {
+    long millis = parts.limits().waiting().maxWait().toMillis();
+    parts.stats().count(FrontCount.WAIT_TIMEOUTS);
+    if (parts.notices().admits()) {
+      LOG.warn(
+          "event=connection_wait_timeout from={} waited_ms={} waiting={} option={}",
+          requestor,
+          millis,
+          parts.stats().connectionsWaiting(),
+          slot.isQueued() ? "leasequery.max-connections" : "leasequery.max-queries-per-requestor");
+    }
+    terminate("the server is busy: the query waited " + millis + " ms; try again later");
+    drain(waited);
+  }
+
+  /** Closes this idle connection for others, unless it was used meanwhile. Any thread. */
+  void evict() {
+    ChannelHandlerContext open = context;
+    if (open != null) {
+      open.executor().execute(() -> closeIfIdle(open));
+    }
+  }
+
+  private void closeIfIdle(ChannelHandlerContext open) {
+    if (activity() == Connections.Activity.IDLE
+        && deadlines.isIdleOverdue(System.nanoTime(), parts.limits().waiting().idleGrace())) {
+      parts.stats().count(FrontCount.IDLE_EVICTED);
+      LOG.debug("event=connection_evicted from={}", requestor);
+      drain(open);
+    } else {
+      reportActivity();
     }
   }
 
@@ -540,6 +680,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     if (tick != null) {
       tick.cancel(false);
     }
+    slot.cancel();
     Incoming last = letGo();
     if (last != null) {
       parts.stats().queries().add(QueryAudit.type(last), Outcome.CUT_OFF);
@@ -558,8 +699,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     return last;
   }
 
-  /** Gives the slot back once the last snapshot is released. */
+  /** Stops counting as open once the last query has ended. */
   private void leave() {
+    reportActivity();
     if (!isBusy() && !hasLeft) {
       hasLeft = true;
       parts.connections().remove(this);
@@ -584,6 +726,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
 
   /** Ends all queries with QueryTerminated, the one that is held too. */
   private void terminate(String reason) {
+    slot.cancel();
     Incoming last = letGo();
     if (last != null) {
       parts.shares().force(requestor.getAddress());

@@ -13,13 +13,14 @@ final class Deadlines {
   // Since when an unfinished frame is waited for; 0 if none is.
   private long frameNanos;
   private long idleNanos = System.nanoTime();
+  private long waitNanos = System.nanoTime();
 
   /** How often they are to be looked at: a part of the shortest. */
   static long tickMillis(Duration dataTimeout, LeasequeryLimits limits) {
     long shortest =
         Math.min(
             Math.min(dataTimeout.toMillis(), limits.idleTimeout().toMillis()),
-            limits.maxAnswerTime().toMillis());
+            Math.min(limits.maxAnswerTime().toMillis(), limits.waiting().maxWait().toMillis()));
     return Math.max(TICK_MILLIS_MIN, Math.min(TICK_MILLIS_MAX, shortest / 8));
   }
 
@@ -38,6 +39,16 @@ final class Deadlines {
   /** From now on no query is outstanding. */
   void idleBegun() {
     idleNanos = System.nanoTime();
+  }
+
+  /** Restarts the wait for an answer: a first query has arrived, or an answer has ended. */
+  void waitBegun() {
+    waitNanos = System.nanoTime();
+  }
+
+  /** Returns whether the requestor has waited longer than that for its next answer. */
+  boolean isWaitOverdue(long now, Duration maxWait) {
+    return now - waitNanos > maxWait.toNanos();
   }
 
   /** Whether the rest of a frame has been waited for longer than that (S-06). */

@@ -36,9 +36,21 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     return frame;
   }
 
+  /** Leaves the next read to the handler. Netty would read the rest of a frame by itself. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    discardSomeReadBytes();
+    context.fireChannelReadComplete();
+  }
+
   /** Whether a frame has begun and is not complete. */
   boolean isInFrame() {
     return held > 0;
+  }
+
+  /** Returns the size of the unfinished frame with its prefix, or 2 while that is not known. */
+  int frameSize() {
+    return held + missing;
   }
 
   /** Octets to read before anything more is known: of the size, else of the message; at least 1. */

@@ -12,11 +12,16 @@ public enum FrontCount {
   /** Closed at once. */
   TURNED_AWAY("Connections of requestors not listed."),
   /** Closed at once. */
-  OVER_CAP("Connections closed over the cap."),
+  OVER_CAP("Connections closed because the wait queue was full."),
   /** Closed at once. */
-  OVER_REQUESTOR_CAP("Connections closed over the cap of their requestor."),
+  OVER_REQUESTOR_CAP(
+      "Connections closed because their address had used its share of the wait queue."),
   /** Closed at once. */
-  KEPT_FOR_OTHERS("Connections closed since the last slot is another requestor's."),
+  KEPT_FOR_OTHERS("Connections closed because the rest of the wait queue is reserved for others."),
+  /** Their queries got QueryTerminated. */
+  WAIT_TIMEOUTS("Connections closed because they waited longer than max-wait."),
+  /** The longest-idle ones first (RFC 5460 7.4). */
+  IDLE_EVICTED("Idle connections closed because more than max-connections were open."),
   /** Each connection once. */
   GUESSED("Connections closed after too many empty replies in a row."),
   /** A frame or an answer made too little way. */

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param answers makes them
  * @param scans reads the store for them
  * @param stats counts
- * @param connections those that have a slot
+ * @param connections the open connections
+ * @param slots decides which of them are answered
  * @param shares what each requestor has in work
  * @param notices keeps requestors from filling the log
  * @param active what active leasequery has; empty if it is not offered
@@ -22,10 +23,11 @@ record FrontParts(
     ScanThreads scans,
     LeasequeryStats stats,
     Connections connections,
+    SlotQueue slots,
     RequestorQueries shares,
     LineLimit notices,
     Optional<ActiveFront> active) {
-  /** Without active leasequery. */
+  /** Creates the parts without active leasequery and without a reserved slot. */
   FrontParts(
       LeasequeryLimits limits,
       Answers answers,
@@ -34,6 +36,15 @@ record FrontParts(
       Connections connections,
       RequestorQueries shares,
       LineLimit notices) {
-    this(limits, answers, scans, stats, connections, shares, notices, Optional.empty());
+    this(
+        limits,
+        answers,
+        scans,
+        stats,
+        connections,
+        new SlotQueue(limits.maxConnections(), Connections.KeptFor.NOBODY, stats),
+        shares,
+        notices,
+        Optional.empty());
   }
 }

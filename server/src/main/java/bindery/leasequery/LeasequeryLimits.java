@@ -6,8 +6,7 @@ import java.time.Duration;
 /**
  * What bounds the leasequery front: connections, queries, time and memory.
  *
- * @param maxConnections accepted and open at once, 1..100,000; over it the newcomer is closed
- *     (S-03)
+ * @param maxConnections connections that are answered at once, 1..100,000; others wait (S-03)
  * @param maxConnectionsPerRequestor of them from one address
  * @param maxQueriesPerConnection worked on at once, 1..1,024; further ones stay unread in the
  *     socket (S-82)
@@ -26,6 +25,7 @@ import java.time.Duration;
  *     more
  * @param maxAnswerTime within which an answer must end, since until then it pins a snapshot and
  *     with it old rows on disk; 10 ms or more
+ * @param waiting limits the connections beyond {@code maxConnections}
  */
 public record LeasequeryLimits(
     int maxConnections,
@@ -37,7 +37,8 @@ public record LeasequeryLimits(
     int leastProgressBytes,
     Duration dataTimeout,
     Duration idleTimeout,
-    Duration maxAnswerTime) {
+    Duration maxAnswerTime,
+    WaitLimits waiting) {
   /** The pages that an answer holds at most, filled and not yet taken whole by the socket. */
   static final int PAGES_PER_ANSWER = 3;
 
@@ -84,6 +85,21 @@ public record LeasequeryLimits(
         outputBytes,
         maxQueriesPerConnection * OUTPUT_BYTES_PER_QUERY_MIN,
         1 << 30);
+  }
+
+  /** Returns how many connections may be open, not counting active leasequery subscriptions. */
+  public int maxOpen() {
+    return maxConnections + waiting.maxWaiting();
+  }
+
+  /** Returns how many of them one address of that entry may have. */
+  int maxOpen(RequestorRule rule) {
+    return maxConnections(rule) + waiting.maxWaitingPerAddress();
+  }
+
+  /** Returns how many slots one address of that entry may hold, and how many subscriptions. */
+  int maxConnections(RequestorRule rule) {
+    return rule.maxConnections().orElse(maxConnectionsPerRequestor);
   }
 
   /** Octets of one page; an answer holds {@value #PAGES_PER_ANSWER} of them at most. */

@@ -66,6 +66,10 @@ public final class LeasequeryMetrics {
     own.gauge("queries_held", "Queries waiting for others of theirs.", stats::queriesHeld);
     own.gauge("output_bytes", "Octets of answers in memory now.", stats::outputBytes);
     own.gauge("connections_open", "Connections open now.", stats::connections);
+    own.gauge("connections_waiting", "Connections waiting for a slot.", stats::connectionsWaiting);
+    own.gauge("slots_used", "Connections being answered, of max-connections.", stats::slotsUsed);
+    own.timings(
+        "slot_wait_seconds", "Time that a connection waited for a slot.", stats.slotWaits());
     own.gauge("active_open", "Active queries answered now.", stats::activeQueries);
     own.gauge("answers_open", "Answers in progress now.", stats::answersInProgress);
     own.timings(

@@ -88,6 +88,7 @@ public record LeasequeryOptions(
   /** The octets of answers that may be in memory at once. */
   public long answerBytesMax() {
     long answers = (long) limits.maxConnections() * limits.maxQueriesPerConnection();
-    return (answers * LeasequeryLimits.PAGES_PER_ANSWER + scanThreads) * limits.pageBytes();
+    long pages = answers * LeasequeryLimits.PAGES_PER_ANSWER + active.maxSubscriptions();
+    return (pages + scanThreads) * limits.pageBytes();
   }
 }

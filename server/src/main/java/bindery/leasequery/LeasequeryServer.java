@@ -52,7 +52,7 @@ public final class LeasequeryServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeasequeryServer.class);
 
   private static final int LOOPS = 2;
-  private static final int BACKLOG = 128;
+  private static final int BACKLOG_MIN = 128;
   // How long a stopping node waits for requestors to take their last messages.
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
   // What lies in the kernel stands between a slow requestor and the end of its answer. Left to
@@ -105,11 +105,12 @@ public final class LeasequeryServer implements AutoCloseable {
     this.options = options;
     access = new AccessList(options.requestors());
     LeasequeryLimits limits = options.limits();
-    connections = new Connections(limits.maxConnections());
+    connections = new Connections(limits);
     scans =
         new ScanThreads(
             options.scanThreads(),
-            limits.maxConnections() * limits.maxQueriesPerConnection()
+            limits.maxOpen() * limits.maxQueriesPerConnection()
+                + options.active().maxSubscriptions()
                 + options.datagrams().map(DatagramOptions::maxQueries).orElse(0)
                 + STEPS_SPARE,
             limits.pageBytes(),
@@ -151,6 +152,7 @@ public final class LeasequeryServer implements AutoCloseable {
             scans,
             stats,
             connections,
+            new SlotQueue(limits.maxConnections(), access.lastSlot(), stats),
             new RequestorQueries(stats),
             notices,
             active);
@@ -279,7 +281,9 @@ public final class LeasequeryServer implements AutoCloseable {
     return new ServerBootstrap()
         .group(loops)
         .channel(NioServerSocketChannel.class)
-        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+        // A SYN that finds the backlog full is repeated only after a second. Linux caps the value
+        // at net.core.somaxconn.
+        .option(ChannelOption.SO_BACKLOG, Math.max(BACKLOG_MIN, options.limits().maxOpen()))
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childOption(ChannelOption.AUTO_READ, false)
@@ -316,6 +320,11 @@ public final class LeasequeryServer implements AutoCloseable {
     parts
         .shares()
         .limitsChanged(address -> RequestorQueries.most(next.find(address), options.limits()));
+    parts
+        .slots()
+        .limitsChanged(
+            next.lastSlot(),
+            address -> next.find(address).map(options.limits()::maxConnections).orElse(0));
     LOG.info("event=requestors_changed entries={}", rules.size());
     warnIfLoopbackOnly();
   }
@@ -336,12 +345,13 @@ public final class LeasequeryServer implements AutoCloseable {
   private void announce() {
     LeasequeryLimits limits = options.limits();
     LOG.info(
-        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={}",
+        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={} waiting={}",
         addresses(),
         limits.maxConnections(),
         limits.maxQueriesPerConnection(),
         limits.pageBytes(),
-        options.answerBytesMax());
+        options.answerBytesMax(),
+        limits.waiting().maxWaiting());
     options.datagrams().ifPresent(this::announce);
   }
 

@@ -21,6 +21,8 @@ public final class LeasequeryStats {
   private final AtomicInteger held = new AtomicInteger();
   private final AtomicLong outputBytes = new AtomicLong();
   private final AtomicInteger connections = new AtomicInteger();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger slots = new AtomicInteger();
   // As many as connections times queries may be.
   private final Set<AnswerPump> answers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger snapshots = new AtomicInteger();
@@ -28,6 +30,7 @@ public final class LeasequeryStats {
 
   private final Timings firstOctets = new Timings();
   private final Timings answered = new Timings();
+  private final Timings slotWaits = new Timings();
 
   LeasequeryStats() {
     for (FrontCount what : FrontCount.values()) {
@@ -67,6 +70,14 @@ public final class LeasequeryStats {
 
   void countClosed() {
     connections.decrementAndGet();
+  }
+
+  void waitingChanged(int delta) {
+    waiting.addAndGet(delta);
+  }
+
+  void slotsChanged(int delta) {
+    slots.addAndGet(delta);
   }
 
   void queryHeld() {
@@ -139,6 +150,21 @@ public final class LeasequeryStats {
   /** Connections open now, those whose last snapshot is not yet released included. */
   public int connections() {
     return connections.get();
+  }
+
+  /** Returns how many connections wait for a slot now. */
+  public int connectionsWaiting() {
+    return waiting.get();
+  }
+
+  /** Returns how many connections hold a slot now. */
+  public int slotsUsed() {
+    return slots.get();
+  }
+
+  /** Returns how long connections waited for the slots that they got, including zero waits. */
+  public Timings slotWaits() {
+    return slotWaits;
   }
 
   /** Takes a place for an active query, if fewer than so many are answered. */

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  *
  * @param from whom it stands for: {@code 2001:db8::/32}, {@code 192.0.2.0/24}, or an address alone
  * @param scope what they may ask and be told
- * @param maxConnections open at once from one address; empty for the limit of all
+ * @param maxConnections answered at once for one address; empty for the general limit
  * @param maxQueries worked on at once for one address; empty for the limit of all
  * @param dataTimeout in place of {@link LeasequeryLimits#dataTimeout}; empty for that
  * @param mayFollow whether they may ask by active leasequery, where that is offered

@@ -2,7 +2,7 @@ package bindery.leasequery;
 
 import bindery.model.LineLimit;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +14,9 @@ import org.slf4j.LoggerFactory;
  * The threads that read the store for answers, so that no event loop ever waits for a disk.
  *
  * <p>First come, first served, and one page a turn while others wait: so answers take turns, over
- * the queries of a connection and over connections. A query that has a slot has at most one step
- * queued, be it on the way to its answer or of it, so that a queue as long as there are slots takes
- * them all. What has given its slot back early may still have one: a full queue refuses, and
- * whoever is refused comes again or says so.
+ * the queries of a connection and over connections. A query has at most one step queued, so the
+ * queue is sized for the queries of all open connections. A query that was terminated early may
+ * still have a step there. A full queue rejects a step, and the caller retries or reports it.
  *
  * <p>Any thread.
  */
@@ -46,7 +45,7 @@ final class ScanThreads implements AutoCloseable {
             count,
             0,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(stepsMax),
+            new LinkedBlockingQueue<>(stepsMax),
             task -> {
               Thread thread = new Thread(task, "leasequery-scan-" + number.incrementAndGet());
               thread.setDaemon(true);

@@ -34,11 +34,33 @@ final class AnswerMemory {
     return limits.pagesBytesMax() > direct ? Optional.of(text(direct, limits)) : Optional.empty();
   }
 
-  /** The same where they fit, and leave too little room for all else; empty if they leave it. */
-  static Optional<String> tightness(long direct, LeasequeryLimits limits) {
-    return excess(direct, limits).isEmpty() && limits.pagesBytesMax() * ROOM > direct
-        ? Optional.of(text(direct, limits))
-        : Optional.empty();
+  /**
+   * Returns a warning if the answers fit but leave too little memory for everything else.
+   *
+   * @param subscriptions how many active leasequery subscriptions can exist; each holds one page
+   */
+  static Optional<String> tightness(long direct, LeasequeryLimits limits, int subscriptions) {
+    if (excess(direct, limits).isPresent()) {
+      return Optional.empty();
+    }
+    if (limits.pagesBytesMax() * ROOM > direct) {
+      return Optional.of(text(direct, limits));
+    }
+    long all = limits.pagesBytesMax() + (long) subscriptions * limits.pageBytes();
+    if (all * ROOM <= direct) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "leasequery.max-active: "
+            + subscriptions
+            + " subscriptions and the bulk queries may hold "
+            + mebibytes(all)
+            + " MiB of answers, and this process has "
+            + (direct >> 20)
+            + " MiB of direct memory (expected twice what the answers take: lower the option, or"
+            + " set BINDERY_JAVA_OPTS=-XX:MaxDirectMemorySize="
+            + mebibytes(all * ROOM)
+            + "m)");
   }
 
   private static String text(long direct, LeasequeryLimits limits) {

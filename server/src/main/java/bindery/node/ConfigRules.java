@@ -4,6 +4,7 @@ import bindery.leasequery.ActiveOptions;
 import bindery.leasequery.DatagramOptions;
 import bindery.leasequery.LeasequeryLimits;
 import bindery.leasequery.RequestorRule;
+import bindery.leasequery.WaitLimits;
 import bindery.model.ListenAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -63,7 +64,11 @@ final class ConfigRules {
         octets(values.get(LeasequerySettings.LEAST_PROGRESS)),
         values.get(LeasequerySettings.DATA_TIMEOUT),
         values.get(LeasequerySettings.IDLE_TIMEOUT),
-        values.get(LeasequerySettings.MAX_ANSWER_TIME));
+        values.get(LeasequerySettings.MAX_ANSWER_TIME),
+        new WaitLimits(
+            values.get(LeasequerySettings.MAX_WAITING),
+            values.get(LeasequerySettings.MAX_WAIT),
+            WaitLimits.IDLE_GRACE));
   }
 
   /** Active leasequery, if it is offered. */

@@ -3,6 +3,7 @@ package bindery.node;
 import bindery.leasequery.ActiveOptions;
 import bindery.leasequery.LeasequeryLimits;
 import bindery.leasequery.RequestorRule;
+import bindery.leasequery.WaitLimits;
 import bindery.wire.QueryType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -139,19 +140,40 @@ final class LeasequerySettings {
           "leasequery.max-connections",
           SettingType.LIMIT,
           "10",
-          "BULK_LQ_MAX_CONNS: connections at one time; one more is closed at once. The last is kept"
-              + " for an entry among the requestors that has none, if several are listed; for an"
-              + " address that has none, if one prefix is. Size it as relays times the connections"
-              + " each may open, and one: some open one for each interface.");
+          "BULK_LQ_MAX_CONNS: how many connections are answered at one time. Further ones wait for"
+              + " a slot; see max-waiting. A connection holds its slot only while an answer is"
+              + " sent. If several requestors are listed, the last slot is reserved for an entry"
+              + " that has none; if one prefix is listed, for an address that has none. Raise it"
+              + " if relays read their answers slowly.");
 
   static final Setting<Integer> MAX_CONNECTIONS_PER_REQUESTOR =
       Setting.of(
           "leasequery.max-connections-per-requestor",
           SettingType.LIMIT,
           "10",
-          "Connections at one time from one address; one more is closed at once. This and every"
-              + " limit of a requestor counts addresses one by one: a host of a listed prefix that"
-              + " has many of them has as many shares.");
+          "How many connections of one address are answered at one time; further ones wait. The"
+              + " address may also have this many active leasequery subscriptions. All requestor"
+              + " limits count each address separately, also within a listed prefix.");
+
+  static final Setting<Integer> MAX_WAITING =
+      Setting.of(
+          "leasequery.max-waiting",
+          SettingType.count(0, LeasequeryLimits.COUNT_MAX),
+          "2000",
+          "How many connections may be open beyond max-connections; one more is closed at once. One"
+              + " address may use a quarter of them. While more than max-connections are open, the"
+              + " longest-idle ones are closed after "
+              + WaitLimits.IDLE_GRACE.toSeconds()
+              + "s without a query. Set it above the number of connections that all relays open"
+              + " together. 0: no connection waits.");
+
+  static final Setting<Duration> MAX_WAIT =
+      Setting.of(
+          "leasequery.max-wait",
+          SettingType.PATIENCE,
+          "8s",
+          "How long a query waits for a slot, counted from its arrival. It then gets"
+              + " QueryTerminated. Keep it below the timeout of the relays, which is often 10s.");
 
   static final Setting<Integer> MAX_QUERIES =
       Setting.of(
@@ -183,8 +205,8 @@ final class LeasequerySettings {
           SettingType.choice(ActiveOptions.Offer.class),
           "none",
           "Active leasequery (RFC 7653): a requestor stays connected and is told of each change."
-              + " none: nobody. tls: who asks over TLS. any: everybody who may ask. Each takes one"
-              + " of max-connections.");
+              + " none: nobody. tls: who asks over TLS. any: everybody who may ask. Subscriptions"
+              + " count against max-active, not against max-connections.");
 
   static final Setting<Integer> MAX_ACTIVE =
       Setting.of(
@@ -244,6 +266,8 @@ final class LeasequerySettings {
           OUTPUT_MEMORY,
           MAX_CONNECTIONS,
           MAX_CONNECTIONS_PER_REQUESTOR,
+          MAX_WAITING,
+          MAX_WAIT,
           MAX_QUERIES,
           MAX_QUERIES_PER_REQUESTOR,
           MAX_EMPTY_REPLIES,

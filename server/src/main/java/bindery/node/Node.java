@@ -136,7 +136,10 @@ final class Node implements AutoCloseable {
         config.seat().node(),
         config.seat().data());
     OpenFiles.check(config);
-    AnswerMemory.tightness(AnswerMemory.direct(), config.leasequery().limits())
+    AnswerMemory.tightness(
+            AnswerMemory.direct(),
+            config.leasequery().limits(),
+            config.leasequery().active().maxSubscriptions())
         .ifPresent(text -> LOG.warn("event=answer_memory_tight {}", text));
     add(MemoryWatch.start(this::fail));
     Optional<NodeTls> secured = startTls();

@@ -26,9 +26,14 @@ final class OpenFiles {
   static void check(NodeConfig config) {
     // Java has raised it as far as it may be: what it tells is the hard one.
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      shortage(system.getMaxFileDescriptorCount(), config.leasequery().limits().maxConnections())
+      shortage(system.getMaxFileDescriptorCount(), leasequeryConnections(config))
           .ifPresent(text -> LOG.warn("event=open_files_few {}", text));
     }
+  }
+
+  /** Returns how many leasequery connections may be open, waiting ones and subscriptions too. */
+  static int leasequeryConnections(NodeConfig config) {
+    return config.leasequery().limits().maxOpen() + config.leasequery().active().maxSubscriptions();
   }
 
   /**

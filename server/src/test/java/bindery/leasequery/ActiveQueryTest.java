@@ -398,6 +398,29 @@ final class ActiveQueryTest {
     follow("").close();
   }
 
+  //
+  @Test
+  void subscriptions_useNoSlotOfBulkQueries_andHaveALimitPerAddress() throws IOException {
+    front.requestors = List.of(RequestorRule.of("127.0.0.1"));
+    front.maxConnections = 1;
+    front.maxConnectionsPerRequestor = 2;
+    front.waiting = WaitLimits.NONE;
+    front.start();
+    try (RawRequestor first = follow("");
+        RawRequestor second = follow("");
+        RawRequestor third = front.connect()) {
+      assertThat(third.send(RawRequestor.query(1, 4, LINK, "")).answer()).hasSize(2);
+      await().until(() -> front.stats().answersInProgress() == 0);
+      assertThat(third.send(active(8, "")).readAll())
+          .singleElement()
+          .satisfies(m -> assertThat(m.statusText()).contains("too many active queries"));
+
+      store.feed(told(2, RELAY).addLeases(address("2001:db8:a::2", 3_600, 7_200)));
+      assertThat(first.read().has(45)).isTrue();
+      assertThat(second.read().has(45)).isTrue();
+    }
+  }
+
   @Test
   void requestor_whoseEntryForbidsIt_isRefused() throws IOException {
     front.requestors =

@@ -60,14 +60,15 @@ final class ConnectionHandlerTest {
     assertThat(answers.findServerId()).isPresent();
     Duration hour = Duration.ofHours(1);
     LeasequeryLimits limits =
-        new LeasequeryLimits(10, 10, 1, 16, 0, 1 << 20, 1, Duration.ofMillis(300), hour, hour);
+        new LeasequeryLimits(
+            10, 10, 1, 16, 0, 1 << 20, 1, Duration.ofMillis(300), hour, hour, WaitLimits.NONE);
     parts =
         new FrontParts(
             limits,
             answers,
             scans,
             stats,
-            new Connections(10),
+            new Connections(limits),
             new RequestorQueries(stats),
             notices);
   }
@@ -89,6 +90,7 @@ final class ConnectionHandlerTest {
             frames,
             new ConnectionHandler(
                 requestor,
+                access.find(requestor).orElseThrow(),
                 parts,
                 () -> access,
                 channel,

@@ -184,9 +184,10 @@ final class ConnectionTest {
     }
   }
 
-  // S-03, T-24: over the cap the newcomer is closed, the others are served; a freed slot is taken.
+  // S-03, T-24: without a wait queue, the eleventh connection is closed until another one ends.
   @Test
   void connections_overTheCap_newcomerIsClosed() throws IOException {
+    front.waiting = WaitLimits.NONE;
     front.requestors = List.of(RequestorRule.of("127.0.0.1"));
     front.start();
     List<RawRequestor> ten = new ArrayList<>();

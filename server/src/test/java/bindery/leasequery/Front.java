@@ -27,6 +27,7 @@ final class Front implements AutoCloseable {
   Duration maxAnswerTime = Duration.ofMinutes(10);
   int maxConnections = 10;
   int maxConnectionsPerRequestor = 10;
+  WaitLimits waiting = new WaitLimits(2_000, Duration.ofMinutes(1), WaitLimits.IDLE_GRACE);
   int maxQueries = 4;
   int maxQueriesPerRequestor = 16;
   int maxEmptyReplies;
@@ -68,7 +69,8 @@ final class Front implements AutoCloseable {
             leastProgressBytes,
             dataTimeout,
             idleTimeout,
-            maxAnswerTime),
+            maxAnswerTime,
+            waiting),
         2,
         requestors,
         sensitive,

@@ -10,13 +10,20 @@ final class LeasequeryLimitsTest {
   @Test
   void limits_outOfRange_areRefusedByName() {
     Duration second = Duration.ofSeconds(1);
-    assertThatThrownBy(() -> new LeasequeryLimits(10, 10, 4, 16, 0, 100, 1, second, second, second))
+    assertThatThrownBy(
+            () ->
+                new LeasequeryLimits(
+                    10, 10, 4, 16, 0, 100, 1, second, second, second, WaitLimits.NONE))
         .hasMessageContaining("output-memory of 100");
     assertThatThrownBy(
-            () -> new LeasequeryLimits(10, 0, 4, 16, 0, 1 << 20, 1, second, second, second))
+            () ->
+                new LeasequeryLimits(
+                    10, 0, 4, 16, 0, 1 << 20, 1, second, second, second, WaitLimits.NONE))
         .hasMessageContaining("max-connections-per-requestor of 0");
     assertThat(
-            new LeasequeryLimits(10, 10, 4, 16, 0, 1 << 20, 1, second, second, second).pageBytes())
+            new LeasequeryLimits(
+                    10, 10, 4, 16, 0, 1 << 20, 1, second, second, second, WaitLimits.NONE)
+                .pageBytes())
         .isEqualTo((1 << 20) / 4 / LeasequeryLimits.PAGES_PER_ANSWER);
   }
 }

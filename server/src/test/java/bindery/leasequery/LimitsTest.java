@@ -81,6 +81,7 @@ final class LimitsTest {
   @Test
   void connectionsOfOneRequestor_overItsLimit_newcomerIsClosedAndOthersAreNot() throws IOException {
     front.maxConnectionsPerRequestor = 2;
+    front.waiting = WaitLimits.NONE;
     front.start();
     try (RawRequestor one = connected(1);
         RawRequestor two = connected(2);
@@ -97,6 +98,7 @@ final class LimitsTest {
   @Test
   void lastSlot_isKeptForARequestorThatHasNone() throws IOException {
     front.maxConnections = 2;
+    front.waiting = WaitLimits.NONE;
     front.start();
     try (RawRequestor one = connected(1);
         RawRequestor two = front.connect()) {
@@ -115,6 +117,7 @@ final class LimitsTest {
   void lastSlot_isKeptForAnEntryThatHasNone() throws IOException {
     front.requestors = List.of(RequestorRule.of("127.0.0.0/24"), RequestorRule.of("127.0.1.1"));
     front.maxConnections = 3;
+    front.waiting = WaitLimits.NONE;
     front.start();
     try (RawRequestor one = connected(1);
         RawRequestor two = front.connectFrom("127.0.0.2")) {
@@ -135,6 +138,7 @@ final class LimitsTest {
   void lastSlot_ifNobodyIsListed_isThisHostsOwn() throws IOException {
     front.requestors = List.of();
     front.maxConnections = 2;
+    front.waiting = WaitLimits.NONE;
     front.start();
     try (RawRequestor one = connected(1);
         RawRequestor two = front.connect()) {
@@ -148,6 +152,7 @@ final class LimitsTest {
   void lastSlot_ifThereIsOneRequestorAlone_isItsOwn() throws IOException {
     front.requestors = List.of(RequestorRule.of("127.0.0.1"));
     front.maxConnections = 2;
+    front.waiting = WaitLimits.NONE;
     front.start();
     try (RawRequestor one = front.connect();
         RawRequestor two = front.connect()) {
@@ -244,6 +249,7 @@ final class LimitsTest {
   void queryNotYetAdmitted_whenItsConnectionIsReset_keepsItsSlotUntilItIs() throws IOException {
     front.requestors = List.of(RequestorRule.of("127.0.0.1"));
     front.maxConnections = 1;
+    front.waiting = WaitLimits.NONE;
     AtomicInteger barriers = new AtomicInteger();
     front.barrier =
         () -> {

@@ -182,6 +182,11 @@ final class ScanThreadsTest {
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
     @Override
+    public void admitted(AnswerPump pump) {
+      pump.proceed();
+    }
+
+    @Override
     public void ended(AnswerPump pump, boolean closesConnection) {
       outcome.complete(pump.outcome());
     }
@@ -261,13 +266,15 @@ final class ScanThreadsTest {
   void datagram_whileFull_isDroppedAndIsInWorkNoMore() throws Exception {
     fill();
     Duration second = Duration.ofSeconds(1);
+    LeasequeryLimits limits =
+        new LeasequeryLimits(10, 10, 1, 16, 0, 1 << 20, 1, second, second, second, WaitLimits.NONE);
     FrontParts parts =
         new FrontParts(
-            new LeasequeryLimits(10, 10, 1, 16, 0, 1 << 20, 1, second, second, second),
+            limits,
             answers,
             scans,
             stats,
-            new Connections(10),
+            new Connections(limits),
             new RequestorQueries(stats),
             notices);
     AccessList access = new AccessList(List.of());

@@ -121,6 +121,24 @@ final class SecureTest {
         .hasSize(CLIENTS);
   }
 
+  @Test
+  void connectionOverTheLimit_waitsForASlotOfThePlainListener() throws Exception {
+    List<RawRequestor> holders = new ArrayList<>();
+    for (int i = 0; i < front.maxConnections - 1; i++) { // the last slot is reserved for ::1
+      holders.add(front.connect().send("ffff")); // a large message needs a slot while it is read
+    }
+    await().until(() -> front.stats().slotsUsed() == holders.size());
+    try (RawRequestor waiting = connect(edge.client("edge-7", Role.VIEWER))) {
+      waiting.send(byLink(1));
+      await().until(() -> front.stats().connectionsWaiting() == 1);
+      for (RawRequestor holder : holders) {
+        holder.close();
+      }
+
+      assertComplete(waiting.answer(), 1);
+    }
+  }
+
   // Far more than are worked on at once, in one record: they wait decrypted, and none is lost.
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})

@@ -3,6 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.WaitLimits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -15,7 +16,8 @@ final class AnswerMemoryTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private static LeasequeryLimits limits(int connections, int outputBytes) {
-    return new LeasequeryLimits(connections, 10, 4, 16, 0, outputBytes, 1, SECOND, SECOND, SECOND);
+    return new LeasequeryLimits(
+        connections, 10, 4, 16, 0, outputBytes, 1, SECOND, SECOND, SECOND, WaitLimits.NONE);
   }
 
   @Test
@@ -28,16 +30,23 @@ final class AnswerMemoryTest {
             "512 MiB of direct memory",
             "-XX:MaxDirectMemorySize=2000m");
     assertThat(AnswerMemory.excess(2_000L << 20, limits(1_000, 1 << 20))).isEmpty();
-    assertThat(AnswerMemory.tightness(2_000L << 20, limits(1_000, 1 << 20))).isEmpty();
+    assertThat(AnswerMemory.tightness(2_000L << 20, limits(1_000, 1 << 20), 0)).isEmpty();
   }
 
   @Test
   void answersThatLeaveLittleRoom_areAWarning() {
     assertThat(AnswerMemory.excess(DIRECT, limits(300, 1 << 20))).isEmpty();
-    assertThat(AnswerMemory.tightness(DIRECT, limits(300, 1 << 20))).isPresent();
-    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 20))).isEmpty();
+    assertThat(AnswerMemory.tightness(DIRECT, limits(300, 1 << 20), 0)).isPresent();
+    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 20), 0)).isEmpty();
     // Pages have a largest size: what is allowed beyond it is never taken.
-    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 30))).isEmpty();
+    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 30), 0)).isEmpty();
+  }
+
+  @Test
+  void subscriptions_thatLeaveLittleMemory_areAWarning() {
+    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 20), 1_000)).isEmpty();
+    assertThat(AnswerMemory.tightness(DIRECT, limits(10, 1 << 20), 6_000).orElseThrow())
+        .contains("leasequery.max-active: 6000 subscriptions", "510 MiB", "Size=1020m");
   }
 
   @Test

@@ -160,7 +160,7 @@ final class NodeConfigTest {
   @Test
   void load_limitsAtTheirEnds_areTaken() throws Exception {
     for (String key :
-        List.of("data-timeout", "idle-timeout", "max-answer-time", "barrier-timeout")) {
+        List.of("data-timeout", "idle-timeout", "max-answer-time", "barrier-timeout", "max-wait")) {
       for (String value : List.of("10ms", "1d")) {
         var unused = NodeConfig.load(Map.of("leasequery." + key, value), Map.of(), null);
       }
@@ -169,6 +169,7 @@ final class NodeConfigTest {
         List.of(
             "max-connections",
             "max-connections-per-requestor",
+            "max-waiting",
             "max-queries-per-requestor",
             "udp-max-queries",
             "udp-max-queries-per-requestor",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,12 @@ final class OpenFilesTest {
         .contains("may have 1024 files open", "LimitNOFILE", "ulimit -Hn");
     assertThat(OpenFiles.shortage(65_536, few)).isEmpty();
     assertThat(OpenFiles.shortage(65_536, 65_536)).isPresent();
+  }
+
+  @Test
+  void leasequeryConnections_includeWaitingOnesAndSubscriptions() throws Exception {
+    NodeConfig config = NodeConfig.load(Map.of("leasequery.active", "any"), Map.of(), null);
+    assertThat(OpenFiles.leasequeryConnections(config)).isEqualTo(10 + 2_000 + 100);
   }
 
   @Test
