@@ -18,7 +18,7 @@ final class Duties {
     MemberExchange exchange = members.exchange();
     Proposals proposals = parts.proposing().proposals();
 
-    StepDown stepDown = new StepDown(parts.changes().handOver());
+    StepDown stepDown = new StepDown(parts.changes().handOver(), engine);
     StandstillWatch standstill = new StandstillWatch(exchange::heard, options.timing().election());
     OwnMembership membership =
         new OwnMembership(
@@ -56,7 +56,8 @@ final class Duties {
             barrier,
             () -> clock.look(members.clocks(), engine.isLeaderReady()),
             new OwnStandstill(standstill, membership, members.peers(), rows, parts.fatal()),
-            new MemberStandstill(standstill, engine, members.peers(), stepDown));
+            new MemberStandstill(standstill, engine, members.peers(), stepDown),
+            new PartitionTask(engine, members, stepDown));
     List<Duty> eachBeat =
         List.of(
             membership::follow,

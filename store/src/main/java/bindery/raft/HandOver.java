@@ -37,7 +37,8 @@ final class HandOver {
 
   /** Picks the successor from what the other voters have just answered. */
   private interface Choice {
-    String of(Map<String, MemberExchange.Heard> answered) throws ChangeRefusedException;
+    String of(Map<String, MemberExchange.Heard> answered, long committed)
+        throws ChangeRefusedException;
   }
 
   /**
@@ -69,7 +70,11 @@ final class HandOver {
     }
     try {
       var unused =
-          begin(answered -> wanted.isEmpty() ? best(answered, Set.of(), 1) : fit(answered, wanted))
+          begin(
+                  (answered, committed) ->
+                      wanted.isEmpty()
+                          ? best(answered, committed, Set.of(), 1)
+                          : fit(answered, committed, wanted))
               .get(most().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       if (FutureFailure.cause(e) instanceof ChangeRefusedException refused) {
@@ -88,7 +93,7 @@ final class HandOver {
    *     otherwise if it does not take over
    */
   CompletableFuture<String> toBest(Set<String> except, int fitMin) {
-    return begin(answered -> best(answered, except, fitMin));
+    return begin((answered, committed) -> best(answered, committed, except, fitMin));
   }
 
   /**
@@ -120,13 +125,16 @@ final class HandOver {
       return CompletableFuture.failedFuture(
           new ChangeRefusedException("another member is taking over already: ask again"));
     }
+    // Read before the voters reply. The log continues to grow while a silent voter is awaited, so
+    // a later index would make the others appear to be behind.
+    long committed = engine.log().getLastCommittedIndex();
     underWay =
         exchange
             .ask(otherVoters(), ANSWER_MAX)
             .thenCompose(
                 answered -> {
                   try {
-                    return transfers.make(choice.of(answered), takeMax);
+                    return transfers.make(choice.of(answered, committed), takeMax);
                   } catch (ChangeRefusedException e) {
                     return CompletableFuture.failedFuture(e);
                   }
@@ -134,24 +142,25 @@ final class HandOver {
     return underWay;
   }
 
-  private String fit(Map<String, MemberExchange.Heard> answered, String wanted)
+  private String fit(Map<String, MemberExchange.Heard> answered, long committed, String wanted)
       throws ChangeRefusedException {
     MemberExchange.Heard heard = answered.get(wanted);
-    if (heard == null || !heard.isNear(committed())) {
+    if (heard == null || !heard.isNear(committed)) {
       throw new ChangeRefusedException(
           wanted + " cannot lead (expected a voter that is up and near the end of the log)");
     }
     return wanted;
   }
 
-  private String best(Map<String, MemberExchange.Heard> answered, Set<String> except, int fitMin)
+  private String best(
+      Map<String, MemberExchange.Heard> answered, long committed, Set<String> except, int fitMin)
       throws ChangeRefusedException {
-    List<String> heirs = Succession.heirs(answered, except, committed());
+    List<String> heirs = Succession.heirs(answered, except, committed);
     if (heirs.size() < fitMin) {
       List<String> obstacles =
           otherVoters().stream()
               .filter(name -> !heirs.contains(name))
-              .map(name -> obstacle(name, answered, except))
+              .map(name -> obstacle(name, answered, committed, except))
               .toList();
       throw new ChangeRefusedException(
           "no other voter can lead: "
@@ -161,22 +170,22 @@ final class HandOver {
   }
 
   private String obstacle(
-      String name, Map<String, MemberExchange.Heard> answered, Set<String> except) {
+      String name, Map<String, MemberExchange.Heard> answered, long committed, Set<String> except) {
     MemberExchange.Heard heard = answered.get(name);
     if (heard == null) {
       return name + " does not answer";
     }
     if (except.contains(name)) {
-      return name + " stands still";
+      return name + " is stalled or poorly connected";
     }
-    if (heard.isNear(committed())) {
+    if (heard.isNear(committed)) {
       return name + " has a disk that is slow or full";
     }
     return name
         + " has applied "
         + heard.progress().getAppliedIndex()
         + " of "
-        + committed()
+        + committed
         + (heard.progress().getCatchingUp() ? " and fetches a copy" : "");
   }
 
@@ -185,9 +194,5 @@ final class HandOver {
         .filter(member -> !member.isLearner() && !member.name().equals(node))
         .map(Member::name)
         .toList();
-  }
-
-  private long committed() {
-    return engine.log().getLastCommittedIndex();
   }
 }

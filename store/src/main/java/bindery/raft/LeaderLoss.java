@@ -19,17 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a voter does about a leader whose process has ended: it stands for election at once, in
- * place of after an election time-out or two.
+ * Starts an election without waiting for the election timeout when the leader refuses connections.
  *
- * <p>The sign is the machine's own word: the connection to the leader is gone, and a new one is
- * refused, so nothing listens there. A leader that is cut off, frozen or without power refuses
- * nothing; that is left to the time-outs. The voters that answer go in the order of {@link
- * Succession}, each a while after the one before, so that one of them is elected rather than each
- * by itself; if they are no majority, none does. The engine then skips the question whether the
- * others still hear the leader, so this is done once for each connection that was lost.
+ * <p>If the connection to the leader is lost and a new one is refused, the leader's process has
+ * usually exited; a firewall that rejects connections looks the same. A leader that is cut off,
+ * frozen or without power refuses nothing and is left to the election timeout. The voters that
+ * reply become candidates one after the other, in the order of {@link Succession}, to avoid a split
+ * vote. If they are not a majority, none does. Ratis skips the pre-vote for such an election, so it
+ * is started only once for each lost connection.
  *
- * <p>One thread of its own, which waits for no more than a second.
+ * <p>Runs on its own thread, which blocks for at most a second.
  */
 final class LeaderLoss implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLoss.class);
@@ -126,9 +125,10 @@ final class LeaderLoss implements AutoCloseable {
     if (engine.leader().filter(leader::equals).isPresent() && engine.term() == term) {
       boolean stands = engine.stand(leader, term);
       LOG.info(
-          "event=leader_gone the process of {}, which led, has ended; by their logs the order is"
-              + " {}{}",
+          "event=leader_gone the connection to leader {} was lost and {} refuses a new one;"
+              + " candidates in election order: {}{}",
           leader,
+          address,
           order,
           stands ? "" : "; this node cannot stand for election");
     }

@@ -45,6 +45,7 @@ final class MemberExchange {
   private final Supplier<Progress> progress;
   private final MemberClocks clocks;
   private final ReturnWatch returns;
+  private final PeerConnectivity connectivity;
   private final Fatal fatal;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> apart = ConcurrentHashMap.newKeySet();
@@ -85,6 +86,7 @@ final class MemberExchange {
       Supplier<Progress> progress,
       MemberClocks clocks,
       ReturnWatch returns,
+      PeerConnectivity connectivity,
       Fatal fatal) {
     this.peers = peers;
     this.admission = admission;
@@ -92,6 +94,7 @@ final class MemberExchange {
     this.progress = progress;
     this.clocks = clocks;
     this.returns = returns;
+    this.connectivity = connectivity;
     this.fatal = fatal;
   }
 
@@ -224,6 +227,7 @@ final class MemberExchange {
       }
       heard.put(other, new Heard(receivedNanos, reply.getProgress()));
       returns.answered(other, receivedNanos);
+      connectivity.replyReceived(other);
       if (reply.hasWallMillis()) {
         clocks.read(other, reply.getWallMillis(), sentNanos, receivedNanos);
       }

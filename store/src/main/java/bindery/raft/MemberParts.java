@@ -17,6 +17,7 @@ record MemberParts(
     OwnProgress progress,
     MemberClocks clocks,
     ReturnWatch returns,
+    PeerConnectivity connectivity,
     MemberExchange exchange) {
   /**
    * Connects to the others, and has a new folder admitted by them.
@@ -31,14 +32,18 @@ record MemberParts(
     Peers peers = closing.add(new Peers(seat.node(), seat.members(), options.tls()));
     KnownMembers known = KnownMembers.open(local.folder().path());
     Admission admission = new Admission(local.folder(), known, peers::isMember);
-    OwnProgress progress = new OwnProgress(options.store().levelSupported(), local.disk()::isUnfit);
+    PeerConnectivity connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
+    OwnProgress progress =
+        new OwnProgress(options.store().levelSupported(), local.disk()::isUnfit, connectivity);
     MemberClocks clocks = new MemberClocks(clock, System::nanoTime, peers::otherVoters);
     ReturnWatch returns = closing.add(new ReturnWatch(seat.node()));
     MemberExchange exchange =
-        new MemberExchange(peers, admission, local.folder(), progress, clocks, returns, fatal);
+        new MemberExchange(
+            peers, admission, local.folder(), progress, clocks, returns, connectivity, fatal);
     if (!admission.admitted()) {
       exchange.introduce();
     }
-    return new MemberParts(peers, known, admission, progress, clocks, returns, exchange);
+    return new MemberParts(
+        peers, known, admission, progress, clocks, returns, connectivity, exchange);
   }
 }

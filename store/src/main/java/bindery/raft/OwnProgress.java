@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnProgress implements Supplier<Progress> {
   private final int levelSupported;
   private final BooleanSupplier isUnfit;
+  private final PeerConnectivity connectivity;
   private volatile @Nullable BindingStore store;
   private volatile @Nullable Engine engine;
   private volatile @Nullable CatchUp catchUp;
@@ -23,9 +24,10 @@ final class OwnProgress implements Supplier<Progress> {
    *
    * @param isUnfit whether it had better not lead
    */
-  OwnProgress(int levelSupported, BooleanSupplier isUnfit) {
+  OwnProgress(int levelSupported, BooleanSupplier isUnfit, PeerConnectivity connectivity) {
     this.levelSupported = levelSupported;
     this.isUnfit = isUnfit;
+    this.connectivity = connectivity;
   }
 
   /** From now on the rows count. */
@@ -61,6 +63,7 @@ final class OwnProgress implements Supplier<Progress> {
             .setLogStartIndex(-1)
             .setLevelSupported(levelSupported)
             .setUnfitToLead(isUnfit.getAsBoolean())
+            .addAllConnectedVoters(connectivity.connectedVoters())
             .setCatchingUp(fetching == null || fetching.isUnderWay());
     if (rows != null) {
       progress.addAllSkipped(skipped(rows));

@@ -55,6 +55,7 @@ final class PeerService implements GrpcServices.Customizer {
   private volatile @Nullable Proposals proposals;
   private volatile @Nullable Membership membership;
   private volatile @Nullable Supplier<Optional<ReadIndexReply>> readIndexes;
+  private volatile @Nullable PeerConnectivity connectivity;
 
   PeerService(
       Admission admission,
@@ -75,10 +76,12 @@ final class PeerService implements GrpcServices.Customizer {
   void serve(
       Proposals ownProposals,
       Membership ownMembership,
-      Supplier<Optional<ReadIndexReply>> ownReadIndexes) {
+      Supplier<Optional<ReadIndexReply>> ownReadIndexes,
+      PeerConnectivity ownConnectivity) {
     proposals = ownProposals;
     membership = ownMembership;
     readIndexes = ownReadIndexes;
+    connectivity = ownConnectivity;
   }
 
   @Override
@@ -109,9 +112,14 @@ final class PeerService implements GrpcServices.Customizer {
 
   private void hello(HelloRequest request, StreamObserver<HelloReply> reply) {
     try {
+      HelloReply.Verdict verdict = admission.receive(request.getIdentity());
+      PeerConnectivity own = connectivity;
+      if (own != null && verdict == HelloReply.Verdict.WELCOME) {
+        own.requestReceived(request.getIdentity().getNode());
+      }
       reply.onNext(
           HelloReply.newBuilder()
-              .setVerdict(admission.receive(request.getIdentity()))
+              .setVerdict(verdict)
               .setIdentity(admission.identity())
               .setProgress(progress.get())
               .setWallMillis(clocks.ownMillis())

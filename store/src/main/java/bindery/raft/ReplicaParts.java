@@ -59,7 +59,12 @@ record ReplicaParts(
   private void begin() throws IOException {
     Engine engine = log.engine();
     Housekeeping housekeeping = Duties.of(this);
-    log.service().serve(proposing.proposals(), changes.membership(), proposing.readIndexes());
+    log.service()
+        .serve(
+            proposing.proposals(),
+            changes.membership(),
+            proposing.readIndexes(),
+            members.connectivity());
     log.events().concern(proposing.proposals(), housekeeping);
     engine.start();
     members.progress().started(engine);

@@ -15,11 +15,13 @@ final class StepDown {
   private static final Duration LEAVE_EVERY = Duration.ofMinutes(1);
 
   private final HandOver handOver;
+  private final Engine engine;
   // When another was last to lead for this node's disk; also written by whoever hands over.
   private volatile @Nullable Long leftNanos;
 
-  StepDown(HandOver handOver) {
+  StepDown(HandOver handOver, Engine engine) {
     this.handOver = handOver;
+    this.engine = engine;
   }
 
   /**
@@ -41,6 +43,11 @@ final class StepDown {
     begin(stuck, 1, "of " + stuck);
   }
 
+  /** Transfers leadership during a partial network partition, to a voter that is not excluded. */
+  void forPartition(Set<String> excluded) {
+    begin(excluded, 1, "this node is connected to fewer voters");
+  }
+
   private void begin(Set<String> except, int fitMin, String why) {
     var unused =
         handOver
@@ -53,6 +60,11 @@ final class StepDown {
                   } else if (FutureFailure.cause(failure) instanceof ChangeRefusedException e) {
                     leftNanos = null; // somebody may be fit in a second
                     LOG.debug("event=leader-alone {}: {}", e.getMessage(), why);
+                  } else if (!engine.isLeader()) {
+                    // A successor that cannot connect to this node cannot announce itself either.
+                    LOG.warn(
+                        "event=leader-leaves this node no longer leads, and no new leader has contacted it yet: {}",
+                        why);
                   } else {
                     LOG.warn(
                         "event=leader-stays {}, though another node should lead: {}",

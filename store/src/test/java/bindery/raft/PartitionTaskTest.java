@@ -1,0 +1,52 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.model.HostPort;
+import bindery.raft.ReplicaOptions.Seat;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a leader whose port is blocked. {@code deploy/fault} covers cuts between two hosts. */
+final class PartitionTaskTest {
+  private static ReplicaOptions withProxyAtN1(ReplicaOptions options, DroppingProxy proxy) {
+    Seat seat = options.seat();
+    String listen = seat.node().equals("n1") ? proxy.target() : seat.listen();
+    return TestOptions.with(
+        options, new Seat(seat.cluster(), seat.node(), seat.data(), listen, seat.members(), false));
+  }
+
+  // Only n1 starts elections by itself, so any other leader is the result of a transfer.
+  private static ReplicaOptions onlyN1Elects(ReplicaOptions options) {
+    return options.seat().node().equals("n1")
+        ? options
+        : TestCluster.electingAfter(TestCluster.PATIENCE.multipliedBy(10), options);
+  }
+
+  @Test
+  void beat_followersCannotConnectToTheLeader_transfersLeadership(@TempDir Path folder)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(folder, 3);
+        DroppingProxy proxy =
+            new DroppingProxy(HostPort.parse(cluster.members().get(0).address()).port())) {
+      cluster.with(options -> onlyN1Elects(withProxyAtN1(options, proxy))).startAll();
+      assertThat(cluster.leader()).isEqualTo("n1");
+
+      proxy.drop();
+
+      for (String follower : List.of("n2", "n3")) {
+        Replica replica = cluster.get(follower);
+        await()
+            .atMost(TestCluster.PATIENCE)
+            .untilAsserted(() -> assertThat(replica.status().leader()).isIn("n2", "n3"));
+        assertThat(TestCluster.propose(replica, TestCluster.link(follower)).getRevision())
+            .isPositive();
+        assertThat(replica.barrier()).succeedsWithin(TestCluster.PATIENCE);
+      }
+      assertThat(cluster.failures()).isEmpty();
+    }
+  }
+}
