@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,8 +43,9 @@ final class CatchUp implements AutoCloseable {
   private static final Duration PAUSE_MIN = Duration.ofMillis(500);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
   private static final int ROUNDS_MAX = 40;
-  // The engine installs a copy at the next word of a leader whose log begins behind this node's.
-  // Leadership may have gone to one that has no such word to say: that is standing still, then.
+  // A leader that expects the installation asks for it well within this time.
+  private static final Duration INSTALL_DUE = Duration.ofSeconds(1);
+  // A node whose checkpoint is still not installed after this time counts as stalled.
   private static final Duration INSTALL_PATIENCE = Duration.ofMinutes(1);
 
   private final DataFolder folder;
@@ -76,6 +78,17 @@ final class CatchUp implements AutoCloseable {
     Long fetched = fetchedNanos;
     return isFetching
         || (fetched != null && nanos.getAsLong() - fetched <= INSTALL_PATIENCE.toNanos());
+  }
+
+  /**
+   * Returns the last index of a fetched checkpoint that should have been installed by now, if there
+   * is one. Thread-safe.
+   */
+  OptionalLong overdueIndex() {
+    Long fetched = fetchedNanos;
+    return !isFetching && fetched != null && nanos.getAsLong() - fetched > INSTALL_DUE.toNanos()
+        ? OptionalLong.of(fetchedIndex)
+        : OptionalLong.empty();
   }
 
   /**

@@ -52,6 +52,7 @@ final class Duties {
             new CopyMark(local.folder(), engine),
             membership::endIfRemoved,
             rows.checkpoints()::sweep,
+            new CheckpointInstallTask(rows.catchUp(), engine),
             () -> rows.catchUp().forgetUnused(store.applied().index()),
             barrier,
             () -> clock.look(members.clocks(), engine.isLeaderReady()),

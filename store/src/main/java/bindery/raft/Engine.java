@@ -21,6 +21,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -290,16 +291,50 @@ final class Engine implements Proposals.Leadership {
     return server
         .startLeaderElection(
             StartLeaderElectionRequestProto.newBuilder()
-                .setServerRequest(
-                    RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RaftPeerId.valueOf(lost).toByteString())
-                        .setReplyId(server.getId().toByteString())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
-                        .setCallId(calls.incrementAndGet()))
+                .setServerRequest(requestFrom(RaftPeerId.valueOf(lost)))
                 .setLeaderLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(0))
                 .build())
         .getServerReply()
         .getSuccess();
+  }
+
+  /**
+   * Makes Ratis install the checkpoint that this follower has fetched, as the leader's next
+   * notification would. Does nothing while no other node is known to lead.
+   *
+   * @param index the last entry that the checkpoint contains
+   */
+  void installFetchedCheckpoint(long index) throws IOException {
+    RaftServer.Division division = division();
+    RaftPeerId leader;
+    long term;
+    // Ratis changes both under this lock. A mismatched pair would make it reject the real leader.
+    synchronized (division) {
+      leader = division.getInfo().getLeaderId();
+      term = division.getInfo().getCurrentTerm();
+    }
+    if (leader == null || leader.equals(server.getId())) {
+      return;
+    }
+    var unused =
+        server.installSnapshot(
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(requestFrom(leader))
+                .setLeaderTerm(term)
+                .setNotification(
+                    InstallSnapshotRequestProto.NotificationProto.newBuilder()
+                        .setFirstAvailableTermIndex(
+                            TermIndexProto.newBuilder().setTerm(term).setIndex(index + 1)))
+                .build());
+  }
+
+  private RaftRpcRequestProto requestFrom(RaftPeerId sender) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(sender.toByteString())
+        .setReplyId(server.getId().toByteString())
+        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
+        .setCallId(calls.incrementAndGet())
+        .build();
   }
 
   /** A request to the engine. */

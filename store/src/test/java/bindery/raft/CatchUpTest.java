@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.file.DurableFiles;
+import bindery.raft.folder.CheckpointSource;
 import bindery.raft.folder.DataFolder;
 import bindery.raft.folder.FolderMarker;
 import bindery.raft.folder.KnownMembers;
@@ -53,6 +54,27 @@ class CatchUpTest {
             .until(() -> TestCluster.links(cluster.get(AWAY)).contains("before"));
         assertCaughtUp(cluster, writer.stop());
       }
+    }
+  }
+
+  // Only a leader whose log is too short tells a follower to install a checkpoint.
+  @Test
+  void fetch_leaderChangesToOneWithTheWholeLog_installsTheCheckpoint(@TempDir Path folder)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(folder, 3)) {
+      cluster.with(
+          options -> options.seat().node().equals("n1") ? TestCluster.purging(options) : options);
+      cluster.startAll().lead("n1");
+      TestCluster.propose(cluster.get("n1"), TestCluster.link("before"));
+      cluster.stop(AWAY);
+      cluster.purgeLog();
+      CheckpointSource source = cluster.get("n1").parts().rows().checkpoints();
+      synchronized (source) { // delays the download until n2 leads
+        CatchUp catchUp = cluster.start(AWAY).parts().rows().catchUp();
+        await().atMost(TestCluster.PATIENCE).until(catchUp::isUnderWay);
+        cluster.lead("n2");
+      }
+      assertCaughtUp(cluster, Set.of("before"));
     }
   }
 
@@ -156,7 +178,6 @@ class CatchUpTest {
     }
   }
 
-  // Nobody may ever install it: leadership went to a member that has the log from earlier on.
   @Test
   void underWay_copyThatNobodyInstalls_isForAMinute(@TempDir Path folder) throws Exception {
     AtomicLong nanos = new AtomicLong();
