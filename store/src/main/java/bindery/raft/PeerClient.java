@@ -55,6 +55,8 @@ final class PeerClient implements AutoCloseable {
   private final Duration askEvery;
   private final AtomicInteger swallowed = new AtomicInteger();
   private final AtomicInteger unsent = new AtomicInteger();
+  // Hellos that overlap share a round and count as one, however often the caller sends them.
+  private final AtomicInteger round = new AtomicInteger();
 
   /** Connects at the first call. */
   PeerClient(String address, PeerSecurity security) {
@@ -97,22 +99,25 @@ final class PeerClient implements AutoCloseable {
     // The channel's own back-off grows to minutes; a member that is back is to be seen at once.
     channel.resetConnectBackoff();
     boolean wasConnected = isConnected();
+    int sentInRound = round.get();
     return unary(PeerMethods.HELLO, request, patience)
-        .whenComplete((reply, failure) -> leaveIfSwallowed(wasConnected, failure));
+        .whenComplete((reply, failure) -> leaveIfSwallowed(wasConnected, sentInRound, failure));
   }
 
   // A connection to where the member was before stays one for as long as nobody refuses it. Calls
   // that are under way on it go on; the next one looks for the member's address anew. That begins
   // with the first address again, so while there is no connection the others have their time first;
   // it ends for what accepts a connection and then says nothing, which gRPC would await for ever.
-  private void leaveIfSwallowed(boolean wasConnected, @Nullable Throwable failure) {
+  private void leaveIfSwallowed(
+      boolean wasConnected, int sentInRound, @Nullable Throwable failure) {
     if (failure == null
         || Status.fromThrowable(failure).getCode() != Status.Code.DEADLINE_EXCEEDED) {
       swallowed.set(0);
       unsent.set(0);
-    } else if (wasConnected
-        ? swallowed.incrementAndGet() % SWALLOWED_MAX == 0
-        : unsent.incrementAndGet() % UNSENT_MAX == 0) {
+    } else if (round.compareAndSet(sentInRound, sentInRound + 1)
+        && (wasConnected
+            ? swallowed.incrementAndGet() % SWALLOWED_MAX == 0
+            : unsent.incrementAndGet() % UNSENT_MAX == 0)) {
       channel.enterIdle();
     }
   }

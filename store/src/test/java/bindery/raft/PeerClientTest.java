@@ -79,6 +79,30 @@ final class PeerClientTest {
     }
   }
 
+  // Hellos that time out together must not use up the time that each address has to connect.
+  @Test
+  void hello_manyOverlapping_stillReachesTheSecondAddress() throws Exception {
+    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    try (SwallowingPort filtered = new SwallowingPort();
+        NamedHost host =
+            new NamedHost("overlapping", loopback(filtered.port()), loopback(member.getPort()));
+        PeerClient client =
+            new PeerClient(
+                host.target(), PeerSecurity.NONE, Duration.ofSeconds(10), Duration.ofSeconds(1))) {
+      await()
+          .until(
+              () -> {
+                for (int i = 0; i < 40; i++) {
+                  var unused =
+                      client.hello(HelloRequest.getDefaultInstance(), Duration.ofMillis(100));
+                }
+                return isAnswered(client);
+              });
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
   @Test
   void hello_memberMovedAndItsConnectionSwallows_followsTheName() throws Exception {
     Server before = member((request, reply) -> {}, PeerClientTest::refuse);
