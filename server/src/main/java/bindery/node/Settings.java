@@ -100,8 +100,9 @@ final class Settings {
           "raft.kept-entries",
           SettingType.COUNT,
           "2000",
-          "How many entries below the flushed ones the log keeps, so that a member that was away"
-              + " briefly catches up from the log instead of copying the rows.");
+          "How many entries the log keeps, counted from its end, so that a member that was away"
+              + " briefly needs no checkpoint. The kept entries are limited to this number times"
+              + " 128KiB, and at a start to this number times 8KiB.");
 
   static final Setting<Long> RAFT_FREE_SPACE_MIN =
       Setting.of(

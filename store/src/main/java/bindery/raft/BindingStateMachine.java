@@ -4,17 +4,21 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.model.FileShortage;
 import bindery.raft.folder.ApplyMark;
+import bindery.raft.folder.LogRetention;
+import bindery.raft.folder.RaftLogFiles;
 import bindery.raft.folder.SegmentNames;
 import bindery.raft.folder.SkippedEntries;
 import bindery.store.AppliedIndex;
 import bindery.store.BindingStore;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -93,13 +97,13 @@ final class BindingStateMachine extends BaseStateMachine {
   private final SkippedEntries skipped;
   private final SegmentNames segments;
   private final EngineFiles engineFiles;
+  private final Path logFolder;
+  private final LogRetention retention;
   private final boolean logHoldsApplied;
   private final AtomicLong octetsSinceFlush = new AtomicLong();
   private volatile @Nullable EntryEviction eviction; // set by initialize
-  private volatile @Nullable SnapshotInfo told;
+  private final AtomicReference<@Nullable SnapshotInfo> told = new AtomicReference<>();
   private volatile long flushedNanos = System.nanoTime();
-  // The updater's thread alone: the last entry it handed over.
-  private long handed;
 
   /**
    * Over an open store.
@@ -122,6 +126,8 @@ final class BindingStateMachine extends BaseStateMachine {
     skipped = files.skipped();
     segments = files.segments();
     engineFiles = files.engine();
+    logFolder = files.folder();
+    retention = files.retention();
     this.clock = clock;
     this.prompt = prompt;
     this.fatal = fatal;
@@ -143,8 +149,8 @@ final class BindingStateMachine extends BaseStateMachine {
               engineFiles.opened(storage);
               eviction = new EntryEviction(server.getDivision(group));
               AppliedIndex held = store.applied();
-              handed = logHoldsApplied ? held.index() - 1 : held.index();
-              told = snapshot(TermIndex.valueOf(held.term(), handed));
+              long index = logHoldsApplied ? held.index() - 1 : held.index();
+              told.set(snapshot(TermIndex.valueOf(held.term(), index)));
             });
   }
 
@@ -166,7 +172,7 @@ final class BindingStateMachine extends BaseStateMachine {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    return told;
+    return told.get();
   }
 
   @Override
@@ -229,36 +235,36 @@ final class BindingStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
-    handed = entry.getIndex();
-    if (handed <= store.applied().index()) {
+    long index = entry.getIndex();
+    if (index <= store.applied().index()) {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
     try {
-      mark.begin(handed);
+      mark.begin(index);
       Command command = command(transaction, entry);
-      Result result = store.apply(entry.getTerm(), handed, command);
+      Result result = store.apply(entry.getTerm(), index, command);
       mark.end();
       octetsSinceFlush.addAndGet(entry.getSerializedSize());
       if (command.getBarrier().getKeep() != 0) {
         kept.keep(command.getBarrier().getKeep()); // before anybody hears that it is applied
       }
-      waits.applied(handed);
+      waits.applied(index);
       if (transaction.getStateMachineContext() != null) {
-        prompt.tell(handed); // proposed through this node, which leads
+        prompt.tell(index); // proposed through this node, which leads
         eviction().count(entry);
       }
       return CompletableFuture.completedFuture(
           KeptResult.of(
               result.toByteArray(), transaction.getStateMachineContext() instanceof Stamped));
     } catch (InvalidProtocolBufferException e) {
-      fatal.report("entry " + handed + " of the log is no command of this program's grammar", e);
+      fatal.report("entry " + index + " of the log is no command of this program's grammar", e);
       throw new IllegalStateException(e);
     } catch (RuntimeException e) {
       mark.end(); // what is wrong is told here
-      fatal.report("cannot apply entry " + handed, e);
+      fatal.report("cannot apply entry " + index, e);
       throw e;
     } catch (Error e) {
-      fatal.report("cannot apply entry " + handed, e);
+      fatal.report("cannot apply entry " + index, e);
       throw e;
     }
   }
@@ -273,28 +279,39 @@ final class BindingStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    handed = index;
     if (index > store.applied().index()) {
       store.passed(term, index);
       waits.applied(index);
     }
   }
 
+  /**
+   * Flushes the store and purges the log. Called by {@link SnapshotRequests}, never by Ratis, while
+   * entries are being applied.
+   */
   @Override
   public long takeSnapshot() throws IOException {
+    RaftServer.Division division = getServer().join().getDivision(getGroupId());
+    long begunNanos = System.nanoTime();
+    long octets = octetsSinceFlush.get();
+    long flushed;
     try {
-      long begunNanos = System.nanoTime();
-      AppliedIndex flushed = store.flush();
-      flushedNanos = begunNanos;
-      octetsSinceFlush.set(0);
-      // At the start the store may be an entry ahead of what was handed over.
-      long index = Math.min(flushed.index(), handed);
-      tell(index);
-      return index;
+      flushed = store.flush().index();
     } catch (RuntimeException e) {
       fatal.report("cannot flush the store", e);
+      division.close();
       throw e;
     }
+    flushedNanos = begunNanos;
+    octetsSinceFlush.updateAndGet(since -> Math.max(0, since - octets));
+    RaftLog log = division.getRaftLog();
+    tell(log, flushed);
+    long purgeable =
+        RaftLogFiles.scan(logFolder).lastDeletable(retention, flushed, log.getNextIndex() - 1);
+    if (purgeable >= 0) {
+      var unused = log.purge(purgeable); // Ratis deletes the files, and reports a failure
+    }
+    return flushed;
   }
 
   /** How long ago the rows were flushed for the last time, or this node was started. */
@@ -302,15 +319,15 @@ final class BindingStateMachine extends BaseStateMachine {
     return System.nanoTime() - flushedNanos;
   }
 
-  private void tell(long flushed) throws IOException {
-    RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
-    SnapshotInfo before = told;
-    if (before != null && log.getStartIndex() == before.getIndex() + 1) {
+  private void tell(RaftLog log, long flushed) {
+    SnapshotInfo before = told.get();
+    if (before != null
+        && (log.getStartIndex() == before.getIndex() + 1 || before.getIndex() >= flushed)) {
       return;
     }
     TermIndex entry = log.getTermIndex(flushed - 1);
     if (entry != null) {
-      told = snapshot(entry);
+      told.compareAndSet(before, snapshot(entry)); // a checkpoint installed meanwhile is newer
     }
   }
 
@@ -342,9 +359,8 @@ final class BindingStateMachine extends BaseStateMachine {
                 kept.clear();
                 listener.onInstall();
                 AppliedIndex at = store.applied();
-                handed = at.index();
                 octetsSinceFlush.set(0);
-                told = snapshot(TermIndex.valueOf(at.term(), at.index()));
+                told.set(snapshot(TermIndex.valueOf(at.term(), at.index())));
                 waits.applied(at.index());
               });
     } catch (IOException | RuntimeException e) {

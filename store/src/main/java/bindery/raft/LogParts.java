@@ -31,7 +31,7 @@ record LogParts(
     PromptCommit prompt = new PromptCommit();
     EngineEvents events = new EngineEvents(rows.store(), rows.catchUp(), members.known(), fatal);
     LeaderClock leaderClock = new LeaderClock(members.clocks());
-    LogFiles files = LogFiles.open(local.folder());
+    LogFiles files = LogFiles.open(local.folder(), options.snapshots());
     BindingStateMachine machine =
         new BindingStateMachine(rows, files, leaderClock, prompt, fatal, events);
     PeerSecurity security = members.peers().security();

@@ -85,14 +85,10 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(settings, 2);
     // It would write, and force to disk, one more entry for each commit.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
-    // Otherwise one dead member keeps the others' logs for ever.
-    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(settings, true);
-    RaftServerConfigKeys.Log.setPurgePreservationLogNum(
-        settings, Math.max(1, options.snapshots().keptEntries()));
+    // LogRetention decides how much is purged.
     RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
     // Triggered by this package, by octets and by time: entries are no measure of a log's size.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(settings, false);
-    RaftServerConfigKeys.Snapshot.setCreationGap(settings, 1);
     // Copies of the store go from member to member beside the engine.
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(settings, false);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(settings, APPEND_BYTES);

@@ -21,7 +21,7 @@ final class RegularSnapshot implements Duty {
   private final BindingStateMachine machine;
   private final Engine engine;
   private long takenNanos = System.nanoTime();
-  private volatile boolean isUnderWay; // cleared by the engine's thread
+  private volatile boolean isUnderWay; // cleared by the snapshot thread
 
   /**
    * By the size and the interval of the options.

@@ -57,11 +57,12 @@ public record ReplicaOptions(
   public record Timing(Duration election, Duration barrier) {}
 
   /**
-   * When a Raft snapshot is taken, and what the log keeps below it.
+   * When a Raft snapshot is taken, and how much of the log it leaves.
    *
    * @param logBytes take one when the log has grown by that many octets
    * @param interval take one at least that often, if there is anything new
-   * @param keptEntries how many entries below it stay, for followers a little behind
+   * @param keptEntries how many of the newest entries the log keeps for members that are behind;
+   *     {@link bindery.raft.folder.LogRetention} derives the limits in bytes from it
    */
   public record Snapshots(long logBytes, Duration interval, int keptEntries) {}
 }

@@ -1,6 +1,7 @@
 package bindery.raft;
 
 import bindery.raft.folder.CheckpointSource;
+import bindery.raft.folder.LogRetention;
 import bindery.store.BindingStore;
 import java.io.IOException;
 
@@ -31,7 +32,12 @@ record RowParts(
     CatchUp catchUp =
         new CatchUp(local.folder(), members.peers(), members.admission(), System::nanoTime);
     closing.add(catchUp);
-    RowsAtStart rows = RowsAtStart.open(local.folder(), options.store(), catchUp);
+    RowsAtStart rows =
+        RowsAtStart.open(
+            local.folder(),
+            options.store(),
+            LogRetention.atStart(options.snapshots().keptEntries()),
+            catchUp);
     BindingStore store = closing.add(rows.store());
     members.progress().opened(store, catchUp);
     CheckpointSource checkpoints = new CheckpointSource(store, local.folder().tmp());

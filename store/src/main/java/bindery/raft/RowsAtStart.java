@@ -3,6 +3,7 @@ package bindery.raft;
 import bindery.raft.folder.DataFolder;
 import bindery.raft.folder.FolderMarker;
 import bindery.raft.folder.LogReach;
+import bindery.raft.folder.LogRetention;
 import bindery.raft.folder.RaftLogFiles;
 import bindery.store.AppliedIndex;
 import bindery.store.BindingStore;
@@ -44,13 +45,15 @@ record RowsAtStart(BindingStore store, boolean logHoldsApplied) {
   private static final Logger LOG = LoggerFactory.getLogger(RowsAtStart.class);
 
   /**
-   * Opens the store, fetching a copy first where one is needed.
+   * Opens the store, fetching a copy first where one is needed. Deletes the old log segments that
+   * the store covers and {@code retention} does not keep.
    *
    * @throws IOException if the log is lost, a copy is needed and no member has one, or the disk
    *     fails
    * @throws bindery.store.StoreException if the rows cannot be read
    */
-  static RowsAtStart open(DataFolder folder, StoreOptions options, CatchUp catchUp)
+  static RowsAtStart open(
+      DataFolder folder, StoreOptions options, LogRetention retention, CatchUp catchUp)
       throws IOException {
     RaftLogFiles log = RaftLogFiles.scan(folder.log());
     try {
@@ -85,6 +88,8 @@ record RowsAtStart(BindingStore store, boolean logHoldsApplied) {
             applied,
             log.last());
         log.drop();
+      } else {
+        log.deleteOldSegments(retention, store.flushed().index());
       }
       return new RowsAtStart(store, !isDropped && !log.isEmpty() && log.first() <= applied);
     } catch (IOException | RuntimeException e) {

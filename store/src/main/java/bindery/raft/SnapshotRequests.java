@@ -1,59 +1,60 @@
 package bindery.raft;
 
-import bindery.model.FutureFailure;
+import bindery.model.DaemonThreads;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientReply;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer;
 
-/** Requests to the engine of this node for a Raft snapshot, which purges the log. Any thread. */
+/**
+ * Takes this node's Raft snapshots, one at a time, on a thread of its own. Thread-safe.
+ *
+ * <p>Ratis's own snapshot requests are not used. They run on the apply thread, so queries wait for
+ * the flush, and a lagging follower takes no snapshot until it has applied its backlog. They also
+ * purge the log by entry count only.
+ */
 final class SnapshotRequests {
-  private static final long NEW_ENTRIES_MIN = 1;
+  private static final long IDLE_SECONDS = 1;
 
   private final RaftServer server;
   private final RaftGroupId group;
-  private final ClientId client = ClientId.randomId();
-  private final AtomicLong calls = new AtomicLong();
+  private final Executor worker; // needs no shutdown: its thread exits when idle
 
   SnapshotRequests(RaftServer server, RaftGroupId group) {
     this.server = server;
     this.group = group;
+    worker =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DaemonThreads("raft-snapshot-" + server.getId()));
   }
 
   /**
-   * Has one taken.
+   * Flushes the store and purges the log.
    *
-   * <p>When the time of a request is over, the engine fails whichever is under way then, be the
-   * first answered long ago. So one that fails before its own time is made again.
-   *
-   * @param most for how long; fails then
-   * @return the entry that it reaches to
+   * @param timeout when the returned future fails; a flush that has begun continues
+   * @return the last entry that the snapshot covers
    */
-  CompletableFuture<Long> take(Duration most) {
-    long begunNanos = System.nanoTime();
-    return Engine.submit(
-            () ->
-                server.snapshotManagementAsync(
-                    SnapshotManagementRequest.newCreate(
-                        client,
-                        server.getId(),
-                        group,
-                        calls.incrementAndGet(),
-                        most.toMillis(),
-                        NEW_ENTRIES_MIN)))
-        .thenApply(RaftClientReply::getLogIndex)
-        .exceptionallyCompose(
-            failure -> {
-              Duration left = most.minusNanos(System.nanoTime() - begunNanos);
-              return FutureFailure.cause(failure) instanceof TimeoutIOException
-                      && left.toMillis() > 0
-                  ? take(left)
-                  : CompletableFuture.failedFuture(failure);
-            });
+  CompletableFuture<Long> take(Duration timeout) {
+    return CompletableFuture.supplyAsync(this::takeNow, worker)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private long takeNow() {
+    try {
+      return server.getDivision(group).getStateMachine().takeSnapshot();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

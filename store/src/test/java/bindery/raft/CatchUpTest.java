@@ -8,6 +8,7 @@ import bindery.raft.folder.CheckpointSource;
 import bindery.raft.folder.DataFolder;
 import bindery.raft.folder.FolderMarker;
 import bindery.raft.folder.KnownMembers;
+import bindery.raft.folder.LogRetention;
 import bindery.raft.folder.RaftLogFiles;
 import bindery.store.BindingStore;
 import bindery.store.StoreOptions;
@@ -260,7 +261,8 @@ class CatchUpTest {
       copy.flush();
     }
     data.mark(marker -> marker.withCheckpoint(index));
-    try (BindingStore rows = RowsAtStart.open(data, options, catchUp).store()) {
+    try (BindingStore rows =
+        RowsAtStart.open(data, options, LogRetention.atStart(100), catchUp).store()) {
       assertThat(rows.applied().index()).isEqualTo(index);
     }
     return !RaftLogFiles.scan(data.log()).isEmpty();

@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.file.DurableFiles;
-import bindery.store.BindingChange;
-import bindery.store.ChangeListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
@@ -36,7 +32,7 @@ final class EntryEvictionTest {
       Replica leader = cluster.get(cluster.leader());
       Replica follower = cluster.get(cluster.follower());
       CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
-      follower.store().follow(onApplied(index -> unblocked.join()));
+      follower.store().follow(new AppliedListener(index -> unblocked.join()));
       Retained retained = new Retained(follower);
       long last = 0;
       try {
@@ -72,7 +68,7 @@ final class EntryEvictionTest {
 
       Replica restarted = cluster.start(follower);
       Retained retained = new Retained(restarted);
-      restarted.store().follow(onApplied(retained::watch));
+      restarted.store().follow(new AppliedListener(retained::watch));
       cluster.awaitApplied(last);
       retained.assertBounded();
       assertThat(cluster.failures()).isEmpty();
@@ -86,18 +82,6 @@ final class EntryEvictionTest {
             options ->
                 TestOptions.with(TestCluster.electingAfter(Duration.ofSeconds(2), options), never))
         .startAll();
-  }
-
-  private static ChangeListener onApplied(LongConsumer action) {
-    return new ChangeListener() {
-      @Override
-      public void applied(long revision, long clusterTimeMillis, List<BindingChange> changes) {
-        action.accept(revision);
-      }
-
-      @Override
-      public void replaced(long revision) {}
-    };
   }
 
   /** Tracks which of a node's log entries are still reachable. */

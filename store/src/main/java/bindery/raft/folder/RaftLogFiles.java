@@ -4,6 +4,7 @@ import bindery.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +22,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft log of a node that does not run: which entries its files hold. Segments are named {@code
+ * Lists and reads the segment files of a Raft log. Only {@link #scan}, {@link #sizeBytes} and
+ * {@link #lastDeletable} may be used while the node runs. Segments are named {@code
  * log_FIRST-LAST}, the open one {@code log_inprogress_FIRST}.
  */
 public final class RaftLogFiles {
@@ -32,7 +34,7 @@ public final class RaftLogFiles {
   private final List<Segment> segments;
   private @Nullable Long openLast; // what last() has read of the open segment
 
-  private record Segment(Path file, long first, @Nullable Long last) {}
+  private record Segment(Path file, long first, @Nullable Long last, long bytes) {}
 
   private RaftLogFiles(Path folder, List<Segment> segments) {
     this.folder = folder;
@@ -46,17 +48,29 @@ public final class RaftLogFiles {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "log_*")) {
         for (Path file : files) {
           Matcher name = SEGMENT.matcher(file.getFileName().toString());
-          if (name.matches() && Files.size(file) > 0) {
+          long bytes = name.matches() ? size(file) : 0;
+          if (bytes > 0) {
             String last = name.group(2);
             segments.add(
                 new Segment(
-                    file, Long.parseLong(name.group(1)), last == null ? null : Long.valueOf(last)));
+                    file,
+                    Long.parseLong(name.group(1)),
+                    last == null ? null : Long.valueOf(last),
+                    bytes));
           }
         }
       }
     }
     segments.sort(Comparator.comparingLong(Segment::first));
     return new RaftLogFiles(folder, segments);
+  }
+
+  private static long size(Path file) throws IOException {
+    try {
+      return Files.size(file);
+    } catch (NoSuchFileException e) {
+      return 0; // a running node has just closed or purged the segment
+    }
   }
 
   /**
@@ -192,15 +206,52 @@ public final class RaftLogFiles {
             each);
   }
 
-  /** Octets of all segments. */
-  public long sizeBytes() throws IOException {
-    long total = 0;
-    for (Segment segment : segments) {
-      if (Files.exists(segment.file())) {
-        total += Files.size(segment.file());
+  /** Returns the size of all segments at the time of the scan. */
+  public long sizeBytes() {
+    return segments.stream().mapToLong(Segment::bytes).sum();
+  }
+
+  /**
+   * Returns the last entry of the newest segment that may be deleted, or -1 if none may.
+   *
+   * @param flushed the last entry that the store has on disk
+   * @param end the last entry of the log
+   */
+  public long lastDeletable(LogRetention retention, long flushed, long end) {
+    long bytesAfter = 0;
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      Segment segment = segments.get(i);
+      Long last = segment.last();
+      if (last != null && retention.allowsDeleting(last, flushed, end - last, bytesAfter)) {
+        return last;
       }
+      bytesAfter += segment.bytes();
     }
-    return total;
+    return -1;
+  }
+
+  /**
+   * Deletes the segments that the store covers and {@code retention} does not keep.
+   *
+   * <p>A power cut can undo any of the deletions and so leave a gap. The next call closes the gap
+   * before Ratis sees it, because the result depends only on the newer segments.
+   *
+   * @param flushed the last entry that the store has on disk
+   */
+  public void deleteOldSegments(LogRetention retention, long flushed) throws IOException {
+    long deletable = lastDeletable(retention, flushed, last());
+    if (deletable < 0) {
+      return;
+    }
+    // Ratis does not fsync the rename of raft-meta.conf, which replaces the deleted configuration
+    // entries.
+    DurableFiles.sync(folder);
+    List<Segment> old = segments.stream().filter(each -> each.first() <= deletable).toList();
+    for (Segment segment : old) {
+      Files.delete(segment.file());
+    }
+    DurableFiles.sync(folder);
+    segments.subList(0, old.size()).clear();
   }
 
   /**
