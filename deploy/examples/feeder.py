@@ -74,7 +74,8 @@ class Feeder:
         self.offset = 0 if options.events == "-" else state.offset
         files = (options.ca, options.cert, options.key)
         self.stream = Stream(options.node, options.source, options.feeder, state, options.window_items, options.window_octets,
-                             options.alive, options.alive_every, partial(credentials, *files) if options.ca else None)
+                             options.alive, options.alive_every, partial(credentials, *files) if options.ca else None,
+                             is_service=options.follow)
         self.pending: deque[tuple[pb.Item, int]] = deque()  # events that are not numbered yet
         self.lines: queue.Queue[tuple[str, int] | None] = queue.Queue(1)  # its end is None
 

@@ -30,7 +30,7 @@ CHANNEL = [("grpc.keepalive_time_ms", 15_000), ("grpc.keepalive_timeout_ms", 10_
 CODE = grpc.StatusCode
 # What the next call will not mend. FAILED_PRECONDITION is the fence: another program feeds under this name now, unless the held epoch is ours
 # (then an opening of our own came through late).
-FINAL = {CODE.FAILED_PRECONDITION, CODE.INVALID_ARGUMENT, CODE.UNIMPLEMENTED, CODE.NOT_FOUND, CODE.PERMISSION_DENIED, CODE.UNAUTHENTICATED}
+FINAL = {CODE.FAILED_PRECONDITION, CODE.INVALID_ARGUMENT, CODE.UNIMPLEMENTED, CODE.NOT_FOUND, CODE.PERMISSION_DENIED}
 TOO_LARGE = "bindery-message-octets-max"  # a trailer: RESOURCE_EXHAUSTED by the message's own size, which no pause mends
 SAME_NODE = {CODE.ABORTED, CODE.RESOURCE_EXHAUSTED}  # a gap, to be filled, and overload: the node itself is well
 
@@ -114,7 +114,9 @@ class Stream:
     """Sends to one node at a time, as many items at a time as the window takes."""
 
     def __init__(self, nodes: list[str], source: str, feeder: str, state: State, window_items: int, window_octets: int,
-                 alive: str | None, alive_seconds: float, security: Callable[[], grpc.ChannelCredentials] | None = None) -> None:
+                 alive: str | None, alive_seconds: float, security: Callable[[], grpc.ChannelCredentials] | None = None,
+                 is_service: bool = False) -> None:
+        self.is_service = is_service  # runs unattended, so it waits for a refused certificate to be renewed
         self.security = security  # asked for each call, so that renewed files are taken; None for no TLS
         self.nodes, self.source, self.feeder, self.state = nodes, source, feeder, state
         self.window_items, self.window_octets = window_items, window_octets
@@ -224,7 +226,9 @@ class Stream:
             except grpc.RpcError as error:
                 status, text = error.code(), error.details()
                 is_too_large = any(name == TOO_LARGE for name, _ in error.trailing_metadata() or ())
-                if is_too_large or status in FINAL and not str(text).endswith(f"held epoch {self.state.epoch}"):
+                # A certificate that has had a session has only expired. The next call reads the files again.
+                is_wrong_certificate = status == CODE.UNAUTHENTICATED and not (self.is_service or self.counts["sessions"])
+                if is_too_large or is_wrong_certificate or status in FINAL and not str(text).endswith(f"held epoch {self.state.epoch}"):
                     failure = Ended(f"{status.name}: {text}")
             if self.closed:
                 return

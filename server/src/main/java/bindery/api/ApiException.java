@@ -1,5 +1,7 @@
 package bindery.api;
 
+import io.grpc.Status;
+
 /** A call to the API that brought no answer, or a refusal. */
 public final class ApiException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -42,5 +44,10 @@ public final class ApiException extends Exception {
   /** What is known of the call. */
   public Kind kind() {
     return kind;
+  }
+
+  /** Returns whether the certificate was refused, not the request. A renewed one may succeed. */
+  public boolean isUnauthenticated() {
+    return Status.fromThrowable(this).getCode() == Status.Code.UNAUTHENTICATED;
   }
 }

@@ -32,11 +32,21 @@ final class ClientTls {
    */
   boolean takeRenewed() {
     tls.lookIfDue();
-    X509Certificate now = tls.certificate();
-    if (now.equals(shown)) {
+    if (tls.certificate().equals(shown)) {
       return false;
     }
-    shown = now;
+    forgetSessions();
+    return true;
+  }
+
+  /** Reads the files now, and makes the next connection do a full handshake with them. */
+  void reload() {
+    tls.look();
+    forgetSessions();
+  }
+
+  private void forgetSessions() {
+    shown = tls.certificate();
     // A session that is taken up again goes on with the certificate that it began with.
     SSLSessionContext sessions = context.sessionContext();
     for (byte[] id : Collections.list(sessions.getIds())) {
@@ -45,6 +55,5 @@ final class ClientTls {
         session.invalidate();
       }
     }
-    return true;
   }
 }

@@ -185,8 +185,7 @@ public final class ServerList implements AutoCloseable {
       throw new IllegalStateException("a closed list of servers");
     }
     if (tls != null && tls.takeRenewed()) {
-      // A node takes no call by the old certificate once that has ended. Calls under way go on.
-      Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
+      reconnect();
     }
     ManagedChannel channel = channels[current];
     if (channel == null) {
@@ -212,6 +211,22 @@ public final class ServerList implements AutoCloseable {
       channels[current] = channel;
     }
     return new Server(current, addresses.get(current), channel);
+  }
+
+  /**
+   * Reads the certificate files again and uses new connections from the next call on. Call it after
+   * UNAUTHENTICATED: a connection keeps the certificate of its handshake.
+   */
+  public synchronized void reauthenticate() {
+    if (tls != null && !closed) {
+      tls.reload();
+      reconnect();
+    }
+  }
+
+  // Running calls continue on the old connections.
+  @GuardedBy("this") private void reconnect() {
+    Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 
   // Some interfaces have names, such as br-lan, that no URI may hold; their numbers serve as well.
@@ -341,6 +356,9 @@ public final class ServerList implements AutoCloseable {
   private ApiException failure(Server server, StatusRuntimeException e) {
     Status status = e.getStatus();
     String text = describe(server, status);
+    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+      reauthenticate(); // for a caller that tries again
+    }
     if (text.startsWith(TOO_LARGE) && !MessageLimit.isExceeded(e)) {
       text = "the answer is larger than this program takes: " + text;
     }

@@ -57,9 +57,11 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
    *
    * @param epoch the feeder's own: a session that was fenced by an opening under it was fenced by
    *     an earlier call of this very stream, whose opening was committed late
+   * @param awaitsRenewal whether a refused certificate is retried, since it may be renewed
    */
-  static @Nullable Kind finalKind(Status status, long epoch) {
+  static @Nullable Kind finalKind(Status status, long epoch, boolean awaitsRenewal) {
     return switch (status.getCode()) {
+      case UNAUTHENTICATED -> awaitsRenewal ? null : Kind.REFUSED;
       case FAILED_PRECONDITION ->
           String.valueOf(status.getDescription()).endsWith(NodeApi.HELD_EPOCH + epoch)
               ? null
@@ -68,7 +70,6 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
           NOT_FOUND,
           ALREADY_EXISTS,
           PERMISSION_DENIED,
-          UNAUTHENTICATED,
           UNIMPLEMENTED,
           OUT_OF_RANGE ->
           Kind.REFUSED;

@@ -15,6 +15,8 @@ import java.util.function.LongSupplier;
  *     for no longer than its share of this
  * @param sourceClockMillis the source's own clock, milliseconds since 1970, asked once a batch; 0
  *     where it is not known
+ * @param isService whether the feeder runs unattended, and so retries UNAUTHENTICATED even before
+ *     its first session: the certificate files may be renewed at any time
  */
 public record FeedOptions(
     int windowItems,
@@ -22,7 +24,8 @@ public record FeedOptions(
     Duration openTimeout,
     Duration ackTimeout,
     Duration giveUpAfter,
-    LongSupplier sourceClockMillis) {
+    LongSupplier sourceClockMillis,
+    boolean isService) {
   /** What suits an import: 16,384 items or 4 MiB in flight, a minute without progress. */
   public static final FeedOptions DEFAULT =
       new FeedOptions(
@@ -31,7 +34,8 @@ public record FeedOptions(
           Duration.ofSeconds(10),
           Duration.ofSeconds(30),
           Duration.ofSeconds(60),
-          () -> 0);
+          () -> 0,
+          false);
 
   /**
    * Checks the bounds.
@@ -53,21 +57,30 @@ public record FeedOptions(
   /** The same with another time to go on trying. */
   public FeedOptions withGiveUpAfter(Duration time) {
     return new FeedOptions(
-        windowItems, windowBytes, openTimeout, ackTimeout, time, sourceClockMillis);
+        windowItems, windowBytes, openTimeout, ackTimeout, time, sourceClockMillis, isService);
   }
 
   /** The same with other times for a server to open a session, and to acknowledge. */
   public FeedOptions withTimeouts(Duration open, Duration ack) {
-    return new FeedOptions(windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis);
+    return new FeedOptions(
+        windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis, isService);
   }
 
   /** The same with another window. */
   public FeedOptions withWindow(int items, int bytes) {
-    return new FeedOptions(items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis);
+    return new FeedOptions(
+        items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, isService);
   }
 
   /** The same with the source's clock. */
   public FeedOptions withSourceClock(LongSupplier millis) {
-    return new FeedOptions(windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, millis);
+    return new FeedOptions(
+        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, millis, isService);
+  }
+
+  /** Returns the same options for a feeder that runs unattended. */
+  public FeedOptions asService() {
+    return new FeedOptions(
+        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, true);
   }
 }

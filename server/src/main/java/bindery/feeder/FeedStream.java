@@ -33,8 +33,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Items are sent in batches and kept until they are acknowledged; after a lost connection the
  * next server is tried and everything unacknowledged is sent again, under the same sequences, so
- * that nothing is lost and nothing is applied twice. Being fenced is final. Memory is bounded by
- * the window of {@link FeedOptions}.
+ * that nothing is lost and nothing is applied twice. Being fenced is final, and so is
+ * PERMISSION_DENIED. After UNAUTHENTICATED the stream reconnects with the current certificate
+ * files, unless it is a one-time feeder that never had a session. Memory is bounded by the window
+ * of {@link FeedOptions}.
  *
  * <p>{@link #put}, {@link #finish} and {@link #close} may be called from any thread; sequences are
  * given in the order in which calls to {@link #put} get in. Closed by who opened it; the servers
@@ -344,7 +346,13 @@ public final class FeedStream implements AutoCloseable {
       outbox.rewind();
     }
     isOpeningUnknown |= !over.isOpened();
-    Kind end = FeedCall.finalKind(status, isOpeningUnknown ? feeder.epoch() : 0);
+    // After a first session the certificate is known to be the right one, and has only expired.
+    boolean awaitsRenewal = options.isService() || outbox != null;
+    Kind end = FeedCall.finalKind(status, isOpeningUnknown ? feeder.epoch() : 0, awaitsRenewal);
+    boolean isUnauthenticated = status.getCode() == Status.Code.UNAUTHENTICATED;
+    if (isUnauthenticated) {
+      servers.reauthenticate();
+    }
     if (end == null && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
       servers.leave(over.server());
     }
@@ -356,7 +364,8 @@ public final class FeedStream implements AutoCloseable {
       fail(new ApiException(end, text));
       return;
     }
-    if (options.giveUpAfter().compareTo(SOON) > 0 && patience.isTried() && notices.admits()) {
+    boolean isLasting = options.giveUpAfter().compareTo(SOON) > 0 && patience.isTried();
+    if ((isLasting || isUnauthenticated) && notices.admits()) {
       LOG.warn("event=feed_tried_again {}", text); // nobody else will say why
     } else {
       LOG.debug("feeder {} tries again after {}", feeder, text);

@@ -281,7 +281,10 @@ public final class Follower {
       return FeedStream.open(
           servers,
           new FeederId(options.source(), options.feeder(), epoch),
-          FeedOptions.DEFAULT.withGiveUpAfter(PATIENCE).withSourceClock(System::currentTimeMillis),
+          FeedOptions.DEFAULT
+              .asService()
+              .withGiveUpAfter(PATIENCE)
+              .withSourceClock(System::currentTimeMillis),
           listener);
     } finally {
       state.endWaiting();

@@ -225,7 +225,7 @@ public final class LinkImport {
         return "";
       } catch (ApiException e) {
         String reason = String.valueOf(e.getMessage());
-        if (e.kind() != ApiException.Kind.REFUSED) {
+        if (e.kind() != ApiException.Kind.REFUSED || e.isUnauthenticated()) {
           throw e;
         }
         if (change.isDeletion()) {

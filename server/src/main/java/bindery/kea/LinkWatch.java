@@ -144,7 +144,10 @@ public final class LinkWatch {
       return true;
     } catch (ApiException e) {
       LOG.debug("links of {} are not imported yet: {}", origin.name(), e.getMessage());
-      if (e.kind() == ApiException.Kind.REFUSED) {
+      if (e.isUnauthenticated()) {
+        // Like an unreachable cluster: after the renewal, the links must go in before the leases.
+        fault(String.valueOf(e.getMessage()), "");
+      } else if (e.kind() == ApiException.Kind.REFUSED) {
         // Another import may have been faster; the next look works the puts out anew.
         fault(String.valueOf(e.getMessage()), "");
         return true;

@@ -26,13 +26,16 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -361,8 +364,65 @@ final class ApiTlsTest {
     }
   }
 
-  // The old one may end at any time, and a call by it ends a feeder for good. Other rights show
-  // which of the two a call is made by.
+  @Test
+  void certificateThatExpiresOnAnOpenConnection_isRetriedUntilItIsRenewed() throws Exception {
+    ServerList[] connected = new ServerList[1];
+    Instant[] expiry = new Instant[1];
+    await() // on a busy machine it may expire before the handshake
+        .ignoreExceptionsMatching(e -> e instanceof ApiException || e instanceof IOException)
+        .untilAsserted(
+            () -> {
+              if (connected[0] != null) {
+                connected[0].close();
+              }
+              LiveTls own =
+                  LiveTls.open(edge.expiringFeeder("kea-3", "kea1", Duration.ofSeconds(4)));
+              expiry[0] = own.until();
+              connected[0] = new ServerList(List.of(api.address()), ApiSecurity.ofHosts(own));
+              open(connected[0], "kea1").close();
+            });
+    try (ServerList servers = connected[0]) {
+      await().until(() -> Instant.now().isAfter(expiry[0].plusSeconds(1)));
+      FutureTask<FeedStream> opening = new FutureTask<>(() -> openAsService(servers, "kea1"));
+      new Thread(opening, "feeder").start();
+      assertWritten("the certificate is not valid any more");
+
+      edge.client("kea-3", Role.FEEDER, "kea1");
+      try (FeedStream stream = opening.get(2, TimeUnit.MINUTES)) {
+        stream.put(Fed.items(1, 1).get(0));
+        stream.finish();
+      }
+    }
+    assertThat(log.applied("kea1/f1")).hasSize(1);
+  }
+
+  private static FeedStream openAsService(ServerList servers, String source) throws Exception {
+    return FeedStream.open(
+        servers, new FeederId(source, "f1", 1), FeedOptions.DEFAULT.asService(), acked -> {});
+  }
+
+  @Test
+  void wrongCertificate_endsAOneTimeFeeder_andAWrongSourceEndsAService() throws Exception {
+    asked(
+        api.address(),
+        edge.node("n9", "127.0.0.1"),
+        servers -> {
+          ApiException e = catchThrowableOfType(ApiException.class, () -> open(servers, "kea1"));
+          assertThat(e.kind()).isEqualTo(ApiException.Kind.REFUSED);
+          assertThat(e).hasMessageContaining("node n9 is no member");
+        });
+    asked(
+        api.address(),
+        edge.client("kea-4", Role.FEEDER, "kea1"),
+        servers -> {
+          ApiException e =
+              catchThrowableOfType(ApiException.class, () -> openAsService(servers, "kea2"));
+          assertThat(e.kind()).isEqualTo(ApiException.Kind.REFUSED);
+          assertThat(e).hasMessageContaining("may not feed as source kea2");
+        });
+  }
+
+  // The two certificates have different rights, which shows which of them a call uses.
   @Test
   void renewedCertificate_onAnOpenConnection_isShownFromTheNextCallOn() throws Exception {
     LiveTls own = LiveTls.open(edge.client("kea-2", Role.FEEDER, "kea1"));

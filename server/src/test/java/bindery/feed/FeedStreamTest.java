@@ -242,7 +242,8 @@ final class FeedStreamTest {
             Duration.ofSeconds(10),
             Duration.ofMillis(300),
             Duration.ofSeconds(30),
-            () -> 0);
+            () -> 0,
+            false);
     FeedStream stream = stream(impatient, first.address(), api().address());
     // The second numbers as the first does: as far as the feeder can tell they are one cluster.
     putAll(stream, 1, 5);

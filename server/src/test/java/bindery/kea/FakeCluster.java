@@ -26,7 +26,11 @@ import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -42,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -78,6 +83,8 @@ public final class FakeCluster implements AutoCloseable {
   @GuardedBy("this") private ByteString incarnation = ByteString.copyFromUtf8("the first of them");
 
   private final Server server;
+  private final AtomicInteger refusedStreams = new AtomicInteger();
+  private volatile Status refusal = Status.OK;
 
   /** On a port of its own. */
   public FakeCluster() throws IOException {
@@ -85,6 +92,7 @@ public final class FakeCluster implements AutoCloseable {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Feed())
             .addService(new Admin())
+            .intercept(new Gate())
             .build()
             .start();
   }
@@ -194,6 +202,38 @@ public final class FakeCluster implements AutoCloseable {
   public synchronized void fence() {
     epoch = Long.MAX_VALUE / 2;
     end(Status.FAILED_PRECONDITION.withDescription("held epoch " + epoch));
+  }
+
+  /** Ends open streams as a lost leader does, and refuses every new call until {@link #accept}. */
+  public synchronized void refuse(Status status) {
+    refusal = status;
+    end(Status.UNAVAILABLE);
+  }
+
+  /** Accepts calls again. */
+  public void accept() {
+    refusal = Status.OK;
+  }
+
+  /** Returns how many feed streams were refused. */
+  public int refusedStreams() {
+    return refusedStreams.get();
+  }
+
+  private final class Gate implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      Status status = refusal;
+      if (status.isOk()) {
+        return next.startCall(call, headers);
+      }
+      if ("Stream".equals(call.getMethodDescriptor().getBareMethodName())) {
+        refusedStreams.incrementAndGet();
+      }
+      call.close(status, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
   }
 
   /** Another program came and went while nobody fed. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.api.ApiException;
 import bindery.feeder.FeedTally;
 import bindery.v1.Item;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,27 @@ import org.junit.jupiter.api.io.TempDir;
 final class FollowerAndClusterTest extends FollowerCase {
   FollowerAndClusterTest(@TempDir Path folder) throws IOException {
     super(folder);
+  }
+
+  @Test
+  void run_unauthenticated_isRetried_butPermissionDeniedIsFinal() throws Exception {
+    kea.append(KeaFiles.put(1, CLTT));
+    cluster.refuse(Status.UNAUTHENTICATED);
+    Run run = start();
+    await().until(() -> cluster.refusedStreams() >= 2);
+    cluster.accept();
+    awaitHeld(1);
+
+    int before = cluster.refusedStreams();
+    cluster.refuse(Status.UNAUTHENTICATED);
+    kea.append(KeaFiles.put(2, CLTT));
+    await().until(() -> cluster.refusedStreams() >= before + 2);
+    cluster.accept();
+    awaitHeld(1, 2);
+    assertThat(cluster.syncs()).isEqualTo(1);
+
+    cluster.refuse(Status.PERMISSION_DENIED.withDescription("may not feed"));
+    assertThat(run.failure()).hasMessageContaining("may not feed");
   }
 
   @Test

@@ -12,6 +12,7 @@ import bindery.v1.SourceSubnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -80,6 +81,17 @@ final class LinkWatchTest {
 
   private void pass(Duration time) {
     nanos += time.toNanos();
+  }
+
+  @Test
+  void look_unauthenticated_isRetriedAtTheNextLook() throws Exception {
+    LinkWatch asking = ofKea();
+    cluster.refuse(Status.UNAUTHENTICATED);
+    assertThat(asking.look()).isFalse();
+
+    cluster.accept();
+    assertThat(asking.look()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea1/1");
   }
 
   @Test

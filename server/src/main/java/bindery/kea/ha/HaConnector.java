@@ -112,7 +112,10 @@ public final class HaConnector implements AutoCloseable {
     LinkKeeper links = new LinkKeeper(links(options, origin(options, keas), asides));
     KeaClock clock = new KeaClock(InstantSource.system());
     FeedOptions feeding =
-        FeedOptions.DEFAULT.withSourceClock(clock::millis).withTimeouts(OPEN_MAX, ACK_MAX);
+        FeedOptions.DEFAULT
+            .asService()
+            .withSourceClock(clock::millis)
+            .withTimeouts(OPEN_MAX, ACK_MAX);
     LiveFeed feed = new LiveFeed(servers, options, feeding, gaps, metrics, links::again, onOver);
     KnownLeases known = KnownLeases.open(options, most, gaps, metrics, System::nanoTime);
     HaRequests requests =

@@ -84,6 +84,12 @@ public final class TestCertificates {
         DAY.multipliedBy(-1).minusHours(1));
   }
 
+  /** Writes a feeder's certificate that expires after the given time. */
+  public TlsFiles expiringFeeder(String name, String source, Duration left) throws IOException {
+    Holder holder = new Holder(Role.FEEDER, name, Set.of(source));
+    return write(name, holder, List.of(), left.minus(DAY).plusHours(1));
+  }
+
   /** An operator whose certificate becomes valid in 23 hours. */
   public TlsFiles notYetValid(String name) throws IOException {
     return write(name, new Holder(Role.OPERATOR, name, Set.of()), List.of(), DAY);

@@ -7,6 +7,7 @@ import bindery.api.ApiException;
 import bindery.kea.FakeCluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +188,28 @@ class HaConnectorTest {
     cluster.fence();
     await().atMost(HaScene.PATIENCE).until(scene.over()::isDone);
     assertThat(scene.over().get().kind()).isEqualTo(ApiException.Kind.FENCED);
+  }
+
+  @Test
+  void unauthenticated_isRetried_butPermissionDeniedIsFinal() throws Exception {
+    kea.hold(1);
+    cluster.refuse(Status.UNAUTHENTICATED);
+    FutureTask<Boolean> connecting =
+        new FutureTask<>(
+            () -> {
+              connectAndReconcile();
+              return true;
+            });
+    new Thread(connecting, "connector").start();
+    await().until(() -> cluster.refusedStreams() >= 2);
+    cluster.accept();
+    assertThat(connecting.get(2, TimeUnit.MINUTES)).isTrue();
+    assertThat(cluster.held()).contains(1);
+    assertThat(scene.over()).isNotDone();
+
+    cluster.refuse(Status.PERMISSION_DENIED);
+    await().until(scene.over()::isDone);
+    assertThat(scene.over().get().kind()).isEqualTo(ApiException.Kind.REFUSED);
   }
 
   @Test
