@@ -87,6 +87,22 @@ public record LeasequeryLimits(
         1 << 30);
   }
 
+  /** Returns the same limits with another length of the wait queue. */
+  public LeasequeryLimits withMaxWaiting(int maxWaiting) {
+    return new LeasequeryLimits(
+        maxConnections,
+        maxConnectionsPerRequestor,
+        maxQueriesPerConnection,
+        maxQueriesPerRequestor,
+        maxEmptyReplies,
+        outputBytes,
+        leastProgressBytes,
+        dataTimeout,
+        idleTimeout,
+        maxAnswerTime,
+        new WaitLimits(maxWaiting, waiting.maxWait(), waiting.idleGrace()));
+  }
+
   /** Returns how many connections may be open, not counting active leasequery subscriptions. */
   public int maxOpen() {
     return maxConnections + waiting.maxWaiting();

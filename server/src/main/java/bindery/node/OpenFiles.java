@@ -3,6 +3,7 @@ package bindery.node;
 import bindery.feed.FeedLimits;
 import bindery.grpc.ApiServer;
 import bindery.http.PageServer;
+import bindery.leasequery.LeasequeryLimits;
 import bindery.model.FileShortage;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
@@ -22,13 +23,33 @@ final class OpenFiles {
 
   private OpenFiles() {}
 
-  /** Warns in the log if the limit of this process is too low. */
+  /** Returns how many files this process may have open. */
+  static long limit() {
+    // The JVM has raised the soft limit to the hard limit.
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+        ? system.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
+  /** Logs a warning if the limit of this process is too low. */
   static void check(NodeConfig config) {
-    // Java has raised it as far as it may be: what it tells is the hard one.
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      shortage(system.getMaxFileDescriptorCount(), leasequeryConnections(config))
-          .ifPresent(text -> LOG.warn("event=open_files_few {}", text));
-    }
+    int waiting = leasequeryLimits(limit(), config).waiting().maxWaiting();
+    String lowered =
+        waiting < config.leasequery().limits().waiting().maxWaiting()
+            ? "; leasequery.max-waiting is lowered to " + waiting
+            : "";
+    shortage(limit(), leasequeryConnections(config))
+        .ifPresent(text -> LOG.warn("event=open_files_few {}{}", text, lowered));
+  }
+
+  /**
+   * Returns the configured limits, with a shorter wait queue if waiting relays could otherwise take
+   * the files that the store and the Raft log need.
+   */
+  static LeasequeryLimits leasequeryLimits(long limit, NodeConfig config) {
+    LeasequeryLimits limits = config.leasequery().limits();
+    long missing = Math.max(0, OWN + leasequeryConnections(config) - limit);
+    return limits.withMaxWaiting((int) Math.max(0, limits.waiting().maxWaiting() - missing));
   }
 
   /** Returns how many leasequery connections may be open, waiting ones and subscriptions too. */

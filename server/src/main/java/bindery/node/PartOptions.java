@@ -39,7 +39,7 @@ final class PartOptions {
         List.of(front.listen()),
         reads,
         front.barrierTimeout(),
-        front.limits(),
+        OpenFiles.leasequeryLimits(OpenFiles.limit(), config),
         Math.max(2, Runtime.getRuntime().availableProcessors()),
         front.requestors(),
         Set.copyOf(front.sensitiveOptions()),

@@ -30,6 +30,14 @@ final class OpenFilesTest {
   }
 
   @Test
+  void waitQueue_neverTakesTheFilesOfTheStore() throws Exception {
+    NodeConfig config = NodeConfig.load(Map.of(), Map.of(), null);
+    assertThat(OpenFiles.leasequeryLimits(4_096, config)).isEqualTo(config.leasequery().limits());
+    assertThat(OpenFiles.leasequeryLimits(2_048, config).maxOpen()).isEqualTo(1_024);
+    assertThat(OpenFiles.leasequeryLimits(1_024, config).maxOpen()).isEqualTo(10);
+  }
+
+  @Test
   void shortage_ofThePackagesService_isNone() throws IOException {
     Matcher limit = Pattern.compile("(?m)^LimitNOFILE=(\\d+)$").matcher(Files.readString(UNIT));
     assertThat(limit.find()).isTrue();

@@ -32,6 +32,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real fronts that tell of changes by themselves, and a server that does not. */
 final class FollowedDelegationsTest {
@@ -234,13 +236,16 @@ final class FollowedDelegationsTest {
     return said.stream().filter(word -> word.equals("complete")).count();
   }
 
-  @Test
-  void servers_withFewerConnectionsThanThereAreLinks_areAskedInstead(@TempDir Path folder)
-      throws IOException {
+  // Older nodes count a subscription against the connections of bulk queries.
+  @ParameterizedTest(name = "older node: {0}")
+  @ValueSource(booleans = {false, true})
+  void servers_withFewerConnectionsThanThereAreLinks_areAskedInstead(
+      boolean isOlder, @TempDir Path folder) throws IOException {
     try (FedStore store =
             oneLink(folder).link("servers", List.of("2001:db8:ff::/64"), List.of("3fff:0:1::/48"));
         ActiveFronts fronts = new ActiveFronts(store, 1, 1);
-        Telling telling = tell(fronts.addresses())) {
+        OneConnectionProxy proxy = new OneConnectionProxy(fronts.addresses().get(0));
+        Telling telling = tell(isOlder ? List.of(proxy.address()) : fronts.addresses())) {
       await().until(() -> telling.source().followed() == 1);
 
       store
