@@ -33,6 +33,7 @@ final class Cluster implements AutoCloseable {
   static final int HOSTS = 3;
 
   static final int API_PORT = 5470;
+  static final int RAFT_PORT = 5471;
   static final int QUERY_PORT = 547;
 
   private static final Duration CALL_MAX = Duration.ofSeconds(5);
@@ -285,7 +286,7 @@ final class Cluster implements AutoCloseable {
     MemberAddress address =
         MemberAddress.newBuilder()
             .setName(newcomer.name())
-            .setRaftAddress(Network.address(host) + ":5471")
+            .setRaftAddress(Network.address(host) + ":" + RAFT_PORT)
             .build();
     ChangeMembersRequest request =
         ChangeMembersRequest.newBuilder()

@@ -24,6 +24,11 @@ final class Findings {
     counts.merge(name, 1L, Long::sum);
   }
 
+  /** Returns the current value of a counter. */
+  synchronized long counted(String name) {
+    return counts.getOrDefault(name, 0L);
+  }
+
   /** Tells what happens, with the time since the run began. */
   synchronized void tell(String text) {
     Duration since = Duration.ofNanos(System.nanoTime() - begunNanos);

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** Asks one host's node, by link, relay-ID, remote-ID and client-id in turn, until stopped. */
@@ -31,6 +32,8 @@ final class GroupReader implements Runnable {
   private final Cluster cluster;
   private final Findings findings;
   private final Random random;
+  private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong unanswered = new AtomicLong();
   private volatile boolean isStopping;
 
   GroupReader(int host, History history, Cluster cluster, Findings findings, long seed) {
@@ -43,6 +46,16 @@ final class GroupReader implements Runnable {
 
   void stop() {
     isStopping = true;
+  }
+
+  /** Returns the number of queries that the node has answered. */
+  long answered() {
+    return answered.get();
+  }
+
+  /** Returns the number of queries that were refused or failed. */
+  long unanswered() {
+    return unanswered.get();
   }
 
   @Override
@@ -108,14 +121,17 @@ final class GroupReader implements Runnable {
         fail(e, kind);
       }
       findings.count("queries_failed");
+      unanswered.incrementAndGet();
       return false;
     }
     node.noteAnswer();
     if (answer.status() != 0 || answer.endStatus() != 0) {
       findings.count("queries_refused");
+      unanswered.incrementAndGet();
       return false;
     }
     findings.count("queries_answered");
+    answered.incrementAndGet();
     judge(feeder, groups, least, answer, kind);
     return true;
   }

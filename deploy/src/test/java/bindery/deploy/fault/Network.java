@@ -87,6 +87,25 @@ final class Network {
             .formatted(verb, address(from), address(to), PRIORITY + 10 * from + to));
   }
 
+  /**
+   * Drops the TCP connections that other hosts open to a port of this host, as a wrong firewall
+   * rule does. Connections that the host opens itself continue to work.
+   */
+  void blockPort(int host, int port) {
+    portRule("add", host, port);
+  }
+
+  /** Removes the rule of {@link #blockPort}. */
+  void unblockPort(int host, int port) {
+    portRule("del", host, port);
+  }
+
+  private static void portRule(String verb, int host, int port) {
+    Shell.run(
+        "ip rule %s to %s ipproto tcp dport %d priority %d blackhole"
+            .formatted(verb, address(host), port, PRIORITY + host));
+  }
+
   /** Carries no more than 3 Mbit/s to a host, and drops what has to wait over half a second. */
   synchronized void slow(int host) {
     if (slow.add(host)) {

@@ -33,6 +33,7 @@ final class Node {
   private int disturbances;
   private int endings;
   private String damage = "";
+  private String javaOptions = "";
 
   /**
    * A node that does not run yet.
@@ -60,7 +61,14 @@ final class Node {
     Files.writeString(clock(), "+0s\n");
     String names =
         members.stream()
-            .map(node -> node.name + ": \"" + Network.address(node.host) + ":5471\"")
+            .map(
+                node ->
+                    node.name
+                        + ": \""
+                        + Network.address(node.host)
+                        + ":"
+                        + Cluster.RAFT_PORT
+                        + "\"")
             .collect(Collectors.joining(", "));
     String queries = Stream.of(reads).map(line -> "  " + line + "\n").collect(Collectors.joining());
     Files.writeString(
@@ -128,6 +136,11 @@ final class Node {
     return home.resolve("clock");
   }
 
+  /** Sets additional JVM options, which apply from the next start. */
+  synchronized void setJavaOptions(String options) {
+    javaOptions = options;
+  }
+
   /** Starts it, unless it runs. */
   synchronized void start() {
     isWanted = true;
@@ -146,6 +159,9 @@ final class Node {
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
               .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
       Clock.attach(builder.environment(), clock());
+      if (!javaOptions.isEmpty()) {
+        builder.environment().merge("BINDERY_JAVA_OPTS", javaOptions, (a, b) -> a + " " + b);
+      }
       process = builder.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

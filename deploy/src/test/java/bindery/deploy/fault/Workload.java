@@ -47,6 +47,11 @@ final class Workload implements AutoCloseable {
     return thread;
   }
 
+  /** Returns the reader that queries a host. */
+  GroupReader reader(int host) {
+    return readers.get(host - 1);
+  }
+
   /** Has one of the feeders begin anew. */
   void beginAnew(int feeder) {
     feeders.get(feeder % FEEDERS).beginAnew();

@@ -8,6 +8,9 @@
  * in what a {@link bindery.deploy.fault.Schedule} says, and has {@link
  * bindery.deploy.fault.History} judge every answer. It runs as root in namespaces of its own, which
  * {@link bindery.deploy.fault.FaultIT} makes.
+ *
+ * <p>{@link bindery.deploy.fault.PartialFailureRun} uses the same parts. It holds one fault for a
+ * longer time and also checks which nodes remain available.
  */
 @NullMarked
 package bindery.deploy.fault;

@@ -1,0 +1,17 @@
+package bindery.deploy.fault;
+
+/** The failures of {@link PartialFailureRun}. In each of them all three processes keep running. */
+enum PartialFailure {
+  /** Connections to the leader's Raft port are dropped. The leader's own connections work. */
+  LEADER_PORT_BLOCKED,
+  /** Packets between the leader and one follower are dropped. Both reach the third node. */
+  LEADER_LINK_CUT,
+  /** Packets between the followers are dropped. No node is better connected than the leader. */
+  FOLLOWER_LINK_CUT,
+  /** A follower is isolated for a minute, so that it needs a checkpoint when it returns. */
+  FOLLOWER_ISOLATED,
+  /** The leader is isolated for a minute, and returns as a follower. */
+  LEADER_ISOLATED,
+  /** A follower with a small heap applies entries at a tenth of its speed during a bulk feed. */
+  SLOW_FOLLOWER
+}

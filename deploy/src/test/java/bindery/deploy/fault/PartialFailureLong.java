@@ -1,0 +1,18 @@
+package bindery.deploy.fault;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs each {@link PartialFailure} in a new cluster. {@code deploy/fault} runs this test. */
+final class PartialFailureLong {
+  private static final long MINUTES_MAX = 15;
+
+  @ParameterizedTest
+  @EnumSource(PartialFailure.class)
+  void partialFailure_held_leavesTheOtherNodesAvailable(
+      PartialFailure failure, @TempDir Path folder) throws Exception {
+    Namespaces.run(PartialFailureRun.class, MINUTES_MAX, folder.toString(), failure.name());
+  }
+}

@@ -1,0 +1,223 @@
+package bindery.deploy.fault;
+
+import bindery.deploy.PackagedProgram;
+import bindery.v1.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds one {@link PartialFailure} in a cluster that is fed and queried: {@code PartialFailureRun
+ * FOLDER FAILURE}. Checks every answer, which nodes answer, that the feed continues, and how often
+ * the leader changes. Exits with 1 if a check fails.
+ */
+final class PartialFailureRun {
+  private static final List<Integer> ALL = List.of(1, 2, 3);
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
+  // Several times as long as a leader waits before it transfers leadership.
+  private static final Duration HOLD = Duration.ofSeconds(30);
+  private static final Duration LONG_HOLD = Duration.ofMinutes(1);
+  private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
+
+  private final PackagedProgram program;
+  private final Cluster cluster;
+  private final Workload workload;
+  private final Findings findings;
+  private final int leader;
+  private final int follower;
+  private final int third;
+
+  private PartialFailureRun(
+      PackagedProgram program, Cluster cluster, Workload workload, Findings findings)
+      throws InterruptedException {
+    this.program = program;
+    this.cluster = cluster;
+    this.workload = workload;
+    this.findings = findings;
+    leader = cluster.leader().orElseThrow();
+    follower = Cluster.next(leader);
+    third = Cluster.next(follower);
+  }
+
+  /** Runs one failure. */
+  public static void main(String[] arguments) throws Exception {
+    Path folder = Path.of(arguments[0]);
+    PartialFailure failure = PartialFailure.valueOf(arguments[1]);
+    Findings findings = new Findings();
+    PackagedProgram program = PackagedProgram.unpack(folder);
+    try (Cluster cluster = Cluster.start(program, folder, findings)) {
+      cluster.putLinks(Workload.FEEDERS);
+      try (Workload workload = Workload.start(cluster, findings, failure.ordinal())) {
+        new PartialFailureRun(program, cluster, workload, findings).run(failure);
+      }
+    }
+    System.out.println("failure=" + failure + " " + findings.summary());
+    System.exit(findings.isClean() ? 0 : 1);
+  }
+
+  private void run(PartialFailure failure) throws Exception {
+    awaitAnswers(ALL);
+    findings.tell(failure + ": leader at host " + leader + ", follower at host " + follower);
+    switch (failure) {
+      case LEADER_PORT_BLOCKED -> blockLeaderPort();
+      case LEADER_LINK_CUT -> cutLeaderLink();
+      case FOLLOWER_LINK_CUT -> cutFollowerLink();
+      case FOLLOWER_ISOLATED -> isolateFollower();
+      case LEADER_ISOLATED -> isolateLeader();
+      case SLOW_FOLLOWER -> slowFollower();
+    }
+    findings.tell("the failure is over");
+    long term = term();
+    awaitAnswers(ALL);
+    hold(PROGRESS_EVERY, ALL);
+    expectElections(term, 0);
+    findings.expect("nodes that exited", 0L, findings.counted("ended_by_itself"));
+    workload.finish();
+    workload.readAll();
+  }
+
+  // The former leader cannot answer: the new leader cannot connect to it to send the log.
+  private void blockLeaderPort() throws Exception {
+    long term = term();
+    cluster.network().blockPort(leader, Cluster.RAFT_PORT);
+    awaitLeaderAt(List.of(follower, third));
+    awaitAnswers(List.of(follower, third));
+    hold(HOLD, List.of(follower, third));
+    expectElections(term, 1);
+    cluster.network().unblockPort(leader, Cluster.RAFT_PORT);
+  }
+
+  private void cutLeaderLink() throws Exception {
+    long term = term();
+    cluster.network().cut(leader, follower);
+    cluster.network().cut(follower, leader);
+    awaitLeaderAt(List.of(third));
+    awaitAnswers(ALL);
+    hold(HOLD, ALL);
+    expectElections(term, 1);
+    cluster.network().join(follower);
+  }
+
+  private void cutFollowerLink() throws Exception {
+    long term = term();
+    cluster.network().cut(third, follower);
+    cluster.network().cut(follower, third);
+    hold(HOLD, ALL);
+    expectElections(term, 0);
+    cluster.network().join(follower);
+  }
+
+  private void isolateFollower() throws Exception {
+    long term = term();
+    cluster.network().isolate(follower, true, true);
+    hold(LONG_HOLD, List.of(leader, third));
+    expectElections(term, 0);
+    cluster.network().join(follower);
+  }
+
+  private void isolateLeader() throws Exception {
+    cluster.network().isolate(leader, true, true);
+    awaitLeaderAt(List.of(follower, third));
+    awaitAnswers(List.of(follower, third));
+    long term = term(); // the election may have taken several terms
+    hold(LONG_HOLD, List.of(follower, third));
+    expectElections(term, 0);
+    cluster.network().join(leader);
+  }
+
+  @SuppressWarnings("try") // the throttle works while it is open
+  private void slowFollower() throws Exception {
+    Node node = cluster.node(follower);
+    findings.expect("the follower stops", true, node.stop());
+    node.setJavaOptions("-Xmx128m " + ApplyThrottle.javaOption(follower));
+    node.start();
+    awaitAnswers(ALL);
+    long term = term();
+    Process feed = startBulkFeed();
+    try (ApplyThrottle throttle = ApplyThrottle.start(follower, findings)) {
+      hold(LONG_HOLD, List.of(leader, third));
+      findings.expect("the bulk feed still runs", true, feed.isAlive());
+      expectElections(term, 0);
+      long lag = status(leader).getRevision() - status(follower).getRevision();
+      findings.tell("the slow follower is " + lag + " entries behind");
+    } finally {
+      feed.destroyForcibly().waitFor();
+    }
+  }
+
+  // Renews a fixed set of clients, so that the store stays small. It runs until it is killed.
+  private Process startBulkFeed() throws IOException {
+    String server = Network.address(leader) + ":" + Cluster.API_PORT;
+    return new ProcessBuilder(
+            program.command(
+                "bench", "feed", "--server", server, "--clients=50000", "--renew=100000000"))
+        .inheritIO()
+        .start();
+  }
+
+  private void awaitLeaderAt(List<Integer> hosts) throws Exception {
+    await(
+        "the leader is at one of hosts " + hosts,
+        () -> cluster.leader().filter(hosts::contains).isPresent());
+  }
+
+  private void awaitAnswers(List<Integer> hosts) throws Exception {
+    for (int host : hosts) {
+      GroupReader reader = workload.reader(host);
+      // The first answer may belong to a query that was sent earlier.
+      long wanted = reader.answered() + 2;
+      await("host " + host + " answers", () -> reader.answered() >= wanted);
+    }
+  }
+
+  // Ends the run on failure, because the later checks depend on the condition.
+  private void await(String what, Callable<Boolean> condition) throws Exception {
+    if (!findings.await(what, RECOVERY_MAX, condition)) {
+      throw new AssertionError("not within " + RECOVERY_MAX.toSeconds() + " s: " + what);
+    }
+  }
+
+  // For this long, the hosts must answer every query and the feed must make progress.
+  private void hold(Duration duration, List<Integer> hosts) throws InterruptedException {
+    List<GroupReader> readers = hosts.stream().map(workload::reader).toList();
+    long unanswered = unanswered(readers);
+    for (long round = duration.dividedBy(PROGRESS_EVERY); round > 0; round--) {
+      long acknowledged = findings.counted("batches_acknowledged");
+      List<Long> answered = readers.stream().map(GroupReader::answered).toList();
+      TimeUnit.MILLISECONDS.sleep(PROGRESS_EVERY.toMillis());
+      if (findings.counted("batches_acknowledged") == acknowledged) {
+        findings.violation("no batch was acknowledged in " + PROGRESS_EVERY.toSeconds() + " s");
+      }
+      for (int i = 0; i < hosts.size(); i++) {
+        if (readers.get(i).answered() == answered.get(i)) {
+          findings.violation(
+              "host " + hosts.get(i) + " answered nothing in " + PROGRESS_EVERY.toSeconds() + " s");
+        }
+      }
+    }
+    findings.expect("unanswered queries at hosts " + hosts, 0L, unanswered(readers) - unanswered);
+  }
+
+  private static long unanswered(List<GroupReader> readers) {
+    return readers.stream().mapToLong(GroupReader::unanswered).sum();
+  }
+
+  private void expectElections(long termBefore, long expected) throws InterruptedException {
+    findings.expect("elections", expected, term() - termBefore);
+  }
+
+  private long term() throws InterruptedException {
+    long term = 0;
+    for (int host : ALL) {
+      term = Math.max(term, cluster.status(host).map(StatusResponse::getTerm).orElse(0L));
+    }
+    return term;
+  }
+
+  private StatusResponse status(int host) throws InterruptedException {
+    return cluster.status(host).orElseThrow();
+  }
+}
