@@ -1,9 +1,12 @@
 package bindery.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -13,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What else feeds a cluster on mutual TLS: the benchmark, and the example in Python. */
 final class SecureFeedIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
   @TempDir private static Path folder;
 
   private static PackagedProgram program;
@@ -57,6 +62,74 @@ final class SecureFeedIT {
         "2",
         "--server",
         cluster.api(1));
+  }
+
+  // A node that is no member passes the handshake, and each of its calls is UNAUTHENTICATED.
+  @Test
+  void followingFeeders_retryARefusedCertificateUntilItIsReplaced() throws Exception {
+    PythonFeeder.generate(program, folder);
+    Path pki = cluster.authority();
+    program.ok("cert", "node", "n9", "--address", "127.0.0.1", "--dir", pki.toString());
+    program.ok(
+        "cert",
+        "client",
+        "renewed",
+        "--role",
+        "feeder",
+        "--source",
+        "csv",
+        "--source",
+        "py",
+        "--dir",
+        pki.toString());
+    String leases = program.home().resolve("sample/kea-leases6.csv").toString();
+    List<String> csv =
+        new ArrayList<>(
+            List.of("feed", "kea-csv", leases, "--source", "csv", "--server", cluster.api(1)));
+    assertThat(cluster.run("", "n9", csv.toArray(new String[0])).exit()).isEqualTo(5);
+
+    csv.add("--follow");
+    csv.addAll(cluster.as("n9"));
+    String empty = Files.writeString(folder.resolve("empty"), "").toString();
+    List<String> example = new ArrayList<>(cluster.as("n9"));
+    example.addAll(
+        List.of(
+            "--source",
+            "py",
+            "--state",
+            folder + "/py.state",
+            "--held",
+            empty,
+            "--events",
+            empty,
+            "--follow"));
+    Path log = folder.resolve("csv.log");
+    Process follower = program.start(log, List.of(), csv.toArray(new String[0]));
+    try (PythonFeeder python =
+        PythonFeeder.start(
+            program, folder, List.of(cluster.api(1)), example.toArray(new String[0]))) {
+      python.awaitSaid("UNAUTHENTICATED", 2);
+      await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("node n9 is no member"));
+      for (String suffix : List.of(".key", ".crt")) {
+        Files.move(
+            pki.resolve("renewed" + suffix),
+            pki.resolve("n9" + suffix),
+            StandardCopyOption.ATOMIC_MOVE);
+      }
+
+      python.awaitSaid("resync complete", 1);
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  cluster
+                      .run("", "alice", "source", "list", "--server", cluster.api(1))
+                      .out()
+                      .contains("kea-csv"));
+      assertThat(follower.isAlive()).isTrue();
+    } finally {
+      follower.destroyForcibly().waitFor();
+    }
   }
 
   @Test
