@@ -102,7 +102,7 @@ final class BindingStateMachine extends BaseStateMachine {
   private final boolean logHoldsApplied;
   private final AtomicLong octetsSinceFlush = new AtomicLong();
   private volatile @Nullable EntryEviction eviction; // set by initialize
-  private final AtomicReference<@Nullable SnapshotInfo> told = new AtomicReference<>();
+  private final AtomicReference<@Nullable SnapshotInfo> reported = new AtomicReference<>();
   private volatile long flushedNanos = System.nanoTime();
 
   /**
@@ -150,7 +150,7 @@ final class BindingStateMachine extends BaseStateMachine {
               eviction = new EntryEviction(server.getDivision(group));
               AppliedIndex held = store.applied();
               long index = logHoldsApplied ? held.index() - 1 : held.index();
-              told.set(snapshot(TermIndex.valueOf(held.term(), index)));
+              reported.set(snapshot(TermIndex.valueOf(held.term(), index)));
             });
   }
 
@@ -172,7 +172,7 @@ final class BindingStateMachine extends BaseStateMachine {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    return told.get();
+    return reported.get();
   }
 
   @Override
@@ -305,7 +305,7 @@ final class BindingStateMachine extends BaseStateMachine {
     flushedNanos = begunNanos;
     octetsSinceFlush.updateAndGet(since -> Math.max(0, since - octets));
     RaftLog log = division.getRaftLog();
-    tell(log, flushed);
+    report(log, flushed);
     long purgeable =
         RaftLogFiles.scan(logFolder).lastDeletable(retention, flushed, log.getNextIndex() - 1);
     if (purgeable >= 0) {
@@ -319,15 +319,15 @@ final class BindingStateMachine extends BaseStateMachine {
     return System.nanoTime() - flushedNanos;
   }
 
-  private void tell(RaftLog log, long flushed) {
-    SnapshotInfo before = told.get();
+  private void report(RaftLog log, long flushed) {
+    SnapshotInfo before = reported.get();
     if (before != null
         && (log.getStartIndex() == before.getIndex() + 1 || before.getIndex() >= flushed)) {
       return;
     }
     TermIndex entry = log.getTermIndex(flushed - 1);
     if (entry != null) {
-      told.compareAndSet(before, snapshot(entry)); // a checkpoint installed meanwhile is newer
+      reported.compareAndSet(before, snapshot(entry)); // a checkpoint installed meanwhile is newer
     }
   }
 
@@ -360,7 +360,7 @@ final class BindingStateMachine extends BaseStateMachine {
                 listener.onInstall();
                 AppliedIndex at = store.applied();
                 octetsSinceFlush.set(0);
-                told.set(snapshot(TermIndex.valueOf(at.term(), at.index())));
+                reported.set(snapshot(TermIndex.valueOf(at.term(), at.index())));
                 waits.applied(at.index());
               });
     } catch (IOException | RuntimeException e) {

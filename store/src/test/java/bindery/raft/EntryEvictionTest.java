@@ -70,6 +70,7 @@ final class EntryEvictionTest {
       Retained retained = new Retained(restarted);
       restarted.store().follow(new AppliedListener(retained::watch));
       cluster.awaitApplied(last);
+      retained.watch(last);
       retained.assertBounded();
       assertThat(cluster.failures()).isEmpty();
     }
