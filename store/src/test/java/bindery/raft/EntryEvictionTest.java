@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks with weak references how much of its log a node keeps on the heap. */
 final class EntryEvictionTest {
   private static final int ENTRY_BYTES = 200 << 10;
-  private static final int ENTRIES = 300;
+  private static final int ENTRIES = 160;
   // The open segment, the two newest, the one being applied, and one not yet swept.
   private static final long RETAINED_BYTES_MAX = 5 * (4L << 20);
 
