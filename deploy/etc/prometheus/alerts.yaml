@@ -44,12 +44,12 @@ groups:
           summary: "leadership changed {{ $value }} times in 15 minutes"
           runbook: docs/monitor.md#binderyleaderchanges
       - alert: BinderyApplyLag
-        expr: bindery_raft_apply_lag_entries > 5000
+        expr: bindery_raft_apply_lag_seconds > 2
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} committed entries still to apply"
+          summary: "{{ $labels.instance }} is {{ $value | humanizeDuration }} behind in applying the log"
           runbook: docs/monitor.md#binderyapplylag
       - alert: BinderyCommitSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(bindery_raft_commit_seconds_bucket[5m]))) > 0.5

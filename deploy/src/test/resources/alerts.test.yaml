@@ -49,6 +49,18 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, source: kea1, severity: critical }
             exp_annotations: { summary: source kea1 tells nothing any more, runbook: docs/monitor.md#binderysourcesilent }
+  - name: a node that lags by a few hundred entries, and one that only stalls for a moment
+    interval: 30s
+    input_series:
+      - { series: 'bindery_raft_apply_lag_seconds{job="bindery", instance="n2"}', values: '0x2 8x18' }
+      - { series: 'bindery_raft_apply_lag_entries{job="bindery", instance="n2"}', values: '0x2 400x18' }
+      - { series: 'bindery_raft_apply_lag_seconds{job="bindery", instance="n3"}', values: '0.2x8 4 0.2x11' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BinderyApplyLag
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: n2, severity: warning }
+            exp_annotations: { summary: n2 is 8s behind in applying the log, runbook: docs/monitor.md#binderyapplylag }
   - name: slow commits, by the histogram
     interval: 30s
     input_series:

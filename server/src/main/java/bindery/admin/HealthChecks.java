@@ -1,6 +1,7 @@
 package bindery.admin;
 
 import bindery.admin.HealthCheck.Subject;
+import bindery.raft.ApplyLag;
 import bindery.raft.ReplicaStatus;
 import bindery.raft.ReplicaStatus.MemberStatus;
 import bindery.store.StoreView;
@@ -14,10 +15,7 @@ public final class HealthChecks {
   /** Without a majority for that long a node is not ready. */
   static final long BARRIER_AGE_MILLIS_MAX = 15_000;
 
-  /**
-   * A node that has so many entries still to apply is not ready. At some hundred entries a second,
-   * the most that were measured, that is the time after which a relay gives up.
-   */
+  /** A node with more entries to apply is not ready, even if it has only just learned of them. */
   static final long LAG_ENTRIES_MAX = 5_000;
 
   private static final long HEARD_MILLIS_MAX = 10_000;
@@ -65,38 +63,34 @@ public final class HealthChecks {
   private static HealthCheck readBarrier(ReplicaStatus status) {
     long age = status.barrierAgeMillis();
     if (age < 0 || age > BARRIER_AGE_MILLIS_MAX) {
+      String since = age < 0 ? "yet" : "for " + age + " ms";
       return HealthCheck.failed(
           Subject.READ_BARRIER,
-          "no majority has answered a read barrier " + (age < 0 ? "yet" : "for " + age + " ms"));
+          isBehind(status)
+              ? "no read barrier has completed " + since + ", because this node is behind"
+              : "no majority has answered a read barrier " + since);
     }
     return HealthCheck.ok(
         Subject.READ_BARRIER, "a majority answered the one sent " + age + " ms ago");
   }
 
-  /** Entries that others are known to have ahead of this node; 0 or more. */
-  static long lag(ReplicaStatus status) {
-    long committed = status.committedIndex();
-    for (MemberStatus member : status.members()) {
-      committed = Math.max(committed, member.appliedIndex());
+  private static HealthCheck applyLag(ReplicaStatus status) {
+    ApplyLag lag = status.applyLag();
+    if (isBehind(status)) {
+      return HealthCheck.failed(
+          Subject.APPLY_LAG,
+          "this node is "
+              + lag.text()
+              + " behind in applying the log. It catches up by itself; if the lag does not fall,"
+              + " check its CPU, disk and network");
     }
-    return Math.max(0, committed - status.applied().index());
+    return HealthCheck.ok(
+        Subject.APPLY_LAG,
+        lag.entries() == 0 ? "all committed entries are applied" : lag.text() + " behind");
   }
 
-  private static HealthCheck applyLag(ReplicaStatus status) {
-    long lag = lag(status);
-    return lag > LAG_ENTRIES_MAX
-        ? HealthCheck.failed(
-            Subject.APPLY_LAG,
-            lag
-                + " committed entries are still to be applied here (expected "
-                + LAG_ENTRIES_MAX
-                + " or fewer): it catches up by itself; if the number does not fall, look at this"
-                + " node's disk and processors")
-        : HealthCheck.ok(
-            Subject.APPLY_LAG,
-            lag
-                + (lag == 1 ? " committed entry is" : " committed entries are")
-                + " still to be applied");
+  private static boolean isBehind(ReplicaStatus status) {
+    return status.applyLag().isBehind() || status.applyLag().entries() > LAG_ENTRIES_MAX;
   }
 
   // No obstacle: such a node still answers, and disks of one size fill at one time on all nodes.

@@ -61,7 +61,11 @@ public final class ReplicaMetrics {
     metrics.status(
         "raft_apply_lag_entries",
         "Committed entries that this node has still to apply, by what it and others know.",
-        HealthChecks::lag);
+        status -> status.applyLag().entries());
+    metrics.status(
+        "raft_apply_lag_seconds",
+        "How long the oldest committed entry that this node has not applied has been waiting.",
+        status -> status.applyLag().millis() / 1e3);
     metrics.status(
         "raft_barrier_age_seconds",
         "Since this node's last read barrier that a majority answered was sent; NaN before one.",
@@ -77,6 +81,7 @@ public final class ReplicaMetrics {
         status -> status.disk().fault().isEmpty() ? 0 : 1);
     metrics.role();
     metrics.counts();
+    metrics.flowControl();
     metrics.own.gauge("store_bytes", "Octets of the rows on disk.", replica.store()::sizeBytes);
     EngineMetrics.register(registry, replica.store()::view);
   }
@@ -102,6 +107,21 @@ public final class ReplicaMetrics {
               }
             })
         .register(registry);
+  }
+
+  private void flowControl() {
+    own.gauge(
+        "raft_proposals_waiting",
+        "Proposals that this node delays as the leader until the members have applied earlier ones.",
+        () -> replica.flowControl().waiting());
+    own.timings(
+        "raft_proposal_delay_seconds",
+        "How long this node, as the leader, delayed proposals of the feed and of jobs.",
+        replica.flowControl().delays());
+    own.gauge(
+        "raft_slow_followers",
+        "Followers that are too slow for the feed to wait for them; 0 unless this node leads.",
+        () -> replica.flowControl().slowFollowers().size());
   }
 
   private void counts() {

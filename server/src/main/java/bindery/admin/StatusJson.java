@@ -106,7 +106,7 @@ public final class StatusJson {
     root.put("voters", voters.size());
     root.put("voters_heard", voters.stream().filter(HealthChecks::isHeard).count());
     root.put("majority", voters.size() / 2 + 1);
-    long newest = status.applied().index() + HealthChecks.lag(status);
+    long newest = status.applied().index() + status.applyLag().entries();
     Optional<MemberPages> pages =
         status.members().stream()
             .filter(MemberStatus::self)

@@ -17,6 +17,7 @@ import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * What a node answers when it is asked for its status: what it is, what it knows of the group, and
@@ -30,6 +31,13 @@ record StatusReport(NodeFacts facts) {
     StatusResponse.Builder status = StatusResponse.newBuilder();
     describeNode(status);
     describeReplica(status, replica.status());
+    for (String member : new TreeSet<>(replica.flowControl().slowFollowers())) {
+      status.addWarnings(
+          "member "
+              + member
+              + " applies updates too slowly, so the feed does not wait for it (check its CPU, disk"
+              + " and network)");
+    }
     describeStore(status, replica.store());
     return status.build();
   }
@@ -52,6 +60,8 @@ record StatusReport(NodeFacts facts) {
         .setSnapshotIndex(Math.max(0, replica.snapshotIndex()))
         .setLogStartIndex(Math.max(0, replica.logStartIndex()))
         .setLogBytes(replica.logBytes())
+        .setApplyLagEntries(replica.applyLag().entries())
+        .setApplyLagMillis(replica.applyLag().millis())
         .setBarrierAgeMillis(replica.barrierAgeMillis())
         .setClockOffsetMillis(replica.clockOffsetMillis());
     ClockText.warning(replica.clockOffsetMillis()).ifPresent(status::addWarnings);

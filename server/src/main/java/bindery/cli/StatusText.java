@@ -40,6 +40,7 @@ final class StatusText {
       row(table, "term", answers, s -> Long.toString(s.getTerm()));
       row(table, "revision", answers, s -> Long.toString(s.getRevision()));
       row(table, "behind", answers, s -> Long.toString(behind(s)));
+      row(table, "apply lag", answers, StatusText::applyLag);
       row(table, "snapshot at", answers, s -> Long.toString(s.getSnapshotIndex()));
       row(table, "cluster time", answers, s -> instant(s.getClusterTimeMillis()));
       row(table, "clock offset", answers, StatusText::clockOffset);
@@ -104,6 +105,10 @@ final class StatusText {
 
   private static String clockOffset(StatusResponse status) {
     return String.format(Locale.ROOT, "%+.3fs", status.getClockOffsetMillis() / 1e3);
+  }
+
+  private static String applyLag(StatusResponse status) {
+    return String.format(Locale.ROOT, "%.1fs", status.getApplyLagMillis() / 1e3);
   }
 
   private static String barrier(StatusResponse status) {
@@ -198,6 +203,8 @@ final class StatusText {
     object.put("store_bytes", status.getStoreBytes());
     object.put("cluster_time_millis", status.getClusterTimeMillis());
     object.put("clock_offset_millis", status.getClockOffsetMillis());
+    object.put("apply_lag_entries", status.getApplyLagEntries());
+    object.put("apply_lag_millis", status.getApplyLagMillis());
     object.put("barrier_age_millis", status.getBarrierAgeMillis());
     object.put("links", status.getLinks());
     object.put("bindings_estimate", status.getBindingsEstimate());

@@ -15,7 +15,7 @@ public final class GrpcErrors {
   /** The status of a proposal that brought no result. */
   public static Status of(ProposalException.Kind kind) {
     return switch (kind) {
-      case NO_LEADER, INDETERMINATE, STOPPING -> Status.UNAVAILABLE;
+      case NO_LEADER, BEHIND, INDETERMINATE, STOPPING -> Status.UNAVAILABLE;
       case OVERLOADED -> Status.RESOURCE_EXHAUSTED;
       case REFUSED -> Status.INVALID_ARGUMENT;
     };

@@ -119,7 +119,10 @@ public final class ReadGate {
 
   private CompletionStage<ReadPoint> withoutBarrier(Throwable failure) {
     Throwable cause = FutureFailure.cause(failure);
-    String reason = "no majority of the cluster answered: " + cause.getMessage();
+    String reason =
+        cause instanceof ReadRefusedException
+            ? String.valueOf(cause.getMessage())
+            : "no majority of the cluster answered: " + cause.getMessage();
     ReadPoint held = last.get();
     return switch (mode.kind()) {
       case LINEARIZABLE -> throw new ReadRefusedException(reason, cause);

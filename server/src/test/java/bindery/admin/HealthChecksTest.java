@@ -6,6 +6,7 @@ import bindery.admin.HealthCheck.Subject;
 import bindery.admin.HealthCheck.Verdict;
 import bindery.model.Member;
 import bindery.query.FedStore;
+import bindery.raft.ApplyLag;
 import bindery.raft.ReplicaStatus;
 import bindery.raft.ReplicaStatus.Disk;
 import bindery.raft.ReplicaStatus.MemberStatus;
@@ -21,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What each check says of what a node knows. */
 final class HealthChecksTest {
   private String leader = "n2";
-  private long committed = 100;
-  private long othersApplied = 100;
+  private ApplyLag lag = ApplyLag.NONE;
   private long barrierAge = 20;
   private long clockOffset = 3;
   private long heard = 500;
@@ -34,7 +34,8 @@ final class HealthChecksTest {
         7,
         leader,
         new AppliedIndex(7, 100),
-        committed,
+        100 + lag.entries(),
+        lag,
         50,
         1,
         4_096,
@@ -46,12 +47,7 @@ final class HealthChecksTest {
 
   private MemberStatus member(String name, long heardMillis, boolean isSelf) {
     return new MemberStatus(
-        new Member(name, "10.0.0.1:5471"),
-        0,
-        isSelf ? 100 : othersApplied,
-        heardMillis,
-        OptionalLong.empty(),
-        isSelf);
+        new Member(name, "10.0.0.1:5471"), 0, 100, heardMillis, OptionalLong.empty(), isSelf);
   }
 
   private HealthCheck check(Subject subject) {
@@ -77,7 +73,7 @@ final class HealthChecksTest {
         .containsExactly(
             "[+]quorum ok: n2 leads; 3 of 3 voters were heard within 10 s",
             "[+]read-barrier ok: a majority answered the one sent 20 ms ago",
-            "[+]apply-lag ok: 0 committed entries are still to be applied");
+            "[+]apply-lag ok: all committed entries are applied");
   }
 
   @Test
@@ -102,14 +98,23 @@ final class HealthChecksTest {
   }
 
   @Test
-  void applyLag_byOwnWordOrAnothersBeyondTheLimit_fails() {
-    committed = 100 + HealthChecks.LAG_ENTRIES_MAX;
+  void applyLag_moreEntriesThanTheLimit_fails() {
+    lag = new ApplyLag(HealthChecks.LAG_ENTRIES_MAX, 0, false);
     assertThat(check(Subject.APPLY_LAG).verdict()).isEqualTo(Verdict.OK);
-    committed++;
+    lag = new ApplyLag(HealthChecks.LAG_ENTRIES_MAX + 1, 0, false);
     assertThat(check(Subject.APPLY_LAG).verdict()).isEqualTo(Verdict.FAILED);
-    committed = 100;
-    othersApplied = 101 + HealthChecks.LAG_ENTRIES_MAX;
+  }
+
+  @Test
+  void deciding_nodeIsOnlyBehind_reportsTheLagAndBlamesNoMajority() {
+    lag = new ApplyLag(400, 21_500, true);
+    barrierAge = 20_000;
+
     assertThat(check(Subject.APPLY_LAG).verdict()).isEqualTo(Verdict.FAILED);
+    assertThat(check(Subject.APPLY_LAG).text())
+        .startsWith("this node is 21.5 s (400 entries) behind");
+    assertThat(check(Subject.READ_BARRIER).text())
+        .isEqualTo("no read barrier has completed for 20000 ms, because this node is behind");
   }
 
   @Test

@@ -33,6 +33,11 @@ final class AppliedWaits {
     return done;
   }
 
+  /** Returns the highest index that is applied. */
+  synchronized long index() {
+    return applied;
+  }
+
   /** Whoever was given that future waits no more. */
   synchronized void forget(long index, CompletableFuture<Void> done) {
     waits.computeIfPresent(

@@ -9,9 +9,11 @@ import bindery.store.ReadPoint;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * the time that it tells is in the log: whatever is applied later is of that time or a later one,
  * whoever leads then.
  *
+ * <p>A round ends when a majority has confirmed the index. The next round does not wait until this
+ * node has applied it: else a query at a busy node would wait for the backlog twice.
+ *
  * <p>Any thread.
  */
 final class Barriers {
@@ -43,6 +48,7 @@ final class Barriers {
   private final LongSupplier nanos;
   private final SharedRounds plain;
   private final SharedRounds logged;
+  private final AtomicReference<@Nullable ReadPoint> last = new AtomicReference<>();
 
   /**
    * Of a replica.
@@ -91,15 +97,18 @@ final class Barriers {
 
   /** As {@link Replica#barrier}. */
   CompletableFuture<ReadPoint> ask() {
-    return told(plain.ask());
+    return pass(plain);
   }
 
   /** As {@link Replica#loggedBarrier}. */
   CompletableFuture<ReadPoint> askLogged() {
-    return told(logged.ask());
+    return pass(logged);
   }
 
-  private CompletableFuture<ReadPoint> told(CompletableFuture<ReadPoint> asked) {
+  private CompletableFuture<ReadPoint> pass(SharedRounds rounds) {
+    long deadlineNanos = nanos.getAsLong() + patience.toNanos();
+    CompletableFuture<ReadPoint> asked =
+        rounds.ask().thenCompose(point -> awaitApplied(point, deadlineNanos));
     CompletableFuture<ReadPoint> answer = new CompletableFuture<>();
     var unused =
         asked.whenCompleteAsync(
@@ -143,10 +152,11 @@ final class Barriers {
         .thenCompose(
             reply ->
                 reply.isPresent()
-                    ? awaitApplied(
-                        reply.get().getCommittedIndex(),
-                        reply.get().getClusterTimeMillis(),
-                        sentNanos)
+                    ? CompletableFuture.completedFuture(
+                        confirmed(
+                            reply.get().getCommittedIndex(),
+                            reply.get().getClusterTimeMillis(),
+                            sentNanos))
                     : byLog());
   }
 
@@ -154,25 +164,54 @@ final class Barriers {
     long sentNanos = nanos.getAsLong();
     return entry
         .get()
-        .thenCompose(
-            result -> awaitApplied(result.getRevision(), result.getClusterTimeMillis(), sentNanos));
+        .thenApply(
+            result -> confirmed(result.getRevision(), result.getClusterTimeMillis(), sentNanos));
   }
 
-  // Called as soon as the leader's word is here: this node may have to apply much before it holds.
-  private CompletableFuture<ReadPoint> awaitApplied(
-      long index, long clusterTimeMillis, long sentNanos) {
-    ReadPoint point = new ReadPoint(index, clusterTimeMillis, sentNanos, nanos.getAsLong());
-    CompletableFuture<Void> applied = waits.await(index);
+  private ReadPoint confirmed(long index, long clusterTimeMillis, long sentNanos) {
+    return new ReadPoint(index, clusterTimeMillis, sentNanos, nanos.getAsLong());
+  }
+
+  private CompletableFuture<ReadPoint> awaitApplied(ReadPoint point, long deadlineNanos) {
+    CompletableFuture<Void> applied = waits.await(point.revision());
     return applied
-        .thenApply(unused -> point)
-        .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, failure) -> waits.forget(index, applied));
+        .copy()
+        .orTimeout(deadlineNanos - nanos.getAsLong(), TimeUnit.NANOSECONDS)
+        .handle(
+            (done, timeout) -> {
+              if (timeout != null) {
+                waits.forget(point.revision(), applied);
+                throw new CompletionException(behind(point));
+              }
+              last.accumulateAndGet(point, Barriers::newer);
+              return point;
+            });
   }
 
-  /** What the newest barrier that succeeded proved, of either kind; null if none did yet. */
+  private ProposalException behind(ReadPoint point) {
+    long entries = Math.max(1, point.revision() - waits.index());
+    return new ProposalException(
+        ProposalException.Kind.BEHIND,
+        "this node is behind the cluster: after "
+            + patience.toMillis()
+            + " ms it still had "
+            + entries
+            + (entries == 1 ? " committed entry" : " committed entries")
+            + " to apply; use another node until it has caught up");
+  }
+
+  /** Returns what the newest barrier that succeeded proved, of either kind; null if none did. */
   @Nullable ReadPoint last() {
-    ReadPoint one = plain.last();
-    ReadPoint other = logged.last();
+    return last.get();
+  }
+
+  /** Returns the newest index that a majority confirmed, applied here or not; -1 if none. */
+  long confirmedIndex() {
+    ReadPoint newest = newer(plain.last(), logged.last());
+    return newest == null ? -1 : newest.revision();
+  }
+
+  private static @Nullable ReadPoint newer(@Nullable ReadPoint one, @Nullable ReadPoint other) {
     if (one == null || other == null) {
       return one == null ? other : one;
     }

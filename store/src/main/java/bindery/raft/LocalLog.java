@@ -52,6 +52,11 @@ final class LocalLog {
     return reply.handle((answer, error) -> reply(call, message, answer, error));
   }
 
+  /** Returns the reply to a proposal that was turned away before it reached the log. */
+  static ProposeReply notAppended(long call, Outcome outcome, String reason) {
+    return ProposeReply.newBuilder().setCall(call).setOutcome(outcome).setMessage(reason).build();
+  }
+
   private static ProposeReply reply(
       long call,
       CommandMessage message,

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Proposal {
   private final long call;
   private final boolean counted;
+  private final ProposalPriority priority;
   private final Command command;
   private final byte[] octets;
   private final long begunNanos = System.nanoTime();
@@ -24,9 +25,10 @@ final class Proposal {
    *
    * @param counted whether it counts among those in flight
    */
-  Proposal(long call, boolean counted, Command command, byte[] octets) {
+  Proposal(long call, boolean counted, ProposalPriority priority, Command command, byte[] octets) {
     this.call = call;
     this.counted = counted;
+    this.priority = priority;
     this.command = command;
     this.octets = octets;
   }
@@ -44,6 +46,14 @@ final class Proposal {
   /** Whether it counts among those in flight. */
   boolean counted() {
     return counted;
+  }
+
+  ProposalPriority priority() {
+    return priority;
+  }
+
+  Command command() {
+    return command;
   }
 
   /** The command, for this node's own log. */

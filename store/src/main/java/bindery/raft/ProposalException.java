@@ -10,6 +10,8 @@ public final class ProposalException extends Exception {
   public enum Kind {
     /** It was not taken: there is no leader, or no majority. Safe to propose again. */
     NO_LEADER,
+    /** A majority confirmed the read barrier, but this node has not applied the log that far. */
+    BEHIND,
     /** It was not taken: too much is in flight. Propose again after a pause. */
     OVERLOADED,
     /** It was not taken and never will be, such as one above the size of an entry. */

@@ -3,13 +3,19 @@ package bindery.raft;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * How a replica proposes, and proves that it has applied what was acknowledged.
  *
  * @param readIndexes what this node answers others that ask for a barrier, while it leads
  */
-record ProposalParts(Proposals proposals, Barriers barriers, ReadIndexAnswers readIndexes) {
+record ProposalParts(
+    Proposals proposals,
+    Barriers barriers,
+    ReadIndexAnswers readIndexes,
+    ApplyLagTracker applyLag) {
   /**
    * At whichever node leads.
    *
@@ -24,11 +30,21 @@ record ProposalParts(Proposals proposals, Barriers barriers, ReadIndexAnswers re
       LogParts log,
       Closing closing) {
     Engine engine = log.engine();
+    TimedLeadership leadership = new TimedLeadership(engine, members.clocks());
+    LongSupplier appliedIndex = () -> rows.store().applied().index();
+    // The leader gives up first, so that the proposer learns that overload is the cause.
+    Duration waitMax = patience.multipliedBy(4).dividedBy(5);
     Proposals proposals =
         closing.add(
             new Proposals(
-                new LocalLog(engine.server(), engine.group()),
-                new TimedLeadership(engine, members.clocks()),
+                new FlowControl(
+                    new LocalLog(engine.server(), engine.group()),
+                    leadership,
+                    members.peers(),
+                    members.exchange(),
+                    appliedIndex,
+                    waitMax),
+                leadership,
                 members.peers(),
                 local.timer(),
                 local.answers(),
@@ -49,7 +65,25 @@ record ProposalParts(Proposals proposals, Barriers barriers, ReadIndexAnswers re
             rows.waits(),
             options.timing().barrier(),
             orHere(local.answers()));
-    return new ProposalParts(proposals, barriers, readIndexes);
+    ApplyLagTracker applyLag =
+        new ApplyLagTracker(
+            () -> knownCommitIndex(engine, members, barriers), appliedIndex, System::nanoTime);
+    long interval = ApplyLagTracker.SAMPLE_INTERVAL.toMillis();
+    var unused =
+        local
+            .timer()
+            .scheduleWithFixedDelay(applyLag::lag, interval, interval, TimeUnit.MILLISECONDS);
+    return new ProposalParts(proposals, barriers, readIndexes, applyLag);
+  }
+
+  private static long knownCommitIndex(Engine engine, MemberParts members, Barriers barriers) {
+    long own = engine.isRunning() ? engine.log().getLastCommittedIndex() : -1;
+    return ApplyLagTracker.commitIndex(
+        Math.max(own, barriers.confirmedIndex()),
+        members.peers().others().stream()
+            .flatMap(name -> members.exchange().heard(name).stream())
+            .map(MemberExchange.Heard::progress)
+            .toList());
   }
 
   // Whoever waits is told also after the executor has ended.

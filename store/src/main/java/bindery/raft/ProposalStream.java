@@ -75,6 +75,7 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
           ProposeRequest.newBuilder()
               .setClient(client)
               .setCall(proposal.call())
+              .setBulk(proposal.priority() == ProposalPriority.BULK)
               .setCommand(UnsafeByteOperations.unsafeWrap(proposal.octets()))
               .build());
     } catch (IllegalStateException e) {

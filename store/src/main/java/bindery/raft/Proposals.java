@@ -2,7 +2,6 @@ package bindery.raft;
 
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
-import bindery.model.DaemonThreads;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import com.google.protobuf.ByteString;
@@ -15,8 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -35,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * kept by its number, and what is proposed meanwhile queues up behind it; so the order mostly
  * holds, but an attempt that fails alone is overtaken. Each attempt carries the same client and
  * call, by which a leader that finds the command in its log answers instead of appending it again.
+ * At the leader, {@link FlowControl} may delay a proposal, and lets live ones overtake bulk ones.
  */
 final class Proposals implements AutoCloseable {
   /** The most commands in flight at a node; 16 MiB if all are of the greatest size. */
@@ -55,7 +53,7 @@ final class Proposals implements AutoCloseable {
     Optional<String> leader();
   }
 
-  private final LocalLog log;
+  private final FlowControl log;
   private final Leadership leadership;
   private final Peers peers;
   private final ScheduledExecutorService timer;
@@ -66,7 +64,7 @@ final class Proposals implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
   private final Set<Proposal> open = ConcurrentHashMap.newKeySet();
-  private final ExecutorService commandThread;
+  private final Executor commandThread;
   private final ProposalCounts counts = new ProposalCounts();
   private volatile boolean closed;
 
@@ -79,13 +77,14 @@ final class Proposals implements AutoCloseable {
   /**
    * For a started server.
    *
+   * @param log takes the proposals while this node leads; closed by this
    * @param timer runs what must not block
    * @param answers runs whoever waits for a result
    * @param patience how long a proposal is tried for
    * @param limits what a command must keep to
    */
   Proposals(
-      LocalLog log,
+      FlowControl log,
       Leadership leadership,
       Peers peers,
       ScheduledExecutorService timer,
@@ -99,12 +98,16 @@ final class Proposals implements AutoCloseable {
     this.answers = answers;
     this.patience = patience;
     this.limits = limits;
-    this.commandThread =
-        Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
+    this.commandThread = log.thread();
   }
 
-  /** As {@link Replica#propose}. */
+  /** As {@link Replica#propose(Command)}. */
   CompletableFuture<Result> propose(Command command) {
+    return propose(command, ProposalPriority.LIVE);
+  }
+
+  /** As {@link Replica#propose(Command, ProposalPriority)}. */
+  CompletableFuture<Result> propose(Command command, ProposalPriority priority) {
     byte[] octets = command.toByteArray();
     Optional<String> fault = limits.fault(command, octets.length);
     if (fault.isPresent()) {
@@ -117,12 +120,20 @@ final class Proposals implements AutoCloseable {
               ProposalException.Kind.OVERLOADED,
               "more than " + IN_FLIGHT_MAX + " proposals in flight at this node"));
     }
-    return start(command, octets, patience, true);
+    return start(new Proposal(calls.incrementAndGet(), true, priority, command, octets), patience);
   }
 
   /** Proposes one of the replica's own commands, beside the bound of those in flight. */
   CompletableFuture<Result> proposeOwn(Command command, Duration patience) {
-    return start(command, command.toByteArray(), patience, false);
+    return start(
+        new Proposal(
+            calls.incrementAndGet(), false, ProposalPriority.LIVE, command, command.toByteArray()),
+        patience);
+  }
+
+  /** Returns how the leader delays proposals. */
+  FlowControlStatus flowControl() {
+    return log.status();
   }
 
   /** What became of them. */
@@ -130,9 +141,7 @@ final class Proposals implements AutoCloseable {
     return counts;
   }
 
-  private CompletableFuture<Result> start(
-      Command command, byte[] octets, Duration patience, boolean counted) {
-    Proposal proposal = new Proposal(calls.incrementAndGet(), counted, command, octets);
+  private CompletableFuture<Result> start(Proposal proposal, Duration patience) {
     open.add(proposal);
     try {
       proposal.expireBy(
@@ -192,7 +201,14 @@ final class Proposals implements AutoCloseable {
       CommandMessage message = proposal.message();
       proposal.attempt(message::mayBeLogged);
       var unused =
-          log.append(client, proposal.call(), message)
+          log.append(
+                  new FlowControl.Request(
+                      client,
+                      proposal.call(),
+                      proposal.command(),
+                      message,
+                      proposal.priority(),
+                      () -> open.contains(proposal)))
               .thenAccept(reply -> onReply(proposal, reply));
       return;
     }
@@ -320,6 +336,7 @@ final class Proposals implements AutoCloseable {
   void leaderChanged() {
     onHandover(
         () -> {
+          log.leaderChanged();
           ProposalStream held = stream;
           boolean isOther =
               held != null
@@ -344,16 +361,21 @@ final class Proposals implements AutoCloseable {
   void relay(ProposeRequest request, Command command, Consumer<ProposeReply> onReply) {
     Optional<String> fault = limits.ruleFault(command);
     if (fault.isPresent()) {
-      onReply.accept(notLogged(request, ProposeReply.Outcome.REFUSED, fault.get()));
+      onReply.accept(
+          LocalLog.notAppended(request.getCall(), ProposeReply.Outcome.REFUSED, fault.get()));
       return;
     }
     Supplier<CompletableFuture<ProposeReply>> append =
         () ->
             log.append(
-                ClientId.valueOf(
-                    UnsafeByteOperations.unsafeWrap(request.getClient().toByteArray())),
-                request.getCall(),
-                new CommandMessage(command, request.getCommand().toByteArray()));
+                new FlowControl.Request(
+                    ClientId.valueOf(
+                        UnsafeByteOperations.unsafeWrap(request.getClient().toByteArray())),
+                    request.getCall(),
+                    command,
+                    new CommandMessage(command, request.getCommand().toByteArray()),
+                    request.getBulk() ? ProposalPriority.BULK : ProposalPriority.LIVE,
+                    () -> true));
     try {
       commandThread.execute(
           () -> {
@@ -361,21 +383,17 @@ final class Proposals implements AutoCloseable {
               var unused = append.get().thenAccept(onReply);
             } else {
               onReply.accept(
-                  notLogged(request, ProposeReply.Outcome.NOT_TAKEN, "this member does not lead"));
+                  LocalLog.notAppended(
+                      request.getCall(),
+                      ProposeReply.Outcome.NOT_TAKEN,
+                      "this member does not lead"));
             }
           });
     } catch (RejectedExecutionException e) {
-      onReply.accept(notLogged(request, ProposeReply.Outcome.NOT_TAKEN, "this member is stopping"));
+      onReply.accept(
+          LocalLog.notAppended(
+              request.getCall(), ProposeReply.Outcome.NOT_TAKEN, "this member is stopping"));
     }
-  }
-
-  private static ProposeReply notLogged(
-      ProposeRequest request, ProposeReply.Outcome outcome, String why) {
-    return ProposeReply.newBuilder()
-        .setCall(request.getCall())
-        .setOutcome(outcome)
-        .setMessage(why)
-        .build();
   }
 
   private void failAll() {
@@ -394,7 +412,7 @@ final class Proposals implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    commandThread.shutdown();
+    log.close();
     failAll();
   }
 }

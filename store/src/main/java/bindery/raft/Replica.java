@@ -103,11 +103,18 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
+   * As {@link #propose(Command)}, with the priority that it has while the leader delays the feed.
+   */
+  public CompletableFuture<Result> propose(Command command, ProposalPriority priority) {
+    return parts.proposing().proposals().propose(command, priority);
+  }
+
+  /**
    * Proves that this node has applied everything acknowledged before the call. Calls that arrive
    * while a barrier is in flight share the next one.
    *
    * @return fails with a {@link ProposalException} if no majority answered within the barrier
-   *     time-out
+   *     timeout, or if this node did not apply the committed entries within it
    */
   public CompletableFuture<ReadPoint> barrier() {
     return parts.proposing().barriers().ask();
@@ -218,6 +225,11 @@ public final class Replica implements AutoCloseable {
    */
   public boolean isMember(String node) {
     return StatusView.configured(parts).stream().anyMatch(member -> member.name().equals(node));
+  }
+
+  /** Returns how this node delays the feed while it leads. */
+  public FlowControlStatus flowControl() {
+    return parts.proposing().proposals().flowControl();
   }
 
   /** What it has counted since its start. */

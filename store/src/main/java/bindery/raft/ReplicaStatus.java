@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param leader the leader's name; empty if unknown
  * @param applied what this node has applied
  * @param committedIndex the highest index it knows to be committed; -1 if not serving
+ * @param applyLag how far it is behind in applying
  * @param snapshotIndex what its rows hold on disk without the log
  * @param logStartIndex the first index its log still holds
  * @param logBytes octets of its log on disk
@@ -28,6 +29,7 @@ public record ReplicaStatus(
     String leader,
     AppliedIndex applied,
     long committedIndex,
+    ApplyLag applyLag,
     long snapshotIndex,
     long logStartIndex,
     long logBytes,

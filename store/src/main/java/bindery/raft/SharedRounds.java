@@ -40,7 +40,7 @@ final class SharedRounds {
     this.answers = answers;
   }
 
-  /** As {@link Replica#barrier}, but fails with whatever the round did, or a time-out. */
+  /** Returns the result of the next round; fails with that round's error, or a timeout. */
   CompletableFuture<ReadPoint> ask() {
     CompletableFuture<ReadPoint> shared;
     synchronized (this) {

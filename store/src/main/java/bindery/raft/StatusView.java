@@ -33,6 +33,7 @@ final class StatusView {
         engine.leader().orElse(""),
         parts.rows().store().applied(),
         running ? engine.log().getLastCommittedIndex() : -1,
+        parts.proposing().applyLag().lag(),
         parts.rows().store().flushed().index(),
         running ? Math.max(0, engine.log().getStartIndex()) : 0,
         logBytes(parts.local().folder()),

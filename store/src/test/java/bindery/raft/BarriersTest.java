@@ -51,6 +51,24 @@ final class BarriersTest {
     assertThat(asked.join()).isEqualTo(new ReadPoint(7, STAMP, 1, 2));
   }
 
+  // Else the second query would wait for the backlog of the first, and then for its own.
+  @Test
+  void ask_earlierBarrierIsNotAppliedYet_isSentAtOnce() {
+    readIndex.complete(ReadIndexReply.newBuilder().setCommittedIndex(7).build());
+    nanos = 1;
+    CompletableFuture<ReadPoint> first = barriers.ask();
+    nanos = 2;
+    CompletableFuture<ReadPoint> second = barriers.ask();
+    assertThat(barriers.confirmedIndex()).isEqualTo(7);
+    assertThat(barriers.last()).isNull();
+    nanos = 3;
+    waits.applied(7);
+
+    assertThat(first.join().sentNanos()).isEqualTo(1);
+    assertThat(second.join().sentNanos()).isEqualTo(2);
+    assertThat(barriers.last()).isEqualTo(second.join());
+  }
+
   @Test
   void askLogged_entryTakesItsTime_countsItsTimeFromItsResult() {
     nanos = 1;

@@ -125,10 +125,17 @@ class ClusterTimeTest {
         Peers peers = new Peers("n1", cluster.members())) {
       cluster.leader();
       Engine engine = cluster.get("n1").parts().log().engine();
+      TimedLeadership leadership = new TimedLeadership(engine, clocks);
       try (Proposals proposals =
           new Proposals(
-              new LocalLog(engine.server(), engine.group()),
-              new TimedLeadership(engine, clocks),
+              new FlowControl(
+                  new LocalLog(engine.server(), engine.group()),
+                  leadership,
+                  peers,
+                  cluster.get("n1").parts().members().exchange(),
+                  () -> cluster.get("n1").store().applied().index(),
+                  TestCluster.PATIENCE),
+              leadership,
               peers,
               timer,
               timer,

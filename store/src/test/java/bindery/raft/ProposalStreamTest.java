@@ -79,7 +79,12 @@ class ProposalStreamTest {
   }
 
   private static Proposal proposal(long call) {
-    return new Proposal(call, true, TestCluster.barrier(), TestCluster.barrier().toByteArray());
+    return new Proposal(
+        call,
+        true,
+        ProposalPriority.LIVE,
+        TestCluster.barrier(),
+        TestCluster.barrier().toByteArray());
   }
 
   @Test
