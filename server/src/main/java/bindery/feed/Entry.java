@@ -4,6 +4,7 @@ import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
 import bindery.log.v1.Group;
 import bindery.log.v1.Result;
+import bindery.raft.ProposalPriority;
 import bindery.raft.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes about how many octets the command takes encoded, rounded up
  * @param groups how many groups the command has
  */
-record Entry(Command command, int bytes, int groups, List<Part> parts) {
+record Entry(Command command, int bytes, int groups, List<Part> parts, ProposalPriority priority) {
   /** The level whose rules the entry needs. */
   static final int LEVEL = 1;
 
@@ -91,9 +92,9 @@ record Entry(Command command, int bytes, int groups, List<Part> parts) {
       bytes += piece.bytes();
     }
 
-    Entry build() {
+    Entry build(ProposalPriority priority) {
       Command command = Command.newBuilder().setLevel(LEVEL).setApply(apply).build();
-      return new Entry(command, bytes, apply.getGroupsCount(), parts);
+      return new Entry(command, bytes, apply.getGroupsCount(), parts, priority);
     }
   }
 }

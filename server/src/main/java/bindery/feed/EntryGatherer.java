@@ -2,11 +2,11 @@ package bindery.feed;
 
 import bindery.feed.Piece.Commit;
 import bindery.grpc.GrpcErrors;
-import bindery.grpc.Proposer;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
 import bindery.model.DaemonThreads;
+import bindery.raft.ProposalPriority;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import java.time.Duration;
@@ -32,11 +32,14 @@ import org.jspecify.annotations.Nullable;
  * lane gets its turn. What was not taken for overload, or came back as a gap because something
  * before it was not taken, is proposed again for a short while.
  *
+ * <p>Live and bulk pieces never share an entry or a limit, so a live update does not wait for the
+ * entries of an import.
+ *
  * <p>Memory is bounded by the streams' budgets. Lanes are told by this gatherer's one thread, which
  * is never blocked by them. Closed by who made it, after all streams.
  */
 final class EntryGatherer implements AutoCloseable {
-  /** The most entries in flight. */
+  /** The most entries of one priority in flight. */
   static final int ENTRIES_MAX = 6;
 
   /** The least octets of an entry that is proposed while others are in flight. */
@@ -53,23 +56,15 @@ final class EntryGatherer implements AutoCloseable {
   private static final int GAPS_MAX = 3;
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(50);
 
-  private final Proposer proposals;
+  private final EntryProposer proposals;
   private final FeedMetrics metrics;
   private final LongUnaryOperator gathering;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("feed-acks"));
 
-  // Lanes that may have something to propose, in the order of their turns.
-  @GuardedBy("this") private final LinkedHashSet<Lane> ready = new LinkedHashSet<>();
+  @GuardedBy("this") private final PieceQueue live = new PieceQueue(ProposalPriority.LIVE);
 
-  @GuardedBy("this") private long waitingBytes;
-
-  @GuardedBy("this") private int inFlight;
-
-  // How many lanes shared the last entry, and until when the next one waits for as many.
-  @GuardedBy("this") private int shared;
-
-  @GuardedBy("this") private long gatherUntilNanos = System.nanoTime();
+  @GuardedBy("this") private final PieceQueue bulk = new PieceQueue(ProposalPriority.BULK);
 
   @GuardedBy("this") private boolean proposing;
 
@@ -78,7 +73,7 @@ final class EntryGatherer implements AutoCloseable {
   @GuardedBy("this") private boolean closed;
 
   /** That proposes to this log. */
-  EntryGatherer(Proposer proposals, FeedMetrics metrics) {
+  EntryGatherer(EntryProposer proposals, FeedMetrics metrics) {
     // So whoever is waited for in vain makes an entry twice as long at most.
     this(proposals, metrics, took -> Math.min(took, GATHER_NANOS_MAX));
   }
@@ -88,7 +83,7 @@ final class EntryGatherer implements AutoCloseable {
    *
    * @param gathering nanoseconds to wait at most, of those that the last entry took
    */
-  EntryGatherer(Proposer proposals, FeedMetrics metrics, LongUnaryOperator gathering) {
+  EntryGatherer(EntryProposer proposals, FeedMetrics metrics, LongUnaryOperator gathering) {
     this.proposals = proposals;
     this.metrics = metrics;
     this.gathering = gathering;
@@ -98,20 +93,21 @@ final class EntryGatherer implements AutoCloseable {
   synchronized void add(Lane lane, List<Piece> pieces) {
     for (Piece piece : pieces) {
       lane.add(piece);
-      waitingBytes += piece.bytes();
+      queue(piece.priority()).count(piece);
     }
-    ready.add(lane);
+    offer(lane);
   }
 
   /** Forgets a lane whose session has ended. What is in flight of it may still be committed. */
   synchronized void abandon(Lane lane) {
-    waitingBytes -= lane.abandon();
-    ready.remove(lane);
+    uncount(lane.abandon());
+    live.remove(lane);
+    bulk.remove(lane);
   }
 
   /** Octets that wait to be proposed. */
   synchronized long waitingBytes() {
-    return waitingBytes;
+    return live.waitingBytes() + bulk.waitingBytes();
   }
 
   /** Proposes what may be proposed. One thread at a time does, so that entries leave in order. */
@@ -127,7 +123,7 @@ final class EntryGatherer implements AutoCloseable {
       long begunNanos = System.nanoTime();
       CompletableFuture<Result> outcome;
       try {
-        outcome = proposals.propose(entry.command());
+        outcome = proposals.propose(entry.command(), entry.priority());
       } catch (RuntimeException e) {
         outcome = CompletableFuture.failedFuture(e);
       }
@@ -139,51 +135,31 @@ final class EntryGatherer implements AutoCloseable {
 
   private synchronized @Nullable Entry next() {
     Entry entry = null;
-    boolean worthIt = waitingBytes >= ENTRY_BYTES_MIN || (inFlight == 0 && !isGathering());
-    if (!paused && !closed && worthIt && inFlight < ENTRIES_MAX) {
-      entry = assemble();
+    if (!paused && !closed) {
+      entry = live.next();
+      entry = entry == null ? bulk.next() : entry;
     }
     if (entry == null) {
       proposing = false;
     } else {
-      inFlight++;
       metrics.proposed(entry.parts().size());
     }
     return entry;
   }
 
-  @GuardedBy("this") private boolean isGathering() {
-    return ready.size() < shared && System.nanoTime() - gatherUntilNanos < 0;
+  @GuardedBy("this") private PieceQueue queue(ProposalPriority priority) {
+    return priority == ProposalPriority.LIVE ? live : bulk;
   }
 
-  @GuardedBy("this") private @Nullable Entry assemble() {
-    Entry.Builder entry = new Entry.Builder();
-    long now = System.nanoTime();
-    int share = ENTRY_BYTES_TARGET / Math.max(1, ready.size());
-    boolean full = false;
-    while (!full && !ready.isEmpty()) {
-      Lane lane = ready.iterator().next();
-      int taken = 0;
-      Piece piece = lane.peek();
-      while (piece != null && (taken == 0 || taken < share)) {
-        full = entry.bytes() >= ENTRY_BYTES_TARGET || !entry.fits(lane, piece);
-        if (full) {
-          break;
-        }
-        lane.propose(piece, now);
-        entry.add(lane, piece);
-        waitingBytes -= piece.bytes();
-        taken += piece.bytes();
-        piece = lane.peek();
-      }
-      if (piece == null) {
-        ready.remove(lane);
-      } else if (taken > 0) {
-        ready.remove(lane);
-        ready.add(lane); // behind the others
-      } // else it did not fit, and is the first of the next entry: it could wait for ever
+  @GuardedBy("this") private void offer(Lane lane) {
+    live.offer(lane);
+    bulk.offer(lane);
+  }
+
+  @GuardedBy("this") private void uncount(List<Piece> pieces) {
+    for (Piece piece : pieces) {
+      queue(piece.priority()).uncount(piece);
     }
-    return entry.isEmpty() ? null : entry.build();
   }
 
   // The gatherer's thread.
@@ -191,7 +167,6 @@ final class EntryGatherer implements AutoCloseable {
       Entry entry, long begunNanos, @Nullable Result result, @Nullable Throwable error) {
     List<Runnable> news = new ArrayList<>();
     synchronized (this) {
-      inFlight--;
       for (Entry.Part part : entry.parts()) {
         if (part.lane().isOver()) {
           part.lane().discard();
@@ -205,17 +180,16 @@ final class EntryGatherer implements AutoCloseable {
       entry.parts().forEach(part -> lanes.add(part.lane()));
       lanes.forEach(lane -> collect(lane, news));
       int goOn = (int) lanes.stream().filter(lane -> !lane.isOver()).count();
-      gather(goOn, System.nanoTime() - begunNanos);
+      gather(queue(entry.priority()), goOn, System.nanoTime() - begunNanos);
     }
     news.forEach(Runnable::run);
     drain();
   }
 
-  @GuardedBy("this") private void gather(int lanes, long tookNanos) {
-    shared = lanes;
-    if (lanes > 1 && inFlight == 0 && !closed) {
+  @GuardedBy("this") private void gather(PieceQueue queue, int lanes, long tookNanos) {
+    if (queue.settled(lanes) && !closed) {
       long waits = gathering.applyAsLong(tookNanos);
-      gatherUntilNanos = System.nanoTime() + waits;
+      queue.gatherUntil(System.nanoTime() + waits);
       var unused = thread.schedule(this::drain, waits, TimeUnit.NANOSECONDS);
     }
   }
@@ -265,13 +239,13 @@ final class EntryGatherer implements AutoCloseable {
 
   @GuardedBy("this") private void giveBack(Lane lane, Piece piece) {
     lane.giveBack(piece);
-    waitingBytes += piece.bytes();
+    queue(piece.priority()).count(piece);
   }
 
   @GuardedBy("this") private void fail(Lane lane, Status status) {
     lane.discard();
     lane.fail(status);
-    waitingBytes -= lane.takeWaiting();
+    uncount(lane.takeWaiting());
   }
 
   @GuardedBy("this") private void pause() {
@@ -300,9 +274,7 @@ final class EntryGatherer implements AutoCloseable {
     if (failure != null) {
       news.add(() -> lane.receiver().failed(failure));
     }
-    if (lane.peek() != null) {
-      ready.add(lane);
-    }
+    offer(lane);
   }
 
   /** Proposes nothing more, and tells nobody anything more. */

@@ -1,7 +1,6 @@
 package bindery.feed;
 
 import bindery.grpc.Caller;
-import bindery.grpc.Proposer;
 import bindery.grpc.StreamedService;
 import bindery.raft.Replica;
 import bindery.v1.AcceptSweepRequest;
@@ -35,7 +34,7 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamed
   private final Set<FeedSession> sessions = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  FeedService(Proposer proposals, Links links, FeedLimits limits, FeedMetrics metrics) {
+  FeedService(EntryProposer proposals, Links links, FeedLimits limits, FeedMetrics metrics) {
     this.links = links;
     jointChanges = new JointLinkChanges(proposals, links);
     sources = new Sources(proposals);
@@ -44,7 +43,7 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamed
 
   /** Of a replica, which it proposes to and reads links from. */
   public static FeedService of(Replica replica, PrometheusRegistry registry) {
-    Proposer proposals = replica::propose;
+    EntryProposer proposals = replica::propose;
     FeedMetrics metrics = new FeedMetrics(registry);
     FeedService feed =
         new FeedService(

@@ -10,6 +10,7 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.Result;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
+import bindery.raft.ProposalPriority;
 import bindery.v1.Batch;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
@@ -63,6 +64,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
 
   @GuardedBy("this") private long nextSequence;
 
+  @GuardedBy("this") private SyncDetector syncs = new SyncDetector(false);
+
   @GuardedBy("this") private final Deque<PendingBatch> pending = new ArrayDeque<>();
 
   @GuardedBy("this") private long pendingBytes;
@@ -115,7 +118,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
         || !feeder.isReady()) {
       return;
     }
-    if (budget.admits(this::askAgain)) {
+    if (budget.admits(syncs.priority(), this::askAgain)) {
       asked = true;
       feeder.request(1);
     } else {
@@ -220,6 +223,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
         state = State.OPEN;
         lane = new Lane(open.getSource(), open.getFeeder(), result.getOpen().getSession(), this);
         nextSequence = result.getOpen().getLastSequence() + 1;
+        syncs = new SyncDetector(result.getOpen().getSyncOpen());
         feeder.onNext(
             FeedResponse.newBuilder()
                 .setOpened(
@@ -267,7 +271,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
       invalid("a first_sequence of " + Long.toUnsignedString(first) + " (expected at least 1)");
       return;
     }
-    MappedBatch mapped = MappedBatch.map(batch);
+    MappedBatch mapped = MappedBatch.map(batch, priorityOf(batch));
     long expected;
     synchronized (this) {
       Lane into = lane;
@@ -295,6 +299,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
     }
     gatherer.drain();
     ask();
+  }
+
+  private synchronized ProposalPriority priorityOf(Batch batch) {
+    syncs.observe(batch);
+    return syncs.priority();
   }
 
   @Override

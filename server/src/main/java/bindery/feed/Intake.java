@@ -1,7 +1,5 @@
 package bindery.feed;
 
-import bindery.grpc.Proposer;
-
 /**
  * What takes in the batches of all streams of a node.
  *
@@ -10,13 +8,13 @@ import bindery.grpc.Proposer;
  * @param budget of what all streams hold that is not acknowledged
  */
 record Intake(
-    Proposer proposals,
+    EntryProposer proposals,
     EntryGatherer gatherer,
     ByteBudget budget,
     FeedLimits limits,
     FeedMetrics metrics) {
   /** Proposes there, within those limits. */
-  static Intake of(Proposer proposals, FeedLimits limits, FeedMetrics metrics) {
+  static Intake of(EntryProposer proposals, FeedLimits limits, FeedMetrics metrics) {
     return new Intake(
         proposals,
         new EntryGatherer(proposals, metrics),

@@ -2,6 +2,7 @@ package bindery.feed;
 
 import bindery.feed.Piece.Commit;
 import bindery.feed.Piece.State;
+import bindery.raft.ProposalPriority;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class Lane {
   private final Deque<Piece> waiting = new ArrayDeque<>();
   private final Deque<Piece> proposed = new ArrayDeque<>();
   private int inFlight;
+  private ProposalPriority inFlightPriority = ProposalPriority.LIVE;
   private boolean rewinding;
   private boolean over;
   private @Nullable Status failure;
@@ -85,7 +87,8 @@ final class Lane {
       proposed.add(waiting.remove());
       next = waiting.peek();
     }
-    return next;
+    // The leader may reorder entries of different priorities, which would cause a gap.
+    return next != null && inFlight > 0 && next.priority() != inFlightPriority ? null : next;
   }
 
   /** Takes the piece that {@link #peek} gave as proposed. */
@@ -97,6 +100,7 @@ final class Lane {
     }
     proposed.add(piece);
     inFlight++;
+    inFlightPriority = piece.priority();
   }
 
   /** A proposed piece is committed. */
@@ -121,27 +125,25 @@ final class Lane {
     }
   }
 
-  /** Nobody wants to know any more. Returns the octets that no longer wait. */
-  long abandon() {
+  /** Nobody wants to know any more. Returns the pieces that no longer wait. */
+  List<Piece> abandon() {
     over = true;
     failure = null;
     return takeWaiting();
   }
 
-  /** Drops what waits, be it for the first time or again; returns its octets. */
-  long takeWaiting() {
-    long bytes = 0;
-    for (Piece piece : waiting) {
-      bytes += piece.state == State.WAITING ? piece.bytes() : 0;
-    }
+  /** Drops what waits, be it for the first time or again; returns those pieces. */
+  List<Piece> takeWaiting() {
+    List<Piece> dropped = new ArrayList<>();
+    waiting.stream().filter(piece -> piece.state == State.WAITING).forEach(dropped::add);
     waiting.clear();
     for (Piece piece : proposed) {
       if (piece.state == State.WAITING) { // given back, while others behind it are still out
-        bytes += piece.bytes();
+        dropped.add(piece);
         piece.state = State.PROPOSED;
       }
     }
-    return bytes;
+    return dropped;
   }
 
   /** A proposed piece of a lane that is over came back. */

@@ -2,6 +2,7 @@ package bindery.feed;
 
 import bindery.feed.ItemMapper.Mapped;
 import bindery.log.v1.Item;
+import bindery.raft.ProposalPriority;
 import bindery.v1.Batch;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
@@ -22,7 +23,7 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
   private static final int ITEM_FRAME_BYTES = 5;
 
   /** Maps a batch of at least one item. */
-  static MappedBatch map(Batch batch) {
+  static MappedBatch map(Batch batch, ProposalPriority priority) {
     List<Piece> pieces = new ArrayList<>();
     List<ItemResult> rejects = new ArrayList<>();
     List<Item> items = new ArrayList<>();
@@ -41,7 +42,7 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
       }
       int size = mapped.item().getSerializedSize() + ITEM_FRAME_BYTES;
       if (!items.isEmpty() && bytes + size > PIECE_BYTES_MAX) {
-        pieces.add(piece(batch, sequence, items, bytes));
+        pieces.add(piece(batch, priority, sequence, items, bytes));
         items.clear();
         bytes = 0;
       }
@@ -49,11 +50,13 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
       bytes += size;
       sequence++;
     }
-    pieces.add(piece(batch, sequence, items, bytes));
+    pieces.add(piece(batch, priority, sequence, items, bytes));
     return new MappedBatch(pieces, rejects);
   }
 
-  private static Piece piece(Batch batch, long nextSequence, List<Item> items, int bytes) {
-    return new Piece(nextSequence - items.size(), items, bytes, batch.getSourceClockMillis());
+  private static Piece piece(
+      Batch batch, ProposalPriority priority, long nextSequence, List<Item> items, int bytes) {
+    return new Piece(
+        nextSequence - items.size(), items, bytes, batch.getSourceClockMillis(), priority);
   }
 }

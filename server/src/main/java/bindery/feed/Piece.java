@@ -2,6 +2,7 @@ package bindery.feed;
 
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
+import bindery.raft.ProposalPriority;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class Piece {
   private final List<Item> items;
   private final int bytes;
   private final long sourceClockMillis;
+  private final ProposalPriority priority;
 
   State state = State.WAITING;
   int gaps;
@@ -32,11 +34,17 @@ final class Piece {
    *
    * @param bytes encoded octets of the items within a group
    */
-  Piece(long firstSequence, List<Item> items, int bytes, long sourceClockMillis) {
+  Piece(
+      long firstSequence,
+      List<Item> items,
+      int bytes,
+      long sourceClockMillis,
+      ProposalPriority priority) {
     this.firstSequence = firstSequence;
     this.items = List.copyOf(items);
     this.bytes = bytes;
     this.sourceClockMillis = sourceClockMillis;
+    this.priority = priority;
   }
 
   /**
@@ -62,6 +70,10 @@ final class Piece {
 
   int bytes() {
     return bytes;
+  }
+
+  ProposalPriority priority() {
+    return priority;
   }
 
   long sourceClockMillis() {

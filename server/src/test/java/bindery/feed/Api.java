@@ -30,7 +30,12 @@ final class Api implements AutoCloseable {
             () -> {
               throw new IllegalStateException("no store here");
             });
-    feed = new FeedService(proposals, links, limits, new FeedMetrics(metrics));
+    feed =
+        new FeedService(
+            (command, priority) -> proposals.propose(command),
+            links,
+            limits,
+            new FeedMetrics(metrics));
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -8,6 +8,7 @@ import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
 import bindery.log.v1.Result;
 import bindery.log.v1.Void;
+import bindery.raft.ProposalPriority;
 import io.grpc.Status;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class EntryGathererTest {
 
   private final List<Command> entries = new CopyOnWriteArrayList<>();
   private final List<CompletableFuture<Result>> results = new CopyOnWriteArrayList<>();
+  private final List<ProposalPriority> priorities = new CopyOnWriteArrayList<>();
   private final AtomicInteger heard = new AtomicInteger();
   private final List<Lane> lanes = new ArrayList<>();
   private EntryGatherer gatherer = over(LONG);
@@ -50,7 +52,8 @@ final class EntryGathererTest {
 
   private EntryGatherer over(Duration gathering) {
     return new EntryGatherer(
-        command -> {
+        (command, priority) -> {
+          priorities.add(priority);
           entries.add(command);
           CompletableFuture<Result> result = new CompletableFuture<>();
           results.add(result);
@@ -67,8 +70,12 @@ final class EntryGathererTest {
 
   /** An update of a feeder. */
   private void feed(int lane, long sequence) {
+    feed(lane, sequence, 10, ProposalPriority.LIVE);
+  }
+
+  private void feed(int lane, long sequence, int bytes, ProposalPriority priority) {
     Item item = Item.newBuilder().setVoid(Void.getDefaultInstance()).build();
-    gatherer.add(lanes.get(lane), List.of(new Piece(sequence, List.of(item), 10, 0)));
+    gatherer.add(lanes.get(lane), List.of(new Piece(sequence, List.of(item), bytes, 0, priority)));
     gatherer.drain();
   }
 
@@ -103,6 +110,33 @@ final class EntryGathererTest {
     feed(0, 1);
 
     assertThat(entries).hasSize(1);
+  }
+
+  @Test
+  void drain_importHasAllItsEntriesInFlight_proposesALiveUpdateAtOnceAndAlone() {
+    for (int sequence = 1; sequence <= 20; sequence++) {
+      feed(0, sequence, EntryGatherer.ENTRY_BYTES_TARGET, ProposalPriority.BULK);
+    }
+    assertThat(entries).hasSize(EntryGatherer.ENTRIES_MAX);
+
+    feed(1, 1);
+
+    assertThat(priorities).hasSize(EntryGatherer.ENTRIES_MAX + 1).endsWith(ProposalPriority.LIVE);
+    assertThat(groups(EntryGatherer.ENTRIES_MAX)).isEqualTo(1);
+  }
+
+  // The leader would let it overtake the resync, and the store would refuse it as a gap.
+  @Test
+  void drain_liveUpdateAfterItsOwnResync_waitsUntilThatIsCommitted() {
+    feed(0, 1, 10, ProposalPriority.BULK);
+    feed(0, 2, EntryGatherer.ENTRY_BYTES_TARGET, ProposalPriority.LIVE);
+    assertThat(priorities).containsExactly(ProposalPriority.BULK);
+
+    answer(0);
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> entries.size() == 2);
+    assertThat(priorities).containsExactly(ProposalPriority.BULK, ProposalPriority.LIVE);
+    assertThat(gatherer.waitingBytes()).isZero();
   }
 
   // The first to hear of a shared entry does not have the next one alone.
