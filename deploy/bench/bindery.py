@@ -23,8 +23,8 @@ READY_SECONDS_MAX = 900
 WARM_CLIENTS = 200_000
 
 
-def port(node, role):
-    return BASE_PORT + 10 * (node - 1) + role
+def port(node, role, base=BASE_PORT):
+    return base + 10 * (node - 1) + role
 
 
 def install(folder, package=None):
@@ -53,11 +53,11 @@ def await_condition(holds, what):
         time.sleep(0.02)
 
 
-def start_until(command, log, holds):
+def start_until(command, log, holds, environment=None):
     """Starts a process that goes on, and waits until the condition holds; returns the process, which the caller ends, and the seconds."""
     started = time.monotonic()
     with open(log, "a") as said:
-        process = subprocess.Popen(command, stdout=said, stderr=said)
+        process = subprocess.Popen(command, stdout=said, stderr=said, env={**os.environ, **(environment or {})})
     try:
         await_condition(lambda: holds() or process.poll() is not None, f"{' '.join(command)}; its log: {log}")
     except BaseException:
@@ -71,8 +71,9 @@ def start_until(command, log, holds):
 class Cluster:
     """A `bindery dev` under a folder, of the program that was built unless another is named."""
 
-    def __init__(self, folder, program=None):
+    def __init__(self, folder, program=None, base_port=BASE_PORT):
         self.folder = folder
+        self.base_port = base_port
         self.program = program or install(os.path.join(folder, "bindery"))
         self.home = os.path.join(folder, "cluster")
         os.makedirs(self.home)
@@ -80,7 +81,7 @@ class Cluster:
         # The nodes that were started again, the latest of each.
         self.again = {}
         self.dev = subprocess.Popen(
-            [self.program, "dev", "--nodes", "3", "--dir", self.home, "--base-port", str(BASE_PORT)],
+            [self.program, "dev", "--nodes", "3", "--dir", self.home, "--base-port", str(base_port)],
             stdout=self.log, stderr=self.log)
         try:
             for node in NODES:
@@ -89,13 +90,16 @@ class Cluster:
             self.stop()
             raise
 
+    def port(self, node, role):
+        return port(node, role, self.base_port)
+
     def await_serving(self, node):
         for _ in range(120):
-            if subprocess.run([self.program, "status", "--server", f"127.0.0.1:{port(node, 2)}"],
+            if subprocess.run([self.program, "status", "--server", f"127.0.0.1:{self.port(node, 2)}"],
                               capture_output=True).returncode == 0:
                 return
             time.sleep(1)
-        sys.exit(f"Error: n{node} does not serve; its log: {self.home}/n{node}/log")
+        sys.exit(f"Error: n{node} does not serve; its log: {self.log_of(node)}")
 
     def settle(self):
         """Waits until no node flushes or compacts what it was fed, so that queries are measured in an idle cluster; at most 3 minutes."""
@@ -120,8 +124,11 @@ class Cluster:
 
     def metrics(self, node, *names):
         """The sum of all samples whose names begin so."""
-        with urllib.request.urlopen(f"http://127.0.0.1:{port(node, 4)}/metrics", timeout=10) as page:
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.port(node, 4)}/metrics", timeout=10) as page:
             return sum(float(line.rsplit(None, 1)[1]) for line in page.read().decode().splitlines() if line.startswith(names))
+
+    def log_of(self, node):
+        return os.path.join(self.home, f"n{node}", "log")
 
     def rows(self, node):
         """The folder that its rows are in."""
@@ -149,7 +156,7 @@ class Cluster:
         """Kills a node and starts it again; the seconds from its start until it says that it is ready. Nobody has asked it by then."""
         self.end(node, signal.SIGKILL)
         while_down()
-        return self.start_until(node, lambda: is_ready(port(node, 4)))
+        return self.start_until(node, lambda: is_ready(self.port(node, 4)))
 
     def end(self, node, by_signal):
         """Sends a signal to a node, and waits until it has ended."""
@@ -159,11 +166,11 @@ class Cluster:
             self.again[node].wait(timeout=READY_SECONDS_MAX)
         await_condition(lambda: not os.path.exists(f"/proc/{ending}"), f"the end of n{node}")
 
-    def start_until(self, node, holds):
+    def start_until(self, node, holds, environment=None):
         """Starts a node that has ended; the seconds until the condition holds."""
         home = os.path.join(self.home, f"n{node}")
         self.again[node], seconds = start_until(
-            [self.program, "node", "--config", os.path.join(home, "bindery.yaml")], os.path.join(home, "log"), holds)
+            [self.program, "node", "--config", os.path.join(home, "bindery.yaml")], self.log_of(node), holds, environment)
         return seconds
 
     def stop(self):
@@ -214,7 +221,7 @@ def answered(to_port):
 
 def leader(cluster):
     for node in NODES:
-        done = subprocess.run([cluster.program, "status", "-o", "json", "--server", f"127.0.0.1:{port(node, 2)}"],
+        done = subprocess.run([cluster.program, "status", "-o", "json", "--server", f"127.0.0.1:{cluster.port(node, 2)}"],
                               capture_output=True, text=True)
         if done.stdout and json.loads(done.stdout.splitlines()[0]).get("role") == "leader":
             return node
@@ -222,17 +229,18 @@ def leader(cluster):
 
 
 class Feeding:
-    """Feeds of a cluster, with what each costs the nodes."""
+    """Feeds a cluster, with its own program unless another is named, and measures what each feed costs the nodes."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, program=None):
         self.cluster = cluster
-        self.servers = [argument for node in NODES for argument in ("--server", f"127.0.0.1:{port(node, 2)}")]
+        self.program = program or cluster.program
+        self.servers = [argument for node in NODES for argument in ("--server", f"127.0.0.1:{cluster.port(node, 2)}")]
 
     def run(self, *arguments):
         """The figure of `bindery bench feed`, with microseconds of CPU a lease and node."""
         before = self.cluster.cpu_seconds()
         # Renewals that meet in one second are stale, and told as such: no failure here.
-        done = subprocess.run([self.cluster.program, "bench", "feed", *arguments, *self.servers], capture_output=True, text=True,
+        done = subprocess.run([self.program, "bench", "feed", *arguments, *self.servers], capture_output=True, text=True,
                               timeout=COMMAND_SECONDS_MAX)
         if not done.stdout.startswith("{"):
             sys.exit(f"Error: bindery bench feed {' '.join(arguments)} ended with {done.returncode}\n{done.stderr}")

@@ -42,6 +42,11 @@ def read(stream, size):
     return data
 
 
+def has_error(message):
+    """Returns whether a message carries a status other than Success."""
+    return any(code == STATUS and data[:2] != bytes(2) for code, data in options(message[4:]))
+
+
 def answer(server, query, source=None):
     """The messages that a server answers a query with, DONE the last, and the seconds from connect to it."""
     messages = []
@@ -51,7 +56,7 @@ def answer(server, query, source=None):
         with connection.makefile("rb") as stream:
             while not messages or messages[-1][0] != DONE:
                 message = read(stream, struct.unpack("!H", read(stream, 2))[0])
-                if not messages and any(code == STATUS and data[:2] != bytes(2) for code, data in options(message[4:])):
+                if not messages and has_error(message):
                     raise SystemExit(f"Error: {server[0]}:{server[1]} refuses the query: {message!r}")
                 messages.append(message)
     return messages, time.monotonic() - begun

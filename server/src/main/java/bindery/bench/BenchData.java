@@ -18,25 +18,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bindings of a benchmark: clients with one address and one delegated prefix each, 50,000 to a
- * relay, a link to each relay. The same client has the same leases however many there are.
+ * The bindings of a benchmark: clients with one address and one delegated prefix each, by default
+ * 50,000 to a relay, a link to each relay. The same client has the same leases however many there
+ * are.
  *
  * <p>Clients are numbered through four relays in turn, then through the next four. A client of the
  * first relay shares its remote-ID with all of that relay, one of the second with 5,000 of it, one
  * of the third with 500, and any other has one of its own.
  *
  * @param clients 1..50,000,000
+ * @param clientsPerRelay 1..50,000, and enough for at most 60,000 relays
  */
-record BenchData(int clients) {
+record BenchData(int clients, int clientsPerRelay) {
   /** One address and one prefix. */
   static final int LEASES_PER_CLIENT = 2;
 
   /** How many clients of each of the first relays share a remote-ID. */
   static final List<Integer> REMOTE_SHARES = List.of(50_000, 5_000, 500);
 
-  private static final int CLIENTS_PER_RELAY = 50_000;
+  /** The default and the largest number of clients behind one relay. */
+  static final int CLIENTS_PER_RELAY = 50_000;
+
+  // A relay's number takes 16 bits of its link's address.
+  private static final int RELAYS_MAX = 60_000;
   private static final int RELAYS_IN_TURN = 4;
-  private static final int TURN = CLIENTS_PER_RELAY * RELAYS_IN_TURN;
 
   /** The most clients there can be. */
   static final int CLIENTS_MAX = 50_000_000;
@@ -54,19 +59,37 @@ record BenchData(int clients) {
     if (clients < 1 || clients > CLIENTS_MAX) {
       throw new IllegalArgumentException(clients + " clients (expected 1.." + CLIENTS_MAX + ")");
     }
+    int least = (clients + RELAYS_MAX - 1) / RELAYS_MAX;
+    if (clientsPerRelay < least || clientsPerRelay > CLIENTS_PER_RELAY) {
+      throw new IllegalArgumentException(
+          clientsPerRelay
+              + " clients per relay (expected "
+              + least
+              + ".."
+              + CLIENTS_PER_RELAY
+              + ")");
+    }
+  }
+
+  BenchData(int clients) {
+    this(clients, CLIENTS_PER_RELAY);
+  }
+
+  private int turn() {
+    return clientsPerRelay * RELAYS_IN_TURN;
   }
 
   /** How many relays they have. */
   int relays() {
-    return ((clients + TURN - 1) / TURN) * RELAYS_IN_TURN;
+    return ((clients + turn() - 1) / turn()) * RELAYS_IN_TURN;
   }
 
-  private static int relayOf(int client) {
-    return client / TURN * RELAYS_IN_TURN + client % RELAYS_IN_TURN;
+  private int relayOf(int client) {
+    return client / turn() * RELAYS_IN_TURN + client % RELAYS_IN_TURN;
   }
 
-  private static int numberOnRelay(int client) {
-    return client % TURN / RELAYS_IN_TURN;
+  private int numberOnRelay(int client) {
+    return client % turn() / RELAYS_IN_TURN;
   }
 
   /** The link of each relay: its on-link /64 and the pool it delegates from. */
@@ -160,7 +183,7 @@ record BenchData(int clients) {
                 .array()));
   }
 
-  private static byte[] line(int client) {
+  private byte[] line(int client) {
     int relay = relayOf(client);
     String line = "line-" + client;
     if (relay < REMOTE_SHARES.size()) {

@@ -66,6 +66,13 @@ final class FeedBench implements Callable<Integer> {
   private int first;
 
   @Option(
+      names = "--clients-per-relay",
+      paramLabel = "N",
+      defaultValue = "" + BenchData.CLIENTS_PER_RELAY,
+      description = "Put this many clients behind each relay. Default: ${DEFAULT-VALUE}.")
+  private int clientsPerRelay;
+
+  @Option(
       names = "--renew",
       paramLabel = "N",
       defaultValue = "0",
@@ -119,7 +126,7 @@ final class FeedBench implements Callable<Integer> {
           spec.commandLine(),
           feeders + " feeders, " + renewals + " renewals (expected 1..1000, 0 or more)");
     }
-    BenchData data = clients.behind(first);
+    BenchData data = data();
     ApiSecurity security = tls.read().map(ApiSecurity::ofHosts).orElse(null);
     if (!isWithoutLinks) {
       try (ServerList list = servers(0, security)) {
@@ -153,6 +160,15 @@ final class FeedBench implements Callable<Integer> {
       threads.shutdownNow();
     }
     return refused.sum() == 0 ? 0 : 1;
+  }
+
+  private BenchData data() {
+    int count = clients.behind(first).clients();
+    try {
+      return new BenchData(count, clientsPerRelay);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--clients-per-relay: " + e.getMessage(), e);
+    }
   }
 
   /** Waits until no lease moves to the links that were put: that is no part of a feed. */
