@@ -71,8 +71,9 @@ raft:
   # Rows are flushed and the log is cut at least that often, 1s or more, if there is anything new.
   #snapshot-interval: 5m
 
-  # How many entries below the flushed ones the log keeps, so that a member that was away briefly
-  # catches up from the log instead of copying the rows.
+  # How many entries the log keeps, counted from its end, so that a member that was away briefly
+  # needs no checkpoint. The kept entries are limited to this number times 128KiB, and at a start to
+  # this number times 8KiB.
   #kept-entries: 2000
 
   # With less room left where the data folder is, this node warns, and leads only if the others
@@ -151,16 +152,26 @@ leasequery:
   # connections times this.
   #output-memory: 1MiB
 
-  # BULK_LQ_MAX_CONNS: connections at one time; one more is closed at once. The last is kept for an
-  # entry among the requestors that has none, if several are listed; for an address that has none,
-  # if one prefix is. Size it as relays times the connections each may open, and one: some open one
-  # for each interface.
+  # BULK_LQ_MAX_CONNS: how many connections are answered at one time. Further ones wait for a slot;
+  # see max-waiting. A connection holds its slot only while an answer is sent. If several requestors
+  # are listed, the last slot is reserved for an entry that has none; if one prefix is listed, for
+  # an address that has none. Raise it if relays read their answers slowly.
   #max-connections: 10
 
-  # Connections at one time from one address; one more is closed at once. This and every limit of a
-  # requestor counts addresses one by one: a host of a listed prefix that has many of them has as
-  # many shares.
+  # How many connections of one address are answered at one time; further ones wait. The address may
+  # also have this many active leasequery subscriptions. All requestor limits count each address
+  # separately, also within a listed prefix.
   #max-connections-per-requestor: 10
+
+  # How many connections may be open beyond max-connections; one more is closed at once. One address
+  # may use a quarter of them. While more than max-connections are open, the longest-idle ones are
+  # closed after 5s without a query. Set it above the number of connections that all relays open
+  # together. 0: no connection waits.
+  #max-waiting: 2000
+
+  # How long a query waits for a slot, counted from its arrival. It then gets QueryTerminated. Keep
+  # it below the timeout of the relays, which is often 10s.
+  #max-wait: 8s
 
   # Queries in work at one time on a connection; further ones stay unread in the socket. Memory for
   # answers is bounded by connections times queries times one page.
@@ -174,7 +185,8 @@ leasequery:
   #max-empty-replies: unlimited
 
   # Active leasequery (RFC 7653): a requestor stays connected and is told of each change. none:
-  # nobody. tls: who asks over TLS. any: everybody who may ask. Each takes one of max-connections.
+  # nobody. tls: who asks over TLS. any: everybody who may ask. Subscriptions count against
+  # max-active, not against max-connections.
   #active: none
 
   # Active queries answered at one time; one more is told to come again later.

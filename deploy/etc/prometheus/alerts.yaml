@@ -212,7 +212,7 @@ groups:
           summary: "requestors of {{ $labels.instance }} take their answers too slowly"
           runbook: docs/monitor.md#binderystalls
       - alert: BinderyConnectionsOverCap
-        expr: increase(bindery_leasequery_over_cap_total[15m]) > 0 or increase(bindery_leasequery_over_requestor_cap_total[15m]) > 0 or increase(bindery_leasequery_kept_for_others_total[15m]) > 0
+        expr: increase(bindery_leasequery_over_cap_total[15m]) > 0 or increase(bindery_leasequery_over_requestor_cap_total[15m]) > 0 or increase(bindery_leasequery_kept_for_others_total[15m]) > 0 or increase(bindery_leasequery_wait_timeouts_total[15m]) > 0
         for: 0s
         labels:
           severity: warning
