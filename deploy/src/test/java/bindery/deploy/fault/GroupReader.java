@@ -124,7 +124,7 @@ final class GroupReader implements Runnable {
       unanswered.incrementAndGet();
       return false;
     }
-    node.noteAnswer();
+    node.noteAnswer(disturbances);
     if (answer.status() != 0 || answer.endStatus() != 0) {
       findings.count("queries_refused");
       unanswered.incrementAndGet();

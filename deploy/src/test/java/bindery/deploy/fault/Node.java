@@ -187,9 +187,15 @@ final class Node {
     return disturbances;
   }
 
-  /** It has answered. */
-  synchronized void noteAnswer() {
-    hasAnswered = isUp();
+  /**
+   * Records an answer, unless it may have come from a process that was replaced since.
+   *
+   * @param disturbancesBefore the value of {@link #disturbances} when the query was sent
+   */
+  synchronized void noteAnswer(int disturbancesBefore) {
+    if (disturbances == disturbancesBefore) {
+      hasAnswered = isUp();
+    }
   }
 
   /** Whether it runs, is not held, and has answered since it was started. */

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 final class PartialFailureRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
+  // The backlog can be nearly a minute of work at full speed, on processors that are shared.
+  private static final Duration CATCH_UP_MAX = Duration.ofMinutes(5);
   // Several times as long as a leader waits before it transfers leadership.
   private static final Duration HOLD = Duration.ofSeconds(30);
   private static final Duration LONG_HOLD = Duration.ofMinutes(1);
@@ -146,6 +148,10 @@ final class PartialFailureRun {
     } finally {
       feed.destroyForcibly().waitFor();
     }
+    await(
+        "the follower has caught up",
+        CATCH_UP_MAX,
+        () -> status(leader).getRevision() <= status(follower).getRevision());
   }
 
   // Renews a fixed set of clients, so that the store stays small. It runs until it is killed.
@@ -161,6 +167,7 @@ final class PartialFailureRun {
   private void awaitLeaderAt(List<Integer> hosts) throws Exception {
     await(
         "the leader is at one of hosts " + hosts,
+        RECOVERY_MAX,
         () -> cluster.leader().filter(hosts::contains).isPresent());
   }
 
@@ -169,14 +176,14 @@ final class PartialFailureRun {
       GroupReader reader = workload.reader(host);
       // The first answer may belong to a query that was sent earlier.
       long wanted = reader.answered() + 2;
-      await("host " + host + " answers", () -> reader.answered() >= wanted);
+      await("host " + host + " answers", RECOVERY_MAX, () -> reader.answered() >= wanted);
     }
   }
 
   // Ends the run on failure, because the later checks depend on the condition.
-  private void await(String what, Callable<Boolean> condition) throws Exception {
-    if (!findings.await(what, RECOVERY_MAX, condition)) {
-      throw new AssertionError("not within " + RECOVERY_MAX.toSeconds() + " s: " + what);
+  private void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
+    if (!findings.await(what, timeout, condition)) {
+      throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what);
     }
   }
 
