@@ -77,7 +77,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 20),
-                ids("E", 1, 71))
+                ids("E", 1, 78))
             .flatMap(stream -> stream)
             .toList();
 

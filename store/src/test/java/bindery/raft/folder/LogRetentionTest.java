@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LogRetentionTest {
   private static final long END = 49;
 
-  @TempDir private Path folder;
+  private final Path folder;
 
-  @BeforeEach
-  void writeSegments() throws IOException {
+  LogRetentionTest(@TempDir Path folder) throws IOException {
+    this.folder = folder;
     for (int first = 0; first < END; first += 10) {
       Files.write(folder.resolve("log_" + first + "-" + (first + 9)), new byte[1000]);
     }
