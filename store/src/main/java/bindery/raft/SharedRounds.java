@@ -3,6 +3,8 @@ package bindery.raft;
 import bindery.store.ReadPoint;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -14,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * next one, since the one in flight may have been sent before something was acknowledged that the
  * newcomer must see.
  *
- * <p>Waiting costs no thread. Any thread.
+ * <p>Callers are completed in the order of their calls. Waiting costs no thread. Any thread.
  */
 final class SharedRounds {
   private final Supplier<CompletableFuture<ReadPoint>> round;
   private final Duration patience;
   private final Executor answers;
 
-  @GuardedBy("this") private @Nullable CompletableFuture<ReadPoint> next;
+  @GuardedBy("this") private List<CompletableFuture<ReadPoint>> next = new ArrayList<>();
 
   @GuardedBy("this") private boolean inFlight;
 
@@ -42,25 +44,23 @@ final class SharedRounds {
 
   /** Returns the result of the next round; fails with that round's error, or a timeout. */
   CompletableFuture<ReadPoint> ask() {
-    CompletableFuture<ReadPoint> shared;
+    // One future each: a shared one would run its dependents newest first.
+    CompletableFuture<ReadPoint> own = new CompletableFuture<>();
     synchronized (this) {
-      if (next == null) {
-        next = new CompletableFuture<>();
-      }
-      shared = next;
+      next.add(own);
     }
     sendNext();
-    return shared.copy().orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return own.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void sendNext() {
-    CompletableFuture<ReadPoint> shared;
+    List<CompletableFuture<ReadPoint>> shared;
     synchronized (this) {
-      if (inFlight || next == null) {
+      if (inFlight || next.isEmpty()) {
         return;
       }
       shared = next;
-      next = null;
+      next = new ArrayList<>();
       inFlight = true;
     }
     var unused =
@@ -78,15 +78,17 @@ final class SharedRounds {
   }
 
   private void ended(
-      CompletableFuture<ReadPoint> shared, @Nullable ReadPoint point, @Nullable Throwable failure) {
+      List<CompletableFuture<ReadPoint>> shared,
+      @Nullable ReadPoint point,
+      @Nullable Throwable failure) {
     synchronized (this) {
       inFlight = false;
       last = point == null ? last : point;
     }
     if (failure != null) {
-      shared.completeExceptionally(failure);
+      shared.forEach(caller -> caller.completeExceptionally(failure));
     } else {
-      shared.complete(point);
+      shared.forEach(caller -> caller.complete(point));
     }
     sendNext();
   }

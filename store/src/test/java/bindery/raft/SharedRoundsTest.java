@@ -50,6 +50,21 @@ final class SharedRoundsTest {
     assertThat(rounds.last()).isEqualTo(point(2));
   }
 
+  // After an election hundreds of queries share a round, and then queue for slots in this order.
+  @Test
+  void ask_manyShareARound_completesTheOldestFirst() {
+    SharedRounds rounds = rounds(LONG);
+    List<Integer> completed = new ArrayList<>();
+    for (int caller : List.of(0, 1, 2, 3)) {
+      var unused = rounds.ask().thenRun(() -> completed.add(caller));
+    }
+
+    sent.get(0).complete(point(1));
+    sent.get(1).complete(point(2));
+
+    assertThat(completed).containsExactly(0, 1, 2, 3);
+  }
+
   @Test
   void ask_roundFails_failsThoseThatShareItAndTheNextIsSent() {
     SharedRounds rounds = rounds(LONG);
