@@ -202,7 +202,7 @@ final class FeedBench implements Callable<Integer> {
       SplittableRandom random = new SplittableRandom(number);
       clientOf = i -> first + random.nextInt(clients.count());
     }
-    long cltt = System.currentTimeMillis() / 1_000;
+    long startedSeconds = System.currentTimeMillis() / 1_000;
     Acknowledged acknowledged = new Acknowledged();
     FeedOptions options =
         isOneByOne ? FeedOptions.DEFAULT.withWindow(1, 1 << 20) : FeedOptions.DEFAULT;
@@ -213,6 +213,8 @@ final class FeedBench implements Callable<Integer> {
         long started = System.nanoTime();
         for (int i = from; i < to; i++) {
           awaitTurn(i - from, started);
+          // A second renewal with the same time would be stale, and cost the nodes far less.
+          long cltt = renewals > 0 ? System.currentTimeMillis() / 1_000 : startedSeconds;
           stream.put(data.exchange(clientOf.applyAsInt(i), cltt));
         }
         stream.finish();
