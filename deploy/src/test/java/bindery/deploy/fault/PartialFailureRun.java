@@ -52,7 +52,7 @@ final class PartialFailureRun {
     PackagedProgram program = PackagedProgram.unpack(folder);
     try (Cluster cluster = Cluster.start(program, folder, findings)) {
       cluster.putLinks(Workload.FEEDERS);
-      try (Workload workload = Workload.start(cluster, findings, failure.ordinal())) {
+      try (Workload workload = Workload.start(cluster, findings, failure.name().hashCode())) {
         new PartialFailureRun(program, cluster, workload, findings).run(failure);
       }
     }
