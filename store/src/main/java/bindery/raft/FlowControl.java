@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,7 +41,7 @@ final class FlowControl implements AutoCloseable {
    * A proposal that is to be appended.
    *
    * @param client together with {@code call} identifies the proposal, see {@link LocalLog#append}
-   * @param isWanted false once the proposer was told that the command is not in the log
+   * @param isWanted false once the proposer has received a timeout
    */
   record Request(
       ClientId client,
@@ -57,7 +58,8 @@ final class FlowControl implements AutoCloseable {
   private final Proposals.Leadership leadership;
   private final LongSupplier appliedIndex;
   private final Duration waitMax;
-  private final ScheduledExecutorService thread;
+  private final ScheduledExecutorService timer;
+  private final ExecutorService thread;
   private final FollowerPolls polls;
   private final ProposalQueue<Waiting> queue = new ProposalQueue<>();
   private final Timings delays = new Timings();
@@ -72,6 +74,7 @@ final class FlowControl implements AutoCloseable {
    *
    * @param appliedIndex what this node has applied
    * @param waitMax a proposal that has waited this long fails as overloaded
+   * @param timer owned by the caller; its tasks only pass work to the thread that appends
    */
   FlowControl(
       LocalLog log,
@@ -79,20 +82,20 @@ final class FlowControl implements AutoCloseable {
       Peers peers,
       MemberExchange heartbeats,
       LongSupplier appliedIndex,
-      Duration waitMax) {
+      Duration waitMax,
+      ScheduledExecutorService timer) {
     this.log = log;
     this.leadership = leadership;
     this.appliedIndex = appliedIndex;
     this.waitMax = waitMax;
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            new DaemonThreads("raft-propose-" + peers.self()));
+    this.timer = timer;
+    thread = Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
     polls = new FollowerPolls(peers, heartbeats, thread);
     // Without a feed nothing else would notice that a slow follower has caught up.
     long period = ProposalQuota.PERIOD.toMillis();
     var unused =
-        thread.scheduleWithFixedDelay(
-            this::logSlowFollowers, period, period, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(
+            () -> thread.execute(this::logSlowFollowers), period, period, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the thread that appends. It rejects tasks once this is closed. */
@@ -135,9 +138,7 @@ final class FlowControl implements AutoCloseable {
     if (leadership.isLeader()) {
       admitAsLeader();
     } else {
-      queue
-          .removeWhile(proposal -> true)
-          .forEach(proposal -> reject(proposal, Outcome.NOT_TAKEN, "this member does not lead"));
+      rejectAll("this member does not lead");
     }
     waiting = queue.size();
     if (queue.size() > 0 && !isTimerSet) {
@@ -198,6 +199,10 @@ final class FlowControl implements AutoCloseable {
     admit();
   }
 
+  private void rejectAll(String reason) {
+    queue.removeWhile(all -> true).forEach(proposal -> reject(proposal, Outcome.NOT_TAKEN, reason));
+  }
+
   private static void reject(Waiting proposal, Outcome outcome, String reason) {
     proposal.reply().complete(LocalLog.notAppended(proposal.request().call(), outcome, reason));
   }
@@ -211,12 +216,13 @@ final class FlowControl implements AutoCloseable {
     try {
       // Half the interval, so that a poll that is not quite due is not a whole interval late.
       var unused =
-          thread.schedule(again, FollowerPolls.INTERVAL.toMillis() / 2, TimeUnit.MILLISECONDS);
+          timer.schedule(
+              () -> thread.execute(again),
+              FollowerPolls.INTERVAL.toMillis() / 2,
+              TimeUnit.MILLISECONDS);
       isTimerSet = true;
     } catch (RejectedExecutionException e) {
-      queue
-          .removeWhile(proposal -> true)
-          .forEach(proposal -> reject(proposal, Outcome.NOT_TAKEN, "this member is stopping"));
+      rejectAll("this member is stopping");
     }
   }
 
@@ -240,8 +246,12 @@ final class FlowControl implements AutoCloseable {
     return new FlowControlStatus(waiting, delays, slowFollowers);
   }
 
+  /** Stops taking proposals. Those that wait are returned to their proposers. */
   @Override
   public void close() {
+    if (!thread.isShutdown()) {
+      thread.execute(() -> rejectAll("this member is stopping"));
+    }
     thread.shutdown();
   }
 }

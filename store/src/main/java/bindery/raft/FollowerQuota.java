@@ -50,7 +50,7 @@ final class FollowerQuota {
     if (isAvailable) {
       long gained = Math.max(0, position - position());
       catchUpLimit = Math.min(ceiling, catchUpLimit + gained / CATCH_UP_RATIO);
-      // Only an interval in which the follower never ran out of work shows its speed.
+      // Only an interval in which the follower was never idle shows its speed.
       if (position < leaderPositionAtReport) {
         backloggedNanos += now - reportNanos;
         backloggedBytes += gained;
