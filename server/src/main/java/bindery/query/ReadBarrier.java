@@ -12,8 +12,9 @@ public interface ReadBarrier {
   /**
    * Asks for one proof. Any thread; does not block.
    *
-   * @return the read point, or a failure whose message says why no majority could be had; completed
-   *     either way within the barrier time-out, on a thread that must not be blocked
+   * @return the read point, or a failure whose message says why no majority could be had, or a
+   *     {@link ReadRefusedException} with any other reason; completed either way within the barrier
+   *     time-out, on a thread that must not be blocked
    */
   CompletionStage<ReadPoint> barrier();
 

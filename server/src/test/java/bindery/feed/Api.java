@@ -2,7 +2,6 @@ package bindery.feed;
 
 import bindery.grpc.ApiServer;
 import bindery.grpc.ApiTls;
-import bindery.grpc.Proposer;
 import bindery.model.HostPort;
 import bindery.tls.Authenticator;
 import bindery.tls.LiveTls;
@@ -22,7 +21,7 @@ final class Api implements AutoCloseable {
   private final ApiServer server;
   private final PrometheusRegistry metrics = new PrometheusRegistry();
 
-  private Api(Proposer proposals, FeedLimits limits, Optional<ApiTls> tls) throws IOException {
+  private Api(EntryProposer proposals, FeedLimits limits, Optional<ApiTls> tls) throws IOException {
     Links links =
         new Links(
             proposals,
@@ -30,12 +29,7 @@ final class Api implements AutoCloseable {
             () -> {
               throw new IllegalStateException("no store here");
             });
-    feed =
-        new FeedService(
-            (command, priority) -> proposals.propose(command),
-            links,
-            limits,
-            new FeedMetrics(metrics));
+    feed = new FeedService(proposals, links, limits, new FeedMetrics(metrics));
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -45,21 +39,21 @@ final class Api implements AutoCloseable {
             metrics);
   }
 
-  static Api before(Proposer proposals) {
+  static Api before(EntryProposer proposals) {
     return before(proposals, FeedLimits.DEFAULT);
   }
 
-  static Api before(Proposer proposals, FeedLimits limits) {
+  static Api before(EntryProposer proposals, FeedLimits limits) {
     return before(proposals, limits, Optional.empty());
   }
 
   /** Of cluster {@code edge}, whose members are n1 to n3, with TLS. */
-  static Api before(Proposer proposals, LiveTls tls) {
+  static Api before(EntryProposer proposals, LiveTls tls) {
     Authenticator callers = new Authenticator(tls, "edge", name -> name.matches("n[1-3]"));
     return before(proposals, FeedLimits.DEFAULT, Optional.of(new ApiTls(callers)));
   }
 
-  private static Api before(Proposer proposals, FeedLimits limits, Optional<ApiTls> tls) {
+  private static Api before(EntryProposer proposals, FeedLimits limits, Optional<ApiTls> tls) {
     try {
       return new Api(proposals, limits, tls);
     } catch (IOException e) {

@@ -1,6 +1,5 @@
 package bindery.feed;
 
-import bindery.grpc.Proposer;
 import bindery.log.v1.ApplyResult;
 import bindery.log.v1.Command;
 import bindery.log.v1.Group;
@@ -12,6 +11,7 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
 import bindery.raft.ProposalException;
+import bindery.raft.ProposalPriority;
 import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * else, can hold entries back, and fails on demand. An exchange of link {@code nowhere} is
  * rejected, one of link {@code old} is stale.
  */
-final class FakeLog implements Proposer {
+final class FakeLog implements EntryProposer {
   /** How an entry fails. */
   record Fault(ProposalException.Kind kind, boolean applied) {}
 
@@ -43,6 +43,7 @@ final class FakeLog implements Proposer {
   private final Map<String, Numbering> feeders = new HashMap<>();
   private final Map<String, List<Item>> applied = new HashMap<>();
   private final List<Command> entries = new ArrayList<>();
+  private final List<ProposalPriority> priorities = new ArrayList<>();
   private final Deque<Fault> faults = new ArrayDeque<>();
   private final Deque<Held> held = new ArrayDeque<>();
   private boolean holding;
@@ -51,11 +52,12 @@ final class FakeLog implements Proposer {
   private ByteString incarnation = ByteString.copyFrom(new byte[16]);
 
   @Override
-  public CompletableFuture<Result> propose(Command command) {
+  public CompletableFuture<Result> propose(Command command, ProposalPriority priority) {
     Held proposed = new Held(command, new CompletableFuture<>());
     synchronized (this) {
       if (command.hasApply()) {
         entries.add(command);
+        priorities.add(priority);
         if (holding) {
           held.add(proposed);
           return proposed.result();
@@ -205,6 +207,11 @@ final class FakeLog implements Proposer {
   /** The entries with items that were proposed. */
   synchronized List<Command> entries() {
     return List.copyOf(entries);
+  }
+
+  /** Returns the priority of each of the {@link #entries}. */
+  synchronized List<ProposalPriority> priorities() {
+    return List.copyOf(priorities);
   }
 
   synchronized int heldEntries() {

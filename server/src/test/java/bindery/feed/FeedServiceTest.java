@@ -9,7 +9,10 @@ import static org.awaitility.Awaitility.await;
 import bindery.feed.FakeLog.Fault;
 import bindery.model.UpdateLimits;
 import bindery.raft.ProposalException.Kind;
+import bindery.raft.ProposalPriority;
 import bindery.raft.Replica;
+import bindery.v1.BeginSync;
+import bindery.v1.EndSync;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
@@ -89,6 +92,19 @@ final class FeedServiceTest {
     assertThat(Fed.numbers(log.applied("kea1/f1"))).isEqualTo(numbers(1, 1_000));
     feeder.complete();
     assertThat(feeder.end().isOk()).isTrue();
+  }
+
+  @Test
+  void resync_isProposedAsBulk_andLaterUpdatesAsLive() {
+    RawFeeder feeder = opened(api(FeedLimits.DEFAULT));
+    Item begin = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
+    Item end = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+
+    feeder.batch(1, List.of(begin, Fed.item(1)));
+    feeder.batch(3, List.of(end, Fed.item(2)));
+
+    await().until(() -> feeder.acks().size() == 2);
+    assertThat(log.priorities()).containsExactly(ProposalPriority.BULK, ProposalPriority.LIVE);
   }
 
   @Test

@@ -76,6 +76,18 @@ final class ReadGateTest {
   }
 
   @Test
+  void pass_nodeIsOnlyBehind_isRefusedWithoutBlamingTheMajority() {
+    outcome =
+        CompletableFuture.failedStage(
+            new ReadRefusedException("this node is behind", new IllegalStateException()));
+
+    assertThatThrownBy(() -> passed(gate(ReadMode.LINEARIZABLE)))
+        .cause()
+        .isInstanceOf(ReadRefusedException.class)
+        .hasMessage("this node is behind");
+  }
+
+  @Test
   void pass_barrierThrows_isRefusedLikeAFailure() {
     ReadGate gate =
         new ReadGate(
