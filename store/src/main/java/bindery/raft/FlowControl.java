@@ -114,7 +114,10 @@ final class FlowControl implements AutoCloseable {
       queue.add(proposal, request.priority());
       admit();
     } else {
-      reject(proposal, Outcome.OVERLOADED, WAITING_MAX + " proposals already wait at the leader");
+      reject(
+          proposal,
+          Outcome.OVERLOADED,
+          WAITING_MAX + " proposals already wait at the leader; send this one again later");
     }
     return proposal.reply();
   }
