@@ -148,7 +148,21 @@ public final class LeasequeryClient implements Closeable {
   }
 
   /**
-   * Asks one query and reads its answer to the end.
+   * Sends one query, and returns normally only if its answer was complete.
+   *
+   * @param receiver gets the data as it comes
+   * @throws QueryFailedException if the query was refused, terminated or answered in part
+   */
+  public void fetch(LeaseQuery query, AnswerReceiver receiver) throws QueryFailedException {
+    QueryResult result = ask(query, receiver);
+    if (!result.isComplete()) {
+      throw new QueryFailedException(query, result, Optional.of(server));
+    }
+  }
+
+  /**
+   * Sends one query and reads its answer to the end. Only the result reports a failure; see {@link
+   * #fetch}.
    *
    * @param receiver gets the data as it comes
    */

@@ -17,6 +17,11 @@ import java.util.OptionalLong;
 public record QueryResult(
     Outcome outcome, Status status, String reason, OptionalLong baseTime, long clientDataCount) {
 
+  /** Returns whether all bindings that match the query were received; there may be none. */
+  public boolean isComplete() {
+    return outcome == Outcome.COMPLETE || outcome == Outcome.NOTHING_FOUND;
+  }
+
   /** The ways a query can end. */
   public enum Outcome {
     /** Everything that was found has been received. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * broke off behind data is asked again only if its receiver takes back what it had.
  *
  * <p>Memory does not grow with queries or answers: at most {@value #BATCH_MAX} queries are held.
- * {@link #ask} is for one thread at a time; any thread may {@link #close}.
+ * {@link #fetch} and {@link #ask} are for one thread at a time; any thread may {@link #close}.
  */
 public final class Requestor implements AutoCloseable {
   /** How many queries are taken before the first of them is asked. */
@@ -81,7 +81,28 @@ public final class Requestor implements AutoCloseable {
   }
 
   /**
-   * Asks all of them. Returns when each has ended, which its receiver is told.
+   * Sends the queries, and returns normally only if every answer was complete.
+   *
+   * <p>After a failure it finishes the current {@value #BATCH_MAX} queries and sends no more. The
+   * parameters and unchecked exceptions are those of {@link #ask}.
+   *
+   * @throws QueryFailedException for the first query that was unreachable, refused, terminated or
+   *     answered in part, after all retries
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void fetch(Iterator<LeaseQuery> queries, AnswerReceiver receiver)
+      throws QueryFailedException, InterruptedException {
+    FailureRecorder recorder = new FailureRecorder(receiver);
+    while (queries.hasNext()) {
+      ask(nextBatch(queries, recorder));
+      recorder.throwIfFailed();
+    }
+  }
+
+  /**
+   * Sends the queries, and returns when each has ended, <b>even if it failed</b>. Only {@link
+   * AnswerReceiver#ended} reports a failure, so a lambda receiver cannot distinguish it from an
+   * empty answer. Use {@link #fetch} unless the receiver handles each result.
    *
    * @param queries their transaction-ids are the caller's own numbers, which the receiver is told;
    *     no two of {@value #BATCH_MAX} in a row may be equal
@@ -93,11 +114,7 @@ public final class Requestor implements AutoCloseable {
   public void ask(Iterator<LeaseQuery> queries, AnswerReceiver receiver)
       throws InterruptedException {
     while (queries.hasNext()) {
-      List<LeaseQuery> taken = new ArrayList<>();
-      while (taken.size() < BATCH_MAX && queries.hasNext()) {
-        taken.add(queries.next());
-      }
-      ask(new QueryBatch(taken, receiver, servers.size()));
+      ask(nextBatch(queries, receiver));
     }
   }
 
@@ -117,6 +134,14 @@ public final class Requestor implements AutoCloseable {
         pause(batch, Math.max(1, fruitless));
       }
     }
+  }
+
+  private QueryBatch nextBatch(Iterator<LeaseQuery> queries, AnswerReceiver receiver) {
+    List<LeaseQuery> taken = new ArrayList<>();
+    while (taken.size() < BATCH_MAX && queries.hasNext()) {
+      taken.add(queries.next());
+    }
+    return new QueryBatch(taken, receiver, servers.size());
   }
 
   private void pause(QueryBatch batch, int rounds) throws InterruptedException {

@@ -2,7 +2,6 @@ package bindery.client.merge;
 
 import bindery.client.AnswerReceiver;
 import bindery.client.QueryResult;
-import bindery.client.QueryResult.Outcome;
 import bindery.model.DhcpTime;
 import bindery.model.HostPort;
 import bindery.wire.ClientData;
@@ -27,6 +26,9 @@ import java.util.OptionalLong;
  * stands, and of one lease told twice the newer counts. The instants of a server that sends its
  * base-time are put on this machine's clock by what the two showed when its first message came, so
  * that a server's wrong clock moves nothing (R-25).
+ *
+ * <p>A failed query looks like an empty answer when the leases are merged or compared. Fill this
+ * receiver with {@link bindery.client.Requestor#fetch}, which throws in that case.
  *
  * <p>Memory: the budget given, then files. One thread takes answers; afterwards another may read.
  * {@link #close} deletes the files.
@@ -119,9 +121,7 @@ public final class CollectedLeases implements AnswerReceiver, Closeable {
   public void ended(LeaseQuery query, QueryResult result, Optional<HostPort> by) {
     skews.remove(query.transactionId());
     Long restart = restartedAt.remove(query.transactionId());
-    boolean isWhole =
-        result.outcome() == Outcome.COMPLETE || result.outcome() == Outcome.NOTHING_FOUND;
-    if (restart != null && isWhole) {
+    if (restart != null && result.isComplete()) {
       voidBefore.put(query.transactionId(), restart);
     }
     results.ended(query, result, by);
