@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
  * A configuration file (YAML), read into texts by option key. What a text must be is judged later,
@@ -68,9 +70,7 @@ final class ConfigFile {
       root = readOne(text);
       findBlank(text);
     } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
-      String where = at == null ? "" : ", line " + at.getLineNr() + " column " + at.getColumnNr();
-      problems.add(file + where + ": " + firstLine(e.getOriginalMessage()) + " (expected YAML)");
+      problems.add(file + describe(e));
       return;
     } catch (IOException e) {
       problems.add(file + ": cannot be read: " + why(e));
@@ -84,6 +84,30 @@ final class ConfigFile {
       return;
     }
     root.properties().forEach(entry -> take(entry.getKey(), entry.getValue()));
+  }
+
+  // Jackson reports the last good token and the parser's context. SnakeYAML knows the problem
+  // itself.
+  private static String describe(JsonProcessingException e) {
+    if (e.getCause() instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null) {
+      String problem = String.valueOf(yaml.getProblem());
+      String place = ", " + place(yaml.getProblemMark()) + ": ";
+      if (problem.contains("(TAB)")) {
+        return place + "a tab (expected YAML, which is indented with spaces)";
+      }
+      String context =
+          yaml.getContext() == null || yaml.getContextMark() == null
+              ? ""
+              : ", " + yaml.getContext() + " from " + place(yaml.getContextMark());
+      return place + firstLine(problem) + context + " (expected YAML)";
+    }
+    JsonLocation at = e.getLocation();
+    String place = at == null ? "" : ", line " + at.getLineNr() + " column " + at.getColumnNr();
+    return place + ": " + firstLine(e.getOriginalMessage()) + " (expected YAML)";
+  }
+
+  private static String place(Mark mark) {
+    return "line " + (mark.getLine() + 1) + " column " + (mark.getColumn() + 1);
   }
 
   /** UTF-8, or UTF-16 behind its mark, which YAML allows too (1.2, 5.2). */

@@ -115,6 +115,22 @@ final class ConfigFaultsTest {
   }
 
   @Test
+  void load_tab_isNamedWithItsLine() throws Exception {
+    assertThat(problems("node: n1\nhttp:\n\n\tlisten: x\n"))
+        .singleElement()
+        .asString()
+        .contains("line 4 column 1: a tab");
+  }
+
+  @Test
+  void load_quoteMissing_namesTheProblemAndWhereItBegan() throws Exception {
+    assertThat(problems("cluster: a\nnode: \"n1\n"))
+        .singleElement()
+        .asString()
+        .contains("unexpected end", "quoted scalar from line 2 column 7");
+  }
+
+  @Test
   void load_keyTwice_isAProblem() throws Exception {
     assertThat(problems("node: n1\nnode: n2\n")).singleElement().asString().contains("node");
   }
