@@ -124,7 +124,8 @@ final class SourceWarnings {
             .map(SourceWarnings::example)
             .collect(Collectors.joining("; "))
         + ". Queries by link do not find them: put the link with its prefixes, or its subnet id or"
-        + " alias (bindery link put, bindery link import-kea)";
+        + " alias (bindery link put, bindery link import-kea). For delegated prefixes, add their pool"
+        + " to the link (bindery link put NAME PREFIX --pool POOL)";
   }
 
   private static String misplaced(Misplaced example) {

@@ -25,7 +25,9 @@ import picocli.CommandLine.Spec;
           + " list). To feed a file again is safe. With --follow it goes on with each lease that"
           + " dhcpd grants.",
       "dhcpd keeps no relay data, so relays find their customers by link, not by relay-ID or"
-          + " remote-ID. Put the links first: bindery link put."
+          + " remote-ID. Put the links first, with --pool for each prefix6 range; a query by link finds no delegated prefix without it: bindery link put access-3 2001:db8:3::/64 --pool 3fff:3::/32.",
+      "dhcpd writes no lease for fixed-address6 and fixed-prefix6. Feed those hosts with bindery feed json, under another --source.",
+      "A file that is not a lease file is refused (exit code 1). A lease with an invalid DUID is reported and skipped."
     },
     footer = {
       "",

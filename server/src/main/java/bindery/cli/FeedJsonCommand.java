@@ -2,6 +2,7 @@ package bindery.cli;
 
 import bindery.feeder.LineReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -59,7 +60,7 @@ final class FeedJsonCommand implements Callable<Integer> {
       description =
           "The input is all that the source holds: at its end, let go of what it did not name. A"
               + " lease that no other source holds ends then. Nothing is let go of if a line is"
-              + " rejected, or if it were more than sweep-limit (bindery source accept-sweep).")
+              + " rejected (a line that is skipped for its DUID does not count), or if it were more than sweep-limit (bindery source accept-sweep).")
   private boolean isSync;
 
   @Parameters(
@@ -75,15 +76,18 @@ final class FeedJsonCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     try (JsonUpdates updates = open()) {
-      return new FeedRun(
+      FeedRun run =
+          new FeedRun(
               updates,
               arguments.feederId("json", "json"),
               arguments.api(),
               spec.commandLine().getErr(),
               invocation.terminal(),
-              isSync)
-          .run()
-          .number();
+              isSync);
+      ExitCode code = run.run();
+      // Unlike a server's lease file, this input is the user's own, so a skipped line may be a
+      // typo.
+      return (run.hasSkipped() ? ExitCode.REJECTS : code).number();
     }
   }
 
@@ -94,6 +98,11 @@ final class FeedJsonCommand implements Callable<Integer> {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
       throw new IOException(file + ": a folder (expected a file of JSON lines)");
+    }
+    if (Files.isRegularFile(path)) { // a pipe cannot be read twice
+      try (InputStream in = Files.newInputStream(path)) {
+        JsonUpdates.checkHead(file, in.readNBytes(LineReader.LINE_BYTES_MAX));
+      }
     }
     return new JsonUpdates(file, new LineReader(Files.newInputStream(path)), Files.size(path));
   }

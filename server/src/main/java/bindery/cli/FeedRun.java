@@ -31,7 +31,7 @@ final class FeedRun {
   private String news = SweepNews.UNKNOWN;
   private volatile long revision; // of what was acknowledged last
   private final RefusedLines refused = new RefusedLines();
-  private final FeedTally tally = new FeedTally(System::nanoTime, refused);
+  private final FeedTally tally = new FeedTally(System::nanoTime, refused, refused::warn);
   private final long startNanos = System.nanoTime();
 
   /** How a sync stands. */
@@ -94,6 +94,11 @@ final class FeedRun {
     return tally.counts().faults() == 0 ? ExitCode.OK : ExitCode.REJECTS;
   }
 
+  /** Returns whether the run skipped lines because of their client. */
+  boolean hasSkipped() {
+    return tally.counts().skipped() > 0;
+  }
+
   private void feed(FeedStream stream) throws ApiException, IOException, InterruptedException {
     try (FeedProgress progress = new FeedProgress(err, terminal, input, tally)) {
       progress.start();
@@ -132,6 +137,10 @@ final class FeedRun {
   private void put(EntryFeed feed, FeedEntry entry) throws ApiException, InterruptedException {
     if (entry instanceof LeftOut leftOut && leftOut.kind().equals(LeftOut.UNFINISHED)) {
       refused.add(leftOut.lines() + ": not finished, left out"); // one a file at most
+    } else if (entry instanceof LeftOut leftOut && leftOut.kind().equals(LeftOut.EMPTY)) {
+      refused.add(
+          leftOut.lines().name()
+              + ": empty (expected the header that the server writes when it starts)");
     }
     Fault fault = feed.put(entry, Place.NONE);
     if (fault != null) {
@@ -169,6 +178,8 @@ final class FeedRun {
     text.append(", rejected ").append(counts.faults());
     Map<String, Long> further = new TreeMap<>(counts.leftOut());
     further.forEach((kind, count) -> text.append(", left out ").append(kind + " " + count));
+    append(text, "skipped", counts.skipped());
+    append(text, "with warnings", counts.warned());
     append(text, "applied before a resend", counts.seenBefore());
     append(text, "not acknowledged", counts.waiting());
     double rate = counts.read() / Math.max(seconds, 1e-3);

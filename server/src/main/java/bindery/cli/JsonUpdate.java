@@ -3,7 +3,6 @@ package bindery.cli;
 import bindery.kea.JsonText;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
@@ -32,7 +31,7 @@ import java.util.OptionalLong;
 /**
  * One line of {@code feed json}, checked as far as one line can be alone.
  *
- * @param client the DUID; empty only for an end by decline
+ * @param client the DUID, whose size is not checked; empty only for an end by decline
  * @param cltt the instant of the exchange, seconds since 1970
  * @param lease the lease put, ended or seen; empty for a {@code seen} that names none
  * @param link the name of the client's link; empty if not told
@@ -68,6 +67,11 @@ record JsonUpdate(
           "options",
           "reason",
           "hostname");
+
+  /** The error for input that is a JSON array. */
+  static final String ARRAY =
+      "not a JSON object, but an array (expected an object a line, as jq -c '.[]' makes of it)";
+
   private static final String OPERATIONS = "put, end or seen";
   private static final List<String> RELAY_KEYS = List.of("hop", "link", "peer", "options");
 
@@ -105,9 +109,7 @@ record JsonUpdate(
     }
     JsonUpdate update =
         new JsonUpdate(
-            fields
-                .find("client", text -> octets(Duid.parse(text).octets()))
-                .orElse(ByteString.EMPTY),
+            fields.find("client", JsonUpdate::client).orElse(ByteString.EMPTY),
             fields.number("cltt", INSTANT_MIN, INSTANT_MAX),
             key.map(lease -> lease(fields, operation, lease, reason)),
             fields.find("link", text -> text).orElse(""),
@@ -131,9 +133,7 @@ record JsonUpdate(
           "UTF-16 (expected UTF-8, as iconv -f UTF-16 -t UTF-8 makes it)");
     }
     if (octets.length > 0 && octets[0] == '[') {
-      throw new IllegalArgumentException(
-          "not a JSON object, but an array (expected an object a line, as jq -c '.[]' makes of"
-              + " it)");
+      throw new IllegalArgumentException(ARRAY);
     }
     try {
       JsonNode node = MAPPER.readTree(JsonText.ofUtf8(octets));
@@ -240,10 +240,20 @@ record JsonUpdate(
               .setHopCount((int) hop.findNumber("hop", 0, 255).orElse(nodes.size() - 1L - i))
               .setLinkAddress(hop.get("link", "the relay's link-address", JsonUpdate::address))
               .setPeerAddress(hop.get("peer", "the relay's peer-address", JsonUpdate::address))
-              .setOptions(hop.find("options", JsonUpdate::options).orElse(ByteString.EMPTY))
+              .setOptions(
+                  hop.find("options", text -> octets(Bytes.parse(text))).orElse(ByteString.EMPTY))
               .build());
     }
     return relays;
+  }
+
+  // An empty text is more likely a script's unset variable than a client, so it is an error.
+  private static ByteString client(String text) {
+    Bytes duid = Bytes.parse(text);
+    if (duid.isEmpty()) {
+      throw new IllegalArgumentException("empty (expected a DUID in hexadecimal)");
+    }
+    return octets(duid);
   }
 
   private static ByteString address(String text) {

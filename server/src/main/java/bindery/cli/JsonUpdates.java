@@ -3,19 +3,25 @@ package bindery.cli;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FeedInput;
+import bindery.feeder.FileSignature;
 import bindery.feeder.LineReader;
+import bindery.model.Duid;
 import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonUpdates implements FeedInput {
   private static final byte[] MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+
+  private static final Pattern UPDATE = Pattern.compile("(?m)^[ \\t]*\\{.*\"(op|client)\"");
 
   private final String name;
   private final LineReader lines;
@@ -46,6 +54,27 @@ final class JsonUpdates implements FeedInput {
     this.name = name;
     this.lines = lines;
     this.bytesTotal = bytesTotal;
+  }
+
+  /**
+   * Refuses a file that is something else, before the feed registers its source. A blank file
+   * passes, and so does one with any line that looks like an update.
+   *
+   * @param head the first bytes of the file
+   */
+  static void checkHead(String name, byte[] head) throws IOException {
+    String text = new String(withoutMark(head), StandardCharsets.ISO_8859_1);
+    Optional<String> problem = FileSignature.problem(head);
+    if (problem.isEmpty() && !text.isBlank() && !UPDATE.matcher(text).find()) {
+      problem =
+          Optional.of(
+              text.stripLeading().startsWith("[")
+                  ? JsonUpdate.ARRAY
+                  : "no line is an update (expected one JSON object a line, such as {\"op\":\"put\",...}; jq -c . writes objects that way)");
+    }
+    if (problem.isPresent()) {
+      throw new IOException(name + ": not a file of JSON lines: " + problem.get());
+    }
   }
 
   @Override
@@ -74,7 +103,11 @@ final class JsonUpdates implements FeedInput {
     }
     try {
       JsonUpdate update = JsonUpdate.parse(octets);
-      if (group == null || !group.takes(update)) {
+      if (!update.client().isEmpty() && !Duid.isValidSize(update.client().size())) {
+        ready.add(
+            new Skipped(
+                Lines.of(name, number), "client: " + Skipped.invalidDuid(update.client().size())));
+      } else if (group == null || !group.takes(update)) {
         finishGroup();
         group = new Group(update, number);
       } else {

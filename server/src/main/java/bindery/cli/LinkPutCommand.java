@@ -60,7 +60,8 @@ final class LinkPutCommand implements Callable<Integer> {
       names = "--pool",
       paramLabel = "PREFIX",
       split = ",",
-      description = "Prefixes that are delegated from there. May be repeated.")
+      description =
+          "A pool of delegated prefixes on this link. Needed if the server reports neither relays nor subnet IDs, as ISC dhcpd does. May be repeated.")
   private List<Ipv6Prefix> pools = new ArrayList<>();
 
   @Option(

@@ -5,13 +5,27 @@ import bindery.feeder.FeedTally.Rejects;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** The lines of an input that could not be fed, each with the reason, to be told. Any thread. */
+/** Collects the messages about input lines that were rejected or had warnings. Thread-safe. */
 final class RefusedLines implements Rejects {
   /** How many are kept; beyond that they are counted elsewhere. */
   static final int KEPT_MAX = 100;
 
+  private static final int WARNINGS_MAX = 20;
+
   @GuardedBy("this") private final List<String> lines = new ArrayList<>();
+
+  @GuardedBy("this") private final List<String> warnings = new ArrayList<>();
+
+  /** Adds a warning. Warnings have their own limit, so that they cannot hide a reject. */
+  synchronized void warn(Lines at, String message) {
+    if (warnings.size() < WARNINGS_MAX) {
+      warnings.add(at + ": " + message);
+    } else if (warnings.size() == WARNINGS_MAX) {
+      warnings.add("further warnings are counted only");
+    }
+  }
 
   @Override
   public void rejected(Lines at, String lease, String reason) {
@@ -27,8 +41,8 @@ final class RefusedLines implements Rejects {
     }
   }
 
-  /** Those that are kept, in the order in which they were refused. */
+  /** Returns the warnings, then the rejects, each in the order in which they were added. */
   synchronized List<String> lines() {
-    return List.copyOf(lines);
+    return Stream.concat(warnings.stream(), lines.stream()).toList();
   }
 }

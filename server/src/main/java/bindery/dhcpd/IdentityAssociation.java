@@ -1,9 +1,7 @@
 package bindery.dhcpd;
 
 import bindery.dhcpd.Token.Kind;
-import bindery.model.Bytes;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.EndReason;
@@ -41,7 +39,7 @@ final class IdentityAssociation {
   }
 
   /**
-   * The declaration as an exchange.
+   * The declaration as an exchange. The size of its DUID is not checked.
    *
    * @param order in which the machine that wrote the file keeps its numbers
    * @throws MalformedDeclarationException if it breaks the format
@@ -53,7 +51,7 @@ final class IdentityAssociation {
 
   private Exchange exchange(ByteOrder order) throws MalformedDeclarationException {
     ByteBuffer id = ByteBuffer.wrap(octets(next())).order(order);
-    if (id.remaining() <= IAID_BYTES) {
+    if (id.remaining() < IAID_BYTES) {
       throw new MalformedDeclarationException(
           id.remaining() + " octets of IAID and DUID (expected 4 and at least 3)");
     }
@@ -61,11 +59,6 @@ final class IdentityAssociation {
     byte[] duid = new byte[id.remaining()];
     id.get(duid);
     Exchange.Builder exchange = Exchange.newBuilder().setClient(ByteString.copyFrom(duid));
-    try {
-      var unused = new Duid(Bytes.wrap(duid));
-    } catch (IllegalArgumentException e) {
-      throw new MalformedDeclarationException("DUID: " + e.getMessage(), e);
-    }
     expectSign('{');
     long cltt = 0;
     while (at < tokens.size()) {

@@ -1,6 +1,5 @@
 package bindery.dhcpd;
 
-import bindery.dhcpd.Tokens.UnfinishedException;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedInput;
@@ -16,22 +15,22 @@ import org.jspecify.annotations.Nullable;
  * who opened it.
  */
 public final class LeaseFileReader implements FeedInput {
-  private final String name;
   private final long bytesTotal;
   private final Tokens tokens;
   private final Meaning meaning;
+  private @Nullable FeedEntry first; // read by open(), and not returned yet
 
   private LeaseFileReader(Path path) throws IOException {
-    name = path.toString();
     bytesTotal = Files.size(path);
     tokens = new Tokens(Files.newInputStream(path));
-    meaning = new Meaning(name);
+    meaning = new Meaning(path.toString());
   }
 
   /**
-   * Opens it.
+   * Opens the file and reads up to its first lease, so that a wrong file is refused before anything
+   * is fed.
    *
-   * @throws IOException if there is none, or it cannot be read
+   * @throws IOException if the file is missing, unreadable, or not a DHCPv6 lease file of dhcpd
    */
   public static LeaseFileReader open(Path path) throws IOException {
     if (Files.isDirectory(path)) {
@@ -40,24 +39,45 @@ public final class LeaseFileReader implements FeedInput {
     if (!Files.exists(path)) {
       throw new FileNotFoundException(path + ": no such lease file");
     }
-    return new LeaseFileReader(path);
+    LeaseFileReader reader = new LeaseFileReader(path);
+    try {
+      reader.readFirst();
+      return reader;
+    } catch (IOException | RuntimeException e) {
+      reader.close();
+      throw e;
+    }
+  }
+
+  private void readFirst() throws IOException {
+    meaning.begin(tokens);
+    first = read();
+    if (first == null && !meaning.isRecognized()) {
+      if (tokens.offset() > 0) {
+        throw meaning.onlyComments();
+      }
+      // Packages create the file empty, and dhcpd writes a header when it starts. Until then, the
+      // file is no evidence that the server has no leases.
+      first = new LeftOut(meaning.lines(1, 1), LeftOut.EMPTY);
+    }
   }
 
   @Override
   public @Nullable FeedEntry next() throws IOException {
+    FeedEntry entry = first;
+    first = null;
+    return entry == null ? read() : entry;
+  }
+
+  private @Nullable FeedEntry read() throws IOException {
     while (true) {
-      long begin = tokens.line();
-      try {
-        Declaration declaration = Declaration.read(tokens);
-        if (declaration == null) {
-          return null;
-        }
-        FeedEntry entry = meaning.of(declaration);
-        if (entry != null) {
-          return entry;
-        }
-      } catch (UnfinishedException e) {
-        return new LeftOut(meaning.lines(begin, tokens.line()), LeftOut.UNFINISHED);
+      Declaration declaration = Declaration.read(tokens);
+      if (declaration == null) {
+        return null;
+      }
+      FeedEntry entry = meaning.of(declaration);
+      if (entry != null) {
+        return entry;
       }
     }
   }

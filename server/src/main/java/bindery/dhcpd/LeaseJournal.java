@@ -26,9 +26,7 @@ public final class LeaseJournal implements Journal {
   @Override
   public void check() throws IOException {
     if (Files.exists(file)) {
-      try (LeaseFileReader leases = LeaseFileReader.open(file)) {
-        var unused = leases.next(); // a file of DHCPv4 is refused by its first lease
-      }
+      LeaseFileReader.open(file).close();
     }
   }
 

@@ -1,6 +1,6 @@
 package bindery.dhcpd;
 
-import bindery.dhcpd.Tokens.UnfinishedException;
+import bindery.dhcpd.Declaration.State;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FileIdentity;
 import bindery.feeder.FilePosition;
@@ -150,8 +150,8 @@ final class LeaseTail implements Journal.Tail {
   }
 
   @Override
-  public boolean isBegun() throws IOException {
-    return current.channel.size() > 0;
+  public boolean isBegun() {
+    return current.meaning.isRecognized();
   }
 
   @Override
@@ -225,33 +225,30 @@ final class LeaseTail implements Journal.Tail {
       if (tokens == null) {
         channel.position(offset);
         tokens = new Tokens(Channels.newInputStream(channel), offset, line);
+        meaning.begin(tokens);
       }
-      try {
-        while (true) {
-          tokens.mark();
-          Declaration declaration = Declaration.read(tokens);
-          if (declaration == null) {
-            blankThrough = tokens.offset();
-            throw new UnfinishedException(); // blanks alone: what follows is not there yet
-          }
-          offset = tokens.offset();
-          line = tokens.line();
-          FeedEntry entry = meaning.of(declaration);
-          if (entry != null) {
-            position =
-                new FilePosition(
-                    identity,
-                    offset,
-                    Math.max(2, declaration.lastLine()),
-                    Math.min(tokens.bytesSinceMark(), offset - 1),
-                    tokens.crcSinceMark());
-            return entry;
-          }
+      while (true) {
+        tokens.mark();
+        Declaration declaration = Declaration.read(tokens);
+        FeedEntry entry = declaration == null ? null : meaning.of(declaration);
+        if (declaration == null || declaration.state() == State.UNFINISHED) {
+          blankThrough = declaration == null ? tokens.offset() : blankThrough;
+          tokens = null; // the stream has ended: what is appended is read from the offset on
+          triedSize = size;
+          return null;
         }
-      } catch (UnfinishedException e) {
-        tokens = null; // the stream has ended: what is appended is read from the offset on
-        triedSize = size;
-        return null;
+        offset = tokens.offset();
+        line = tokens.line();
+        if (entry != null) {
+          position =
+              new FilePosition(
+                  identity,
+                  offset,
+                  Math.max(2, declaration.lastLine()),
+                  Math.min(tokens.bytesSinceMark(), offset - 1),
+                  tokens.crcSinceMark());
+          return entry;
+        }
       }
     }
 

@@ -1,68 +1,157 @@
 package bindery.dhcpd;
 
+import bindery.dhcpd.Declaration.State;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
+import bindery.model.Duid;
 import bindery.v1.Exchange;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the declarations of one lease file say, of leases and of the file itself. One thread. */
+/**
+ * Converts the declarations of one lease file to feed entries, and refuses a file that is not a
+ * DHCPv6 lease file of dhcpd.
+ *
+ * <p>A resync removes every lease that the file does not name, so no unknown declaration is
+ * ignored. Before the first IA it refuses the file; later it is a fault. Not thread-safe.
+ */
 final class Meaning {
   /** A temporary address, of which no leasequery tells. */
   private static final String TEMPORARY = "IA_TA";
 
+  private static final Set<String> IAS = Set.of("ia-na", "ia-pd", "ia-ta");
+  private static final Set<String> HEADERS = Set.of("authoring-byte-order", "server-duid");
+
+  /** dhcpd stores these in the lease file if they were created or deleted through OMAPI. */
+  private static final Set<String> OMAPI_OBJECTS =
+      Set.of("host", "group", "subgroup", "class", "subclass");
+
+  private static final int SHOWN_MAX = 40;
+
   private final String name;
   private ByteOrder order = ByteOrder.nativeOrder(); // unless the file says otherwise
+  private boolean isRecognized;
+  private boolean hasIa;
 
-  /** Of the file of that name. */
   Meaning(String name) {
     this.name = name;
   }
 
   /**
-   * What a declaration says.
+   * Examines the start of the file; call it for each new {@link Tokens}.
    *
-   * @return null if that is nothing of a lease
-   * @throws IOException if the file is none of DHCPv6
+   * @throws IOException if the file is not plain text
+   */
+  void begin(Tokens tokens) throws IOException {
+    Optional<String> problem = tokens.signatureProblem();
+    if (problem.isPresent()) {
+      throw notALeaseFile(name, problem.get());
+    }
+    // A new file of dhcpd before 4.3.4 may have nothing else.
+    isRecognized |= tokens.hasBanner();
+  }
+
+  /** Returns whether anything so far shows that dhcpd wrote this file. */
+  boolean isRecognized() {
+    return isRecognized;
+  }
+
+  /** Returns the error for a file that has only comments, and not those of dhcpd. */
+  IOException onlyComments() {
+    return notALeaseFile(name, "no declaration (expected a file such as dhcpd6.leases)");
+  }
+
+  /**
+   * Converts a declaration.
+   *
+   * @return null if it is valid and not about leases
+   * @throws IOException if the file is not a DHCPv6 lease file
    */
   @Nullable FeedEntry of(Declaration declaration) throws IOException {
     Lines lines = lines(declaration.firstLine(), declaration.lastLine());
-    String kind = declaration.name().toLowerCase(Locale.ROOT);
-    switch (kind) {
-      case "ia-na", "ia-pd" -> {
-        return declaration.isTooLong()
-            ? new Fault(
-                lines,
-                lease(declaration),
-                "more than " + Declaration.TOKENS_MAX + " words in one declaration")
-            : lease(declaration, lines);
-      }
-      case "ia-ta" -> {
-        return new LeftOut(lines, TEMPORARY);
-      }
-      case "authoring-byte-order" -> order = order(declaration);
-      case "lease" ->
-          throw new IOException(
-              name + ": leases of DHCPv4 (expected the file of DHCPv6, such as dhcpd6.leases)");
-      default -> {
-        // server-duid and what a configuration may have: none of a lease's
-      }
+    String kind = declaration.name();
+    if (kind.equals("lease") || kind.equals("failover")) {
+      throw new IOException(
+          name + ": leases of DHCPv4 (expected the file of DHCPv6, such as dhcpd6.leases)");
     }
-    return null;
+    boolean isKnown = isKnown(declaration);
+    if (!isKnown && !hasIa) {
+      throw notALeaseFile(name + ":" + declaration.firstLine(), unknown(kind));
+    }
+    if (declaration.state() == State.UNFINISHED) {
+      return new LeftOut(lines, LeftOut.UNFINISHED);
+    }
+    if (!isKnown) {
+      return new Fault(lines, lease(declaration), unknown(kind));
+    }
+    isRecognized = true;
+    hasIa |= IAS.contains(kind);
+    if (declaration.state() != State.COMPLETE) {
+      return new Fault(
+          lines,
+          lease(declaration),
+          declaration.state() == State.TOO_LONG
+              ? "more than " + Declaration.TOKENS_MAX + " words in one declaration"
+              : "the next declaration begins before this one ends (expected a closing brace or a semicolon)");
+    }
+    if (kind.equals("authoring-byte-order")) {
+      order = order(declaration);
+    }
+    return switch (kind) {
+      case "ia-na", "ia-pd" -> lease(declaration, lines);
+      case "ia-ta" -> new LeftOut(lines, TEMPORARY);
+      default -> null;
+    };
+  }
+
+  private static boolean isKnown(Declaration declaration) {
+    String kind = declaration.name();
+    if (declaration.state() == State.UNFINISHED) { // the name itself may be cut off
+      return Stream.of(IAS, HEADERS, OMAPI_OBJECTS)
+          .flatMap(Set::stream)
+          .anyMatch(known -> known.startsWith(kind));
+    }
+    // A configuration file has hosts and classes too, but without these flags.
+    return IAS.contains(kind)
+        || HEADERS.contains(kind)
+        || (OMAPI_OBJECTS.contains(kind)
+            && Stream.of("dynamic", "deleted", "static").anyMatch(declaration::has));
+  }
+
+  private static String unknown(String kind) {
+    if (kind.isEmpty()) {
+      return "a stray brace or semicolon (expected ia-na or ia-pd)";
+    }
+    String shown = kind.length() <= SHOWN_MAX ? kind : kind.substring(0, SHOWN_MAX) + "...";
+    return "unexpected '"
+        + shown.replaceAll("[^ -~]", "?")
+        + "' (expected ia-na or ia-pd, as in dhcpd6.leases)";
+  }
+
+  private static IOException notALeaseFile(String place, String reason) {
+    return new IOException(place + ": not a lease file of dhcpd: " + reason);
   }
 
   private FeedEntry lease(Declaration declaration, Lines lines) {
     try {
       Exchange exchange = IdentityAssociation.exchange(declaration, order);
-      return exchange.getLeasesCount() == 0
-          ? new LeftOut(lines, "without a lease")
-          : new Update(lines, exchange);
+      if (exchange.getLeasesCount() == 0) {
+        return new LeftOut(lines, "without a lease");
+      }
+      // dhcpd grants leases to a DUID of any size, even 0.
+      int duidSize = exchange.getClient().size();
+      return Duid.isValidSize(duidSize)
+          ? new Update(lines, exchange)
+          : new Skipped(lines, lease(declaration) + ": " + Skipped.invalidDuid(duidSize));
     } catch (MalformedDeclarationException e) {
       return new Fault(lines, lease(declaration), String.valueOf(e.getMessage()));
     }

@@ -1,10 +1,16 @@
 package bindery.dhcpd;
 
 import bindery.dhcpd.Token.Kind;
+import bindery.feeder.FileSignature;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +26,13 @@ final class Tokens implements Closeable {
   private static final int END = -1;
   private static final int OCTAL_DIGITS_MAX = 3;
 
+  private static final String BANNER =
+      "# The format of this file is documented in the dhcpd.leases";
+  private static final Set<String> IA_NAME_ENDS = Set.of("a-na ", "a-pd ", "a-ta ");
+
   private final InputStream in;
+  private final Optional<String> signatureProblem;
+  private final boolean hasBanner;
   private final CRC32 crc = new CRC32();
   private volatile long bytesRead; // as of the last token
   private long taken;
@@ -44,7 +56,67 @@ final class Tokens implements Closeable {
     this.line = line;
     taken = offset;
     marked = offset;
+    byte[] head = offset == 0 ? peek(FileSignature.HEAD_BYTES) : new byte[0];
+    signatureProblem = FileSignature.problem(head);
+    String start = new String(head, StandardCharsets.ISO_8859_1);
+    hasBanner = start.contains(BANNER);
     ahead = this.in.read();
+    if (start.startsWith(FileSignature.BYTE_ORDER_MARK)) {
+      for (int i = 0; i < FileSignature.BYTE_ORDER_MARK.length(); i++) {
+        take();
+      }
+    }
+  }
+
+  // Byte by byte: a bulk read calls available(), which fails on a pipe with "Illegal seek".
+  private byte[] peek(int count) throws IOException {
+    in.mark(count);
+    byte[] octets = new byte[count];
+    int size = 0;
+    while (size < count) {
+      int octet = in.read();
+      if (octet == END) {
+        break;
+      }
+      octets[size++] = (byte) octet;
+    }
+    in.reset();
+    return Arrays.copyOf(octets, size);
+  }
+
+  /** Returns why the file is not plain text; empty if it is, or if reading began in the middle. */
+  Optional<String> signatureProblem() {
+    return signatureProblem;
+  }
+
+  /** Returns whether the file begins with the comment that dhcpd writes. */
+  boolean hasBanner() {
+    return hasBanner;
+  }
+
+  /** Returns whether the next token begins a line and an IA declaration; does not consume it. */
+  boolean isAtNextIa() throws IOException {
+    long before = line;
+    skipBlanks();
+    return line > before
+        && (ahead == 'i' || ahead == 'I')
+        && IA_NAME_ENDS.contains(
+            new String(peek(5), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT));
+  }
+
+  private void skipBlanks() throws IOException {
+    while (ahead == '#' || isBlank(ahead)) {
+      if (ahead == '#') {
+        skipLine();
+      } else {
+        take();
+      }
+    }
+  }
+
+  // Not NUL: a block that a crash has zeroed hides leases, and must be reported.
+  private static boolean isBlank(int character) {
+    return character == ' ' || (character >= '\t' && character <= '\r');
   }
 
   /** Counts what is taken anew from here. */
@@ -87,13 +159,7 @@ final class Tokens implements Closeable {
    */
   @Nullable Token next() throws IOException, UnfinishedException {
     bytesRead = taken;
-    while (ahead == '#' || (ahead <= ' ' && ahead != END)) {
-      if (ahead == '#') {
-        skipLine();
-      } else {
-        take();
-      }
-    }
+    skipBlanks();
     if (ahead == END) {
       return null;
     }
@@ -106,7 +172,7 @@ final class Tokens implements Closeable {
       return new Token(Kind.SIGN, String.valueOf((char) take()), begin);
     }
     StringBuilder word = new StringBuilder();
-    while (ahead > ' ' && ahead != '"' && ahead != '#' && !isSign(ahead)) {
+    while (ahead != END && !isBlank(ahead) && ahead != '"' && ahead != '#' && !isSign(ahead)) {
       append(word, take());
     }
     return new Token(Kind.WORD, word.toString(), begin);
@@ -127,6 +193,10 @@ final class Tokens implements Closeable {
     while (ahead != '"') {
       if (ahead == END) {
         throw new UnfinishedException();
+      }
+      if (ahead == '\n') {
+        // dhcpd escapes line feeds, so a quotation mark is missing. Do not swallow the next leases.
+        return text.toString();
       }
       int character = take();
       append(text, character == '\\' ? escaped() : character);

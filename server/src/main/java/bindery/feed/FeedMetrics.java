@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.metric.ReadMetrics;
 import bindery.model.Timings;
 import bindery.v1.ItemResult;
+import bindery.v1.ItemWarning;
 import bindery.v1.RejectReason;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
@@ -17,6 +18,7 @@ final class FeedMetrics {
   private final Counter pieces;
   private final Gauge sessions;
   private final Counter rejects;
+  private final Counter warnings;
   private final Timings acknowledged = new Timings();
   private final ReadMetrics read;
 
@@ -46,6 +48,12 @@ final class FeedMetrics {
         Counter.builder()
             .name("bindery_feed_rejects_total")
             .help("Items rejected, by reason.")
+            .labelNames("reason")
+            .register(registry);
+    warnings =
+        Counter.builder()
+            .name("bindery_feed_warnings_total")
+            .help("Items of which a part was ignored, such as an empty remote-ID, by reason.")
             .labelNames("reason")
             .register(registry);
     // From the start: what was never told yet is no rise to an alert.
@@ -82,6 +90,10 @@ final class FeedMetrics {
       told++;
     }
     items.labelValues("accepted").inc(Math.max(0, count - told));
+  }
+
+  void warned(ItemWarning warning) {
+    warnings.labelValues(warning.getReason().name().toLowerCase(Locale.ROOT)).inc();
   }
 
   void sessionOpened() {

@@ -8,18 +8,23 @@ import bindery.grpc.Proposer;
 import bindery.log.v1.Command;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Result;
+import bindery.model.Bytes;
+import bindery.model.LineLimit;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
 import bindery.raft.ProposalPriority;
 import bindery.v1.Batch;
+import bindery.v1.Exchange;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
+import bindery.v1.ItemWarning;
 import bindery.v1.Open;
 import bindery.v1.Opened;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -57,6 +62,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
   private final Caller caller;
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onEnd;
+  // Operators often cannot fix the relay, so the same warning comes with every renewal.
+  private final LineLimit warningLines = new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
 
   @GuardedBy("this") private State state = State.NEW;
 
@@ -273,12 +280,14 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
     }
     MappedBatch mapped = MappedBatch.map(batch, priorityOf(batch));
     long expected;
+    String source;
     synchronized (this) {
       Lane into = lane;
       if (state != State.OPEN || into == null) {
         return;
       }
       expected = nextSequence;
+      source = into.source();
       if (first <= expected) {
         nextSequence = Math.max(expected, first + count);
         pending.add(new PendingBatch(first, count, bytes, mapped));
@@ -298,7 +307,21 @@ final class FeedSession implements StreamObserver<FeedRequest>, Lane.Receiver {
       return;
     }
     gatherer.drain();
+    mapped.warnings().forEach(warning -> log(source, batch, warning));
     ask();
+  }
+
+  private void log(String source, Batch batch, ItemWarning warning) {
+    if (warningLines.admits()) {
+      Exchange exchange =
+          batch.getItems((int) (warning.getSequence() - batch.getFirstSequence())).getExchange();
+      LOG.warn(
+          "event=feed_part_ignored source={} client={} {}; the leases are kept{}",
+          source,
+          Bytes.wrap(exchange.getClient().toByteArray()).hex(),
+          warning.getMessage(),
+          warningLines.countedOnly());
+    }
   }
 
   private synchronized ProposalPriority priorityOf(Batch batch) {

@@ -11,17 +11,21 @@ import bindery.model.UpdateLimits;
 import bindery.raft.Replica;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
+import bindery.v1.ItemWarning;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import bindery.v1.RejectReason;
+import com.google.protobuf.ByteString;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The mapping of fed items to the log's form. Whatever can be judged without state is judged here,
  * so that nothing invalid enters the log.
  *
- * <p>A bad item becomes one that only takes its place in the sequence. Stateless; any thread.
+ * <p>A bad item becomes one that only takes its place in the sequence. A bad part that a relay or a
+ * client chose is ignored instead, with a warning. Stateless; any thread.
  */
 public final class ItemMapper {
   /** The most octets of an exchange's options. */
@@ -41,8 +45,10 @@ public final class ItemMapper {
    * @param item takes its place in the sequence and nothing more if it was rejected
    * @param reason {@code REJECT_REASON_UNSPECIFIED} if the item is good
    * @param message what was found and what was expected; empty if the item is good
+   * @param warning describes the ignored parts of a good item; has no sequence
    */
-  public record Mapped(Item item, RejectReason reason, String message) {
+  public record Mapped(
+      Item item, RejectReason reason, String message, Optional<ItemWarning> warning) {
     /** Whether it was. */
     public boolean isRejected() {
       return reason != RejectReason.REJECT_REASON_UNSPECIFIED;
@@ -52,23 +58,24 @@ public final class ItemMapper {
   /** Checks and maps one item. */
   public static Mapped map(bindery.v1.Item fed) {
     try {
-      Item item = mapKind(fed);
+      IgnoredParts ignored = new IgnoredParts();
+      Item item = mapKind(fed, ignored);
       int size = item.getSerializedSize();
       if (size > ITEM_BYTES_MAX) {
         throw new RejectException(
             RejectReason.TOO_LARGE,
             "an item of " + size + " octets in the log (expected at most " + ITEM_BYTES_MAX + ")");
       }
-      return new Mapped(item, RejectReason.REJECT_REASON_UNSPECIFIED, "");
+      return new Mapped(item, RejectReason.REJECT_REASON_UNSPECIFIED, "", ignored.warning());
     } catch (RejectException e) {
-      return new Mapped(VOID, e.reason(), e.text());
+      return new Mapped(VOID, e.reason(), e.text(), Optional.empty());
     }
   }
 
-  private static Item mapKind(bindery.v1.Item fed) throws RejectException {
+  private static Item mapKind(bindery.v1.Item fed, IgnoredParts ignored) throws RejectException {
     Item.Builder item = Item.newBuilder();
     switch (fed.getKindCase()) {
-      case EXCHANGE -> item.setExchange(exchange(fed.getExchange()));
+      case EXCHANGE -> item.setExchange(exchange(fed.getExchange(), ignored));
       case BEGIN_SYNC -> item.setBeginSync(BeginSync.getDefaultInstance());
       case END_SYNC ->
           item.setEndSync(EndSync.newBuilder().setIncomplete(fed.getEndSync().getIncomplete()));
@@ -89,7 +96,8 @@ public final class ItemMapper {
         .build();
   }
 
-  private static bindery.log.v1.Exchange exchange(Exchange fed) throws RejectException {
+  private static bindery.log.v1.Exchange exchange(Exchange fed, IgnoredParts ignored)
+      throws RejectException {
     checkShape(fed);
     long cltt = Instants.check(fed.getCltt(), "cltt");
     bindery.log.v1.Exchange.Builder exchange =
@@ -97,15 +105,15 @@ public final class ItemMapper {
             .setClient(fed.getClient())
             .setCltt(cltt)
             .setLink(fed.getLink())
-            .setOptions(fed.getOptions())
+            .setOptions(options(fed.getOptions(), ignored))
             .setCopy(fed.getCopy())
             .setSpace(fed.getSpace())
-            .setHardwareAddress(fed.getHardwareAddress());
+            .setHardwareAddress(hardwareAddress(fed.getHardwareAddress(), ignored));
     if (fed.hasSubnetId()) {
       exchange.setSubnetId(fed.getSubnetId());
     }
     if (fed.getRelaysCount() > 0) {
-      RelayChain relays = RelayChain.of(fed.getRelaysList(), fed.getRelaySource());
+      RelayChain relays = RelayChain.of(fed.getRelaysList(), fed.getRelaySource(), ignored);
       exchange
           .setRelayed(true)
           .setLinkAddress(relays.linkAddress())
@@ -115,7 +123,7 @@ public final class ItemMapper {
     }
     Set<LeaseKey> seen = new HashSet<>();
     for (LeaseUpdate update : fed.getLeasesList()) {
-      Lease lease = LeaseMapper.map(update, cltt, seen);
+      Lease lease = LeaseMapper.map(update, cltt, seen, ignored);
       if (fed.getCopy() && lease.getOperation() != Lease.Operation.PUT) {
         throw malformed("a copy with " + update.getOperation() + " (expected PUT alone)");
       }
@@ -141,24 +149,36 @@ public final class ItemMapper {
       throw new RejectException(
           RejectReason.BAD_RELAY, "a relay_source without relays (expected relays with it)");
     }
-    if (fed.getOptions().size() > OPTIONS_BYTES_MAX) {
-      throw new RejectException(
-          RejectReason.BAD_OPTIONS,
-          "options of "
-              + fed.getOptions().size()
-              + " octets (expected at most "
-              + OPTIONS_BYTES_MAX
-              + ")");
+  }
+
+  private static ByteString options(ByteString options, IgnoredParts ignored)
+      throws RejectException {
+    OptionBlock block = OptionBlock.parse(options, RejectReason.BAD_OPTIONS, "options");
+    if (options.size() <= OPTIONS_BYTES_MAX) {
+      return options;
     }
-    OptionBlock.parse(fed.getOptions(), RejectReason.BAD_OPTIONS, "options");
-    if (fed.getHardwareAddress().size() > UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX) {
-      throw malformed(
-          "a hardware_address of "
-              + fed.getHardwareAddress().size()
-              + " octets (expected at most "
-              + UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
-              + ")");
+    ignored.add(
+        RejectReason.BAD_OPTIONS,
+        "options of "
+            + options.size()
+            + " octets (expected at most "
+            + OPTIONS_BYTES_MAX
+            + "); the largest are dropped");
+    return OptionBlock.join(OptionBlock.fit(block.options(), OPTIONS_BYTES_MAX));
+  }
+
+  private static ByteString hardwareAddress(ByteString address, IgnoredParts ignored) {
+    if (address.size() <= UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX) {
+      return address;
     }
+    ignored.add(
+        RejectReason.MALFORMED_ITEM,
+        "a hardware_address of "
+            + address.size()
+            + " octets (expected at most "
+            + UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
+            + "); dropped");
+    return ByteString.EMPTY;
   }
 
   private static void checkLink(Exchange fed) throws RejectException {

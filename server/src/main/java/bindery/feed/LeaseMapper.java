@@ -23,8 +23,10 @@ final class LeaseMapper {
    *
    * @param cltt stands in for a grant without an instant of its own
    * @param seen the leases of the exchange before this one; takes this one
+   * @param ignored receives a host name that is too long to store
    */
-  static Lease map(LeaseUpdate update, long cltt, Set<LeaseKey> seen) throws RejectException {
+  static Lease map(LeaseUpdate update, long cltt, Set<LeaseKey> seen, IgnoredParts ignored)
+      throws RejectException {
     LeaseKey key = key(update);
     if (!seen.add(key)) {
       throw new RejectException(
@@ -39,7 +41,7 @@ final class LeaseMapper {
     lease.setGranted(
         update.getGranted() == 0 ? cltt : Instants.check(update.getGranted(), key + " granted"));
     switch (update.getOperation()) {
-      case PUT -> put(update, key, lease);
+      case PUT -> put(update, key, lease).setHostname(hostname(update, ignored));
       case END -> lease.setOperation(Lease.Operation.END).setEndReason(endReason(update, key));
       case SEEN -> lease.setOperation(Lease.Operation.SEEN);
       case OPERATION_UNSPECIFIED, UNRECOGNIZED ->
@@ -84,7 +86,7 @@ final class LeaseMapper {
     };
   }
 
-  private static void put(LeaseUpdate update, LeaseKey key, Lease.Builder lease)
+  private static Lease.Builder put(LeaseUpdate update, LeaseKey key, Lease.Builder lease)
       throws RejectException {
     if (update.getValid() == 0) {
       throw new RejectException(
@@ -113,23 +115,28 @@ final class LeaseMapper {
     if (!update.getOptions().isEmpty()) { // most have none, and naming the lease costs
       OptionBlock.parse(update.getOptions(), RejectReason.BAD_OPTIONS, key + " options");
     }
-    int hostname = update.getHostname().getBytes(StandardCharsets.UTF_8).length;
-    if (hostname > UpdateLimits.HOSTNAME_BYTES_MAX) {
-      throw malformed(
-          key
-              + ": a hostname of "
-              + hostname
-              + " octets (expected at most "
-              + UpdateLimits.HOSTNAME_BYTES_MAX
-              + ")");
-    }
-    lease
+    return lease
         .setOperation(Lease.Operation.PUT)
         .setPreferred(update.getPreferred())
         .setValid(update.getValid())
         .setOptions(update.getOptions())
-        .setPoolId(update.getPoolId())
-        .setHostname(update.getHostname());
+        .setPoolId(update.getPoolId());
+  }
+
+  // Kea writes four characters for each unprintable octet of a client's name.
+  private static String hostname(LeaseUpdate update, IgnoredParts ignored) {
+    int size = update.getHostname().getBytes(StandardCharsets.UTF_8).length;
+    if (size <= UpdateLimits.HOSTNAME_BYTES_MAX) {
+      return update.getHostname();
+    }
+    ignored.add(
+        RejectReason.MALFORMED_ITEM,
+        "a hostname of "
+            + size
+            + " octets (expected at most "
+            + UpdateLimits.HOSTNAME_BYTES_MAX
+            + "); dropped");
+    return "";
   }
 
   private static Lease.EndReason endReason(LeaseUpdate update, LeaseKey key)

@@ -6,6 +6,7 @@ import bindery.raft.ProposalPriority;
 import bindery.v1.Batch;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.ItemWarning;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +15,9 @@ import java.util.List;
  *
  * @param pieces at least one
  * @param rejects in the order of the sequences
+ * @param warnings in the order of the sequences
  */
-record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
+record MappedBatch(List<Piece> pieces, List<ItemResult> rejects, List<ItemWarning> warnings) {
   /** A piece of several items takes no more octets than that. */
   static final int PIECE_BYTES_MAX = 64 << 10;
 
@@ -26,6 +28,7 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
   static MappedBatch map(Batch batch, ProposalPriority priority) {
     List<Piece> pieces = new ArrayList<>();
     List<ItemResult> rejects = new ArrayList<>();
+    List<ItemWarning> warnings = new ArrayList<>();
     List<Item> items = new ArrayList<>();
     int bytes = 0;
     long sequence = batch.getFirstSequence();
@@ -40,6 +43,9 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
                 .setMessage(mapped.message())
                 .build());
       }
+      if (mapped.warning().isPresent()) {
+        warnings.add(mapped.warning().get().toBuilder().setSequence(sequence).build());
+      }
       int size = mapped.item().getSerializedSize() + ITEM_FRAME_BYTES;
       if (!items.isEmpty() && bytes + size > PIECE_BYTES_MAX) {
         pieces.add(piece(batch, priority, sequence, items, bytes));
@@ -51,7 +57,7 @@ record MappedBatch(List<Piece> pieces, List<ItemResult> rejects) {
       sequence++;
     }
     pieces.add(piece(batch, priority, sequence, items, bytes));
-    return new MappedBatch(pieces, rejects);
+    return new MappedBatch(pieces, rejects, warnings);
   }
 
   private static Piece piece(

@@ -4,7 +4,9 @@ import bindery.feed.Piece.Commit;
 import bindery.v1.Ack;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.ItemWarning;
 import bindery.v1.RejectReason;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,11 +19,13 @@ final class PendingBatch {
   private int piecesLeft;
   private long revision;
   private final SortedMap<Long, ItemResult> results = new TreeMap<>();
+  private final List<ItemWarning> warnings;
 
   PendingBatch(long firstSequence, int items, int bytes, MappedBatch mapped) {
     this.firstSequence = firstSequence;
     this.items = items;
     this.bytes = bytes;
+    warnings = mapped.warnings();
     piecesLeft = mapped.pieces().size();
     mapped.rejects().forEach(reject -> results.put(reject.getSequence(), reject));
   }
@@ -68,11 +72,13 @@ final class PendingBatch {
         .setThroughSequence(firstSequence + items - 1)
         .setRevision(revision)
         .addAllResults(results.values())
+        .addAllWarnings(warnings)
         .build();
   }
 
   /** Counts what became of the items. */
   void count(FeedMetrics metrics) {
     metrics.acknowledged(items, results.values(), System.nanoTime() - begunNanos);
+    warnings.forEach(metrics::warned);
   }
 }

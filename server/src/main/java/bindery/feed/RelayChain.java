@@ -12,12 +12,17 @@ import bindery.v1.RelayHop;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The relays of one exchange, checked, and what the store keeps of them.
+ * Converts the relays of one exchange to the relay data and IDs that the store keeps.
+ *
+ * <p>Nothing that a relay can put into a packet rejects the exchange: an invalid ID is not indexed,
+ * and options or hops that cannot be stored are dropped. The result is valid for nodes of every
+ * release. Only values that no packet can carry, such as an address of 4 octets, are rejected.
  *
  * <p>The data of OPTION_LQ_RELAY_DATA (RFC 5007 4.1.2.4) is the source address of the packet that
  * the server received (T-10) and the RELAY-FORW without its innermost Relay Message (S-55):
@@ -42,7 +47,6 @@ final class RelayChain {
 
   private static final int RELAY_FORW = 12;
   private static final int HEADER_SIZE = 34;
-  private static final int OPTION_HEADER_SIZE = 4;
 
   private final ByteString linkAddress;
   private final ByteString relayData;
@@ -65,95 +69,177 @@ final class RelayChain {
    *
    * @param hops outermost first, at least one
    * @param source of the packet as the server received it; empty if the server does not tell
+   * @param ignored receives the parts that are not indexed or not stored
    */
-  static RelayChain of(List<RelayHop> hops, ByteString source) throws RejectException {
-    if (hops.size() > UpdateLimits.RELAYS_MAX) {
-      throw bad(hops.size() + " relays (expected at most " + UpdateLimits.RELAYS_MAX + ")");
-    }
+  static RelayChain of(List<RelayHop> hops, ByteString source, IgnoredParts ignored)
+      throws RejectException {
     if (!source.isEmpty()) {
       checkAddress(source, "relay_source");
     }
     Set<ByteString> relayIds = new LinkedHashSet<>();
     Set<ByteString> remoteIds = new LinkedHashSet<>();
     ByteString linkAddress = ByteString.EMPTY;
+    List<RelayHop> cleaned = new ArrayList<>(hops.size());
+    // Outermost first: at the limit, the IDs of the operator's relays win over a client's
+    // forgeries.
     for (int i = 0; i < hops.size(); i++) {
       RelayHop hop = hops.get(i);
       String what = "relay " + i;
-      checkAddress(hop.getLinkAddress(), what + " link_address");
-      checkAddress(hop.getPeerAddress(), what + " peer_address");
-      if (hop.getHopCount() < 0 || hop.getHopCount() > 0xff) {
-        throw bad(
-            what
-                + " hop_count "
-                + Integer.toUnsignedString(hop.getHopCount())
-                + " (expected 0..255)");
-      }
-      collect(hop.getOptions(), what + " options", relayIds, remoteIds);
+      checkHeader(hop, what);
+      cleaned.add(clean(hop, what + " options: ", relayIds, remoteIds, ignored));
       if (!isUnspecified(hop.getLinkAddress())) {
-        linkAddress =
-            hop.getLinkAddress(); // the innermost stays: protocol order is outermost first
+        linkAddress = hop.getLinkAddress(); // the innermost one remains
       }
     }
     ByteString peer = source.isEmpty() ? hops.get(0).getLinkAddress() : source;
-    return new RelayChain(linkAddress, encode(hops, peer), relayIds, remoteIds);
+    List<RelayHop> stored = limitSize(limitCount(cleaned, ignored), ignored);
+    return new RelayChain(linkAddress, encode(stored, peer), relayIds, remoteIds);
   }
 
-  private static void checkCount(RejectReason reason, String what, int count)
-      throws RejectException {
-    if (count > EntryLimits.IDS_MAX) {
-      throw new RejectException(
-          reason,
-          "more than "
-              + EntryLimits.IDS_MAX
-              + " distinct "
-              + what
-              + " in one exchange (expected one for each relay, at most)");
+  private static void checkHeader(RelayHop hop, String what) throws RejectException {
+    checkAddress(hop.getLinkAddress(), what + " link_address");
+    checkAddress(hop.getPeerAddress(), what + " peer_address");
+    if (hop.getHopCount() < 0 || hop.getHopCount() > 0xff) {
+      throw bad(
+          what
+              + " hop_count "
+              + Integer.toUnsignedString(hop.getHopCount())
+              + " (expected 0..255)");
     }
   }
 
-  private static void collect(
-      ByteString octets, String what, Set<ByteString> relayIds, Set<ByteString> remoteIds)
-      throws RejectException {
-    for (Option option : OptionBlock.parse(octets, RejectReason.BAD_RELAY, what).options()) {
-      int size = option.data().size();
+  /** Collects the hop's IDs, and returns it without options that would corrupt the relay data. */
+  private static RelayHop clean(
+      RelayHop hop,
+      String what,
+      Set<ByteString> relayIds,
+      Set<ByteString> remoteIds,
+      IgnoredParts ignored) {
+    OptionBlock block = OptionBlock.read(hop.getOptions());
+    List<Option> kept = new ArrayList<>(block.options().size());
+    for (Option option : block.options()) {
       switch (option.code()) {
-        case OptionCode.RELAY_MESSAGE ->
-            throw bad(what + ": a Relay Message option (expected the hop's other options alone)");
-        case OptionCode.RELAY_ID -> {
-          if (!Duid.isValidSize(size)) {
-            throw new RejectException(
-                RejectReason.BAD_RELAY_ID,
-                what
-                    + ": a relay-ID of "
-                    + size
-                    + " octets (expected a DUID of "
-                    + Duid.SIZE_MIN
-                    + ".."
-                    + Duid.SIZE_MAX
-                    + ")");
-          }
-          relayIds.add(option.data());
-          checkCount(RejectReason.BAD_RELAY_ID, "relay-IDs", relayIds.size());
+        case OptionCode.RELAY_MESSAGE -> {
+          ignored.add(
+              RejectReason.BAD_RELAY,
+              what + "a Relay Message option (expected the hop's other options alone); dropped");
+          continue;
         }
-        case OptionCode.REMOTE_ID -> {
-          if (size < RemoteId.SIZE_MIN || size > RemoteId.SIZE_MAX) {
-            throw new RejectException(
-                RejectReason.BAD_REMOTE_ID,
-                what
-                    + ": a remote-ID of "
-                    + size
-                    + " octets with its enterprise number (expected "
-                    + RemoteId.SIZE_MIN
-                    + ".."
-                    + RemoteId.SIZE_MAX
-                    + ")");
-          }
-          remoteIds.add(option.data());
-          checkCount(RejectReason.BAD_REMOTE_ID, "remote-IDs", remoteIds.size());
-        }
-        default -> {} // travels inside the relay data as it is
+        case OptionCode.RELAY_ID -> IdKind.RELAY.index(option.data(), relayIds, what, ignored);
+        case OptionCode.REMOTE_ID -> IdKind.REMOTE.index(option.data(), remoteIds, what, ignored);
+        default -> {}
+      }
+      kept.add(option);
+    }
+    block
+        .error()
+        .ifPresent(error -> ignored.add(RejectReason.BAD_RELAY, what + error + "; dropped"));
+    return block.error().isEmpty() && kept.size() == block.options().size()
+        ? hop
+        : withOptions(hop, kept);
+  }
+
+  /** The IDs that the store indexes, with their valid sizes in octets. */
+  private enum IdKind {
+    RELAY("relay-ID", RejectReason.BAD_RELAY_ID, Duid.SIZE_MIN, Duid.SIZE_MAX),
+    REMOTE("remote-ID", RejectReason.BAD_REMOTE_ID, RemoteId.SIZE_MIN, RemoteId.SIZE_MAX);
+
+    private final String text;
+    private final RejectReason reason;
+    private final int sizeMin;
+    private final int sizeMax;
+
+    IdKind(String text, RejectReason reason, int sizeMin, int sizeMax) {
+      this.text = text;
+      this.reason = reason;
+      this.sizeMin = sizeMin;
+      this.sizeMax = sizeMax;
+    }
+
+    void index(ByteString id, Set<ByteString> ids, String what, IgnoredParts ignored) {
+      if (id.size() < sizeMin || id.size() > sizeMax) {
+        ignored.add(
+            reason,
+            what
+                + "a "
+                + text
+                + " of "
+                + id.size()
+                + " octets (expected "
+                + sizeMin
+                + ".."
+                + sizeMax
+                + "); not indexed");
+      } else if (ids.size() < EntryLimits.IDS_MAX) {
+        ids.add(id);
+      } else if (!ids.contains(id)) {
+        ignored.add(
+            reason,
+            what
+                + "more than "
+                + EntryLimits.IDS_MAX
+                + " distinct "
+                + text
+                + "s in one exchange; the rest is not indexed");
       }
     }
+  }
+
+  // The innermost hop stays, because it has the client's address.
+  private static List<RelayHop> limitCount(List<RelayHop> hops, IgnoredParts ignored) {
+    if (hops.size() <= UpdateLimits.RELAYS_MAX) {
+      return hops;
+    }
+    ignored.add(
+        RejectReason.BAD_RELAY,
+        hops.size()
+            + " relays (expected at most "
+            + UpdateLimits.RELAYS_MAX
+            + "); only the outer ones and the innermost are stored");
+    List<RelayHop> kept = new ArrayList<>(hops.subList(0, UpdateLimits.RELAYS_MAX - 1));
+    kept.add(hops.get(hops.size() - 1));
+    return kept;
+  }
+
+  // Each hop gets an equal share, so that one hop cannot displace the Interface-ID of another.
+  private static List<RelayHop> limitSize(List<RelayHop> hops, IgnoredParts ignored) {
+    int size = encodedSize(hops);
+    if (size <= OPTION_BYTES_MAX) {
+      return hops;
+    }
+    ignored.add(
+        RejectReason.BAD_RELAY,
+        "relay data of "
+            + size
+            + " octets (expected at most "
+            + OPTION_BYTES_MAX
+            + "); the largest options are dropped");
+    int share = (OPTION_BYTES_MAX - headersSize(hops)) / hops.size();
+    return hops.stream()
+        .map(
+            hop ->
+                withOptions(
+                    hop, OptionBlock.fit(OptionBlock.read(hop.getOptions()).options(), share)))
+        .toList();
+  }
+
+  private static RelayHop withOptions(RelayHop hop, List<Option> options) {
+    return hop.toBuilder().setOptions(OptionBlock.join(options)).build();
+  }
+
+  // Every hop but the innermost has the header of a Relay Message option.
+  private static int headersSize(List<RelayHop> hops) {
+    return Ipv6Address.SIZE
+        + hops.size() * HEADER_SIZE
+        + (hops.size() - 1) * OptionBlock.HEADER_SIZE;
+  }
+
+  private static int encodedSize(List<RelayHop> hops) {
+    int size = headersSize(hops);
+    for (RelayHop hop : hops) {
+      size += hop.getOptions().size();
+    }
+    return size;
   }
 
   private static void checkAddress(ByteString address, String what) throws RejectException {
@@ -171,15 +257,8 @@ final class RelayChain {
     return true;
   }
 
-  private static ByteString encode(List<RelayHop> hops, ByteString peer) throws RejectException {
-    long size = Ipv6Address.SIZE - OPTION_HEADER_SIZE; // the innermost has no Relay Message
-    for (RelayHop hop : hops) {
-      size += HEADER_SIZE + hop.getOptions().size() + OPTION_HEADER_SIZE;
-    }
-    if (size > OPTION_BYTES_MAX) {
-      throw bad("relay data of " + size + " octets (expected at most " + OPTION_BYTES_MAX + ")");
-    }
-    ByteBuffer data = ByteBuffer.allocate((int) size);
+  private static ByteString encode(List<RelayHop> hops, ByteString peer) {
+    ByteBuffer data = ByteBuffer.allocate(encodedSize(hops));
     peer.copyTo(data);
     for (int i = 0; i < hops.size(); i++) {
       RelayHop hop = hops.get(i);

@@ -1,6 +1,7 @@
 package bindery.feeder;
 
 import bindery.v1.ItemResult;
+import bindery.v1.ItemWarning;
 import java.util.List;
 
 /**
@@ -21,12 +22,18 @@ public interface AckListener {
    * @param results the items that were not accepted as they stood; all others were. After a lost
    *     connection an item that was committed before, though its acknowledgement was lost, is in
    *     here as {@code SEEN_BEFORE}
+   * @param warnings the items of which the node ignored a part
    */
   record Committed(
-      long firstSequence, long throughSequence, long revision, List<ItemResult> results) {
-    /** Copies the list. */
+      long firstSequence,
+      long throughSequence,
+      long revision,
+      List<ItemResult> results,
+      List<ItemWarning> warnings) {
+    /** Copies the lists. */
     public Committed {
       results = List.copyOf(results);
+      warnings = List.copyOf(warnings);
     }
 
     /** How many items these are. */

@@ -3,6 +3,7 @@ package bindery.feeder;
 import bindery.api.ApiException;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.LeftOut;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FeedTally.Place;
 import bindery.v1.Alive;
@@ -30,7 +31,7 @@ public final class EntryFeed {
    * Puts what an entry says. Blocks while the stream's window is full.
    *
    * @param place where it stood
-   * @return why it cannot be fed; null if it can, or is left out
+   * @return why it cannot be fed; null if it can, or is left out or skipped
    * @throws ApiException as {@link FeedStream#put}
    */
   public @Nullable Fault put(FeedEntry entry, Place place)
@@ -38,6 +39,10 @@ public final class EntryFeed {
     var unusedNews = putLost();
     if (entry instanceof LeftOut leftOut) {
       tally.leftOut(leftOut, place);
+      return null;
+    }
+    if (entry instanceof Skipped skipped) {
+      tally.skipped(skipped, place);
       return null;
     }
     if (entry instanceof Update update) {

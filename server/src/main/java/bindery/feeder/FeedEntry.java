@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.model.Duid;
 import bindery.v1.Exchange;
 
 /** What was read next of what a source has to tell. */
@@ -25,6 +26,27 @@ public sealed interface FeedEntry {
   }
 
   /**
+   * Well-formed input whose client has an invalid DUID, so that the cluster cannot store it.
+   *
+   * <p>Unlike a {@link Fault}, it does not make a resync incomplete. The input shows that this
+   * client holds the leases, so the resync removes no lease that another client still holds.
+   *
+   * @param reason what was found, what was expected
+   */
+  record Skipped(Lines lines, String reason) implements FeedEntry {
+    /** Returns the reason for a DUID of that many octets. */
+    public static String invalidDuid(int size) {
+      return "a DUID of "
+          + size
+          + " octets (expected "
+          + Duid.SIZE_MIN
+          + ".."
+          + Duid.SIZE_MAX
+          + ")";
+    }
+  }
+
+  /**
    * Input that is sound, but none of the cluster's business.
    *
    * @param kind what it is, in a word
@@ -32,6 +54,9 @@ public sealed interface FeedEntry {
   record LeftOut(Lines lines, String kind) implements FeedEntry {
     /** What the input ends with is in pieces: still being written, or cut off. */
     public static final String UNFINISHED = "unfinished row";
+
+    /** The file has no bytes: the server has not started yet, or the file was truncated. */
+    public static final String EMPTY = "empty file";
   }
 
   /**

@@ -3,11 +3,13 @@ package bindery.feeder;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.model.Ipv6Address;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.ItemWarning;
 import bindery.v1.RejectReason;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
@@ -37,6 +39,7 @@ public final class FeedTally {
 
   private final LongSupplier nanoClock;
   private final Rejects rejects;
+  private final Warnings warnings;
 
   @GuardedBy("this") private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
@@ -59,6 +62,10 @@ public final class FeedTally {
   @GuardedBy("this") private long rejected;
 
   @GuardedBy("this") private long malformed;
+
+  @GuardedBy("this") private long skipped;
+
+  @GuardedBy("this") private long warned;
 
   @GuardedBy("this") private long seenBefore;
 
@@ -104,7 +111,7 @@ public final class FeedTally {
     }
   }
 
-  /** An item whose outcome is lost, and what asks for it. */
+  /** A follow-up item to send: the question for a lost outcome, or a {@link ClientLimit} marker. */
   private record Lost(InFlight item, Item question) {}
 
   /** The first address or prefix that it is about; empty if there is none. */
@@ -137,6 +144,13 @@ public final class FeedTally {
     void rejected(Lines lines, String lease, String reason);
   }
 
+  /** Receives the problems that do not make a resync incomplete; must not block. */
+  @FunctionalInterface
+  public interface Warnings {
+    /** Reports an entry that was skipped, or fed without some part; the message says which. */
+    void warn(Lines lines, String message);
+  }
+
   /**
    * How far everything is acknowledged.
    *
@@ -153,6 +167,8 @@ public final class FeedTally {
    * @param read all of them
    * @param rejected by the cluster
    * @param malformed that break their format, or are too large
+   * @param skipped whose client the cluster cannot store
+   * @param warned of which the node ignored a part; also counted by their outcome
    * @param seenBefore that had been applied before a resend
    * @param waiting for their acknowledgement
    * @param leftOut by what they are
@@ -163,6 +179,8 @@ public final class FeedTally {
       long stale,
       long rejected,
       long malformed,
+      long skipped,
+      long warned,
       long seenBefore,
       long waiting,
       Map<String, Long> leftOut) {
@@ -189,12 +207,15 @@ public final class FeedTally {
           + ", malformed "
           + malformed
           + ", left out "
-          + leftOut.values().stream().mapToLong(Long::longValue).sum();
+          + leftOut.values().stream().mapToLong(Long::longValue).sum()
+          + (skipped == 0 ? "" : ", skipped " + skipped)
+          + (warned == 0 ? "" : ", with warnings " + warned);
     }
   }
 
   /** Of nothing yet. */
-  public FeedTally(LongSupplier nanoClock, Rejects rejects) {
+  public FeedTally(LongSupplier nanoClock, Rejects rejects, Warnings warnings) {
+    this.warnings = warnings;
     this.nanoClock = nanoClock;
     this.rejects = rejects;
     progressNanos = nanoClock.getAsLong();
@@ -273,6 +294,14 @@ public final class FeedTally {
     passed(place);
   }
 
+  /** Counts and reports an entry whose client is invalid. */
+  synchronized void skipped(Skipped entry, Place place) {
+    read += entry.lines().count();
+    skipped += entry.lines().count();
+    warnings.warn(entry.lines(), entry.reason() + "; skipped");
+    passed(place);
+  }
+
   /** An entry is none of the cluster's business. */
   synchronized void leftOut(LeftOut entry, Place place) {
     read += entry.lines().count();
@@ -297,6 +326,8 @@ public final class FeedTally {
     }
     Map<Long, ItemResult> results = new HashMap<>();
     items.results().forEach(result -> results.put(result.getSequence(), result));
+    Map<Long, ItemWarning> ignored = new HashMap<>();
+    items.warnings().forEach(warning -> ignored.put(warning.getSequence(), warning));
     Optional<FilePosition> position = settled.position();
     for (long sequence = items.firstSequence(); sequence <= items.throughSequence(); sequence++) {
       InFlight item = inFlight.remove();
@@ -305,7 +336,13 @@ public final class FeedTally {
       if (item.place().behind().isPresent()) {
         position = item.place().behind();
       }
-      count(item, results.getOrDefault(sequence, ItemResult.getDefaultInstance()));
+      ItemResult result = results.getOrDefault(sequence, ItemResult.getDefaultInstance());
+      count(item, result);
+      ItemWarning warning = ignored.get(sequence);
+      if (warning != null && !item.isAgain() && result.getOutcome() != Outcome.REJECTED) {
+        warned += item.lines().count();
+        warnings.warn(item.lines(), warning.getMessage() + "; the lease is kept");
+      }
     }
     settled = new Settled(items.throughSequence(), position);
     progressNanos = nanoClock.getAsLong();
@@ -325,11 +362,7 @@ public final class FeedTally {
       seenBefore -= lines;
     }
     switch (result.getOutcome()) {
-      case REJECTED -> {
-        rejected += Math.max(1, lines); // the sync's own items stand for no line
-        rejectedFile = item.update() == null ? rejectedFile : item.place().fileNumber();
-        rejects.rejected(item.lines(), item.lease(), reason(result));
-      }
+      case REJECTED -> countRejected(item, result);
       case SEEN_BEFORE -> {
         seenBefore += lines;
         addLost(item);
@@ -343,6 +376,24 @@ public final class FeedTally {
       }
       case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> accepted += lines;
     }
+  }
+
+  @GuardedBy("this") private void countRejected(InFlight item, ItemResult result) {
+    Update update = item.update();
+    if (update != null && ClientLimit.isExceeded(result)) {
+      skipped += item.lines().count();
+      warnings.warn(item.lines(), reason(result) + "; skipped");
+      if (item.sync() == syncs && update.exchange().getLeasesCount() > 0) {
+        Item marker = ClientLimit.marker(update.exchange());
+        lost.add(
+            new Lost(
+                new InFlight(null, Place.NONE, marker.getSerializedSize(), false, syncs), marker));
+      }
+      return;
+    }
+    rejected += Math.max(1, item.lines().count()); // the sync's own items stand for no line
+    rejectedFile = update == null ? rejectedFile : item.place().fileNumber();
+    rejects.rejected(item.lines(), item.lease(), reason(result));
   }
 
   @GuardedBy("this") private void addLost(InFlight item) {
@@ -417,11 +468,14 @@ public final class FeedTally {
 
   /** Whether every line could be fed, as far as it was read. */
   public synchronized boolean isClean() {
-    return rejected + malformed == 0 && !leftOut.containsKey(LeftOut.UNFINISHED);
+    return rejected + malformed == 0
+        && !leftOut.containsKey(LeftOut.UNFINISHED)
+        && !leftOut.containsKey(LeftOut.EMPTY);
   }
 
   /** How it stands now. */
   public synchronized Counts counts() {
-    return new Counts(read, accepted, stale, rejected, malformed, seenBefore, waiting, leftOut);
+    return new Counts(
+        read, accepted, stale, rejected, malformed, skipped, warned, seenBefore, waiting, leftOut);
   }
 }

@@ -46,6 +46,7 @@ final class FollowSession {
   private final Optional<PositionFile> positions;
   private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
   private final LineLimit missingWarnings = new LineLimit(1, RARELY, System::nanoTime);
+  private final LineLimit unfinishedWarnings = new LineLimit(1, RARELY, System::nanoTime);
   private final LineLimit saveWarnings = new LineLimit(1, RARELY, System::nanoTime);
 
   private Journal.@Nullable Tail tail;
@@ -55,6 +56,7 @@ final class FollowSession {
   private boolean isCleanedUp; // since then
   private boolean isClean = true; // every row of this resync could be fed
   private long rejectedBefore;
+  private long unfinishedBytes; // at the end of the file, when it was last reached in a resync
   private Duration pause = Duration.ZERO; // before the next resync
   private long savedNanos = System.nanoTime() - SAVE_NANOS;
   private Settled saved = Settled.NOTHING;
@@ -214,7 +216,8 @@ final class FollowSession {
       if (entry != null) {
         feed(entry, new Place(open.fileNumber(), open.position()));
       }
-      if (phase == Phase.READING && (entry == null ? open.isBegun() : open.isThroughOpening())) {
+      if (phase == Phase.READING
+          && (entry == null ? isAtCleanEnd(open) : open.isThroughOpening())) {
         enter(Phase.DRAINING);
         return;
       }
@@ -226,6 +229,22 @@ final class FollowSession {
         return;
       }
     }
+  }
+
+  // A file that ends within an entry may be a truncated copy, so the resync waits for the rest.
+  private boolean isAtCleanEnd(Journal.Tail open) throws IOException, GapException {
+    if (!open.isBegun()) {
+      return false;
+    }
+    long behind = open.behind();
+    if (behind > 0 && behind == unfinishedBytes && unfinishedWarnings.admits()) {
+      LOG.warn(
+          "event=resync_incomplete {} ends within an entry; nothing is removed until the server"
+              + " writes the rest",
+          options.file());
+    }
+    unfinishedBytes = behind;
+    return behind == 0;
   }
 
   // A clean-up may have taken away the row that could not be fed; else time may tell.

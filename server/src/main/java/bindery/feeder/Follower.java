@@ -47,8 +47,9 @@ public final class Follower {
   private final FollowState state = new FollowState();
   private final LineLimit rejectWarnings =
       new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(10), System::nanoTime);
   private final RowFaults faults = new RowFaults(System::nanoTime);
-  private final FeedTally tally = new FeedTally(System::nanoTime, this::rejected);
+  private final FeedTally tally = new FeedTally(System::nanoTime, this::rejected, this::warn);
   private final Optional<PositionFile> positions;
   private final FollowWatch watch;
   // The following thread's alone.
@@ -105,6 +106,12 @@ public final class Follower {
   private void rejected(Lines lines, String lease, String reason) {
     if (faults.add(lease) && rejectWarnings.admits()) {
       LOG.warn("event=row_rejected {}: {}{}", lines, reason, rejectWarnings.countedOnly());
+    }
+  }
+
+  private void warn(Lines lines, String message) {
+    if (rowWarnings.admits()) {
+      LOG.warn("event=row_warning {}: {}{}", lines, message, rowWarnings.countedOnly());
     }
   }
 

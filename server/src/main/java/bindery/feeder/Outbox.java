@@ -95,7 +95,11 @@ final class Outbox {
 
     Committed committed(Ack ack) {
       return new Committed(
-          batch.getFirstSequence(), throughSequence(), ack.getRevision(), ack.getResultsList());
+          batch.getFirstSequence(),
+          throughSequence(),
+          ack.getRevision(),
+          ack.getResultsList(),
+          ack.getWarningsList());
     }
   }
 

@@ -1,5 +1,6 @@
 package bindery.kea;
 
+import bindery.feeder.FileSignature;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -105,6 +107,10 @@ public final class KeaConfigReader {
     try {
       return MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
+      Optional<String> problem = FileSignature.problem(octets);
+      if (problem.isPresent()) {
+        throw new KeaFormatException(origin + ": not JSON: " + problem.get(), e);
+      }
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
       String place = ConfigIncludes.place(text, origin, line) + ": ";
       throw new KeaFormatException(place + "not JSON: " + JsonText.fault(e), e);

@@ -122,9 +122,7 @@ public record KeaLease(
           .addLeases(lease().setOperation(Operation.END).setEndReason(EndReason.DECLINED))
           .build();
     }
-    if (noClient) {
-      throw new MalformedRowException("duid is " + duid + ", no client, in a lease that is held");
-    }
+    // Kea 2.2 grants leases to a client whose DUID is 00:00:00, so a held lease keeps that client.
     return claimed().addLeases(isHeld() ? held() : ended()).build();
   }
 
@@ -148,9 +146,10 @@ public record KeaLease(
   }
 
   private Exchange.Builder claimed() throws MalformedRowException {
+    // Relays first: a damaged row must fail as malformed, not as an invalid client.
     return unclaimed()
-        .setClient(client())
         .addAllRelays(relays.read())
+        .setClient(client())
         .setHardwareAddress(hardware());
   }
 
@@ -179,7 +178,14 @@ public record KeaLease(
 
   private ByteString client() throws MalformedRowException {
     try {
-      return ByteString.copyFrom(Duid.parse(duid).octets().toArray());
+      Bytes octets = Bytes.parse(duid);
+      if (octets.isEmpty()) { // Kea never writes that, so the row is damaged
+        throw new MalformedRowException("duid is empty (expected a DUID in hexadecimal)");
+      }
+      if (!Duid.isValidSize(octets.size())) {
+        throw new InvalidClientException(octets.size());
+      }
+      return ByteString.copyFrom(octets.toArray());
     } catch (IllegalArgumentException e) {
       throw new MalformedRowException("duid: " + e.getMessage(), e);
     }

@@ -4,9 +4,11 @@ import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FileIdentity;
 import bindery.feeder.FilePosition;
+import bindery.feeder.FileSignature;
 import bindery.feeder.IdentifiedFile;
 import bindery.feeder.LineReader;
 import java.io.Closeable;
@@ -17,6 +19,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +33,8 @@ final class LeaseFile implements Closeable {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int LEASE_MAX = 45; // characters of an IPv6 address
 
-  /** What editors put at the front of UTF-8, as the octets are read here. */
-  private static final String MARK = "\u00ef\u00bb\u00bf";
+  private static final String MARK = FileSignature.BYTE_ORDER_MARK;
+  private static final String HEADER_START = "address,duid,";
 
   private final String name;
   private final FileChannel channel;
@@ -98,14 +101,34 @@ final class LeaseFile implements Closeable {
    * @throws KeaFormatException if it is none of a DHCPv6 lease file
    */
   boolean readHeader() throws IOException, KeaFormatException {
-    if (columns == null && nextLine()) {
-      String header = text();
-      columns =
-          Columns.ofHeader(
-              name + ":" + lines.number(),
-              header.startsWith(MARK) ? header.substring(MARK.length()) : header);
+    if (columns != null) {
+      return true;
+    }
+    if (nextLine()) {
+      checkSignature();
+      columns = Columns.ofHeader(name + ":" + lines.number(), header());
+    } else if (lines.hasPart()) {
+      checkSignature();
+      String part = header();
+      if (lines.isTooLong() || !(HEADER_START.startsWith(part) || part.startsWith(HEADER_START))) {
+        throw new KeaFormatException(name + ": no header line (expected address,duid,...)");
+      }
     }
     return columns != null;
+  }
+
+  private String header() {
+    String text = text();
+    return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
+  }
+
+  private void checkSignature() throws IOException, KeaFormatException {
+    ByteBuffer head = ByteBuffer.allocate(FileSignature.HEAD_BYTES);
+    int size = Math.max(0, channel.read(head, 0));
+    Optional<String> problem = FileSignature.problem(Arrays.copyOf(head.array(), size));
+    if (problem.isPresent()) {
+      throw new KeaFormatException(name + ": not a lease file of Kea: " + problem.get());
+    }
   }
 
   /**
@@ -141,7 +164,7 @@ final class LeaseFile implements Closeable {
 
   /** What stands behind the last line feed, if nothing will be added to it any more. */
   Optional<FeedEntry> unfinished() {
-    return columns != null && lines.hasPart()
+    return lines.hasPart()
         ? Optional.of(new LeftOut(Lines.of(name, lines.number() + 1), LeftOut.UNFINISHED))
         : Optional.empty();
   }
@@ -158,6 +181,8 @@ final class LeaseFile implements Closeable {
       return leftOut.isPresent()
           ? new LeftOut(line, leftOut.get().text())
           : new Update(line, meaning.exchange());
+    } catch (InvalidClientException e) {
+      return new Skipped(line, String.valueOf(e.getMessage()));
     } catch (MalformedRowException e) {
       String lease = text.substring(0, Math.max(0, Math.min(text.indexOf(','), LEASE_MAX)));
       return new Fault(line, lease, String.valueOf(e.getMessage()));

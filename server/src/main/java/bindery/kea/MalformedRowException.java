@@ -1,7 +1,7 @@
 package bindery.kea;
 
 /** A lease of Kea's that breaks its format; the message names the value and what was expected. */
-public final class MalformedRowException extends Exception {
+public class MalformedRowException extends Exception {
   private static final long serialVersionUID = 1L;
 
   /** With what was found and what was expected. */

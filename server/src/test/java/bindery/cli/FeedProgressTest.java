@@ -34,7 +34,7 @@ final class FeedProgressTest {
   }
 
   private static FeedTally tally() {
-    return new FeedTally(System::nanoTime, new RefusedLines());
+    return new FeedTally(System::nanoTime, new RefusedLines(), (lines, message) -> {});
   }
 
   @Test

@@ -147,7 +147,7 @@ final class JsonUpdateTest {
         "{}                                           | op is missing (expected put, end or seen)",
         "{'op':'put','cltt':1764000000}               | client is missing",
         "{'op':'put','client':'xyz','cltt':1}         | client: not hexadecimal",
-        "{'op':'put','client':'0003'}                 | client: a DUID of 2 octets",
+        "{'op':'put','client':''}                     | client: empty",
         "{'op':'put','client':'000300'}               | cltt is missing (expected a whole number",
         "{'op':'put','client':'000300','cltt':12}     | cltt is 12 (expected a whole number",
         "{'op':'put','client':'000300','cltt':1764000000.5} | cltt is 1.7640000005E9",

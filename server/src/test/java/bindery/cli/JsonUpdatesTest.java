@@ -1,9 +1,12 @@
 package bindery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.LineReader;
 import bindery.v1.Exchange;
@@ -14,6 +17,7 @@ import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class JsonUpdatesTest {
@@ -139,6 +143,54 @@ final class JsonUpdatesTest {
       pipe.flush();
 
       assertThat(updates.next()).isInstanceOf(Update.class);
+    }
+  }
+
+  @Test
+  void next_duidOfAnInvalidSize_isSkipped() throws Exception {
+    List<FeedEntry> entries = read(ONE.replace("00030001", "0003"), TWO);
+
+    assertThat(((Skipped) entries.get(0)).reason())
+        .isEqualTo("client: a DUID of 2 octets (expected 3..130)");
+    assertThat(exchange(entries.get(1)).getLeasesCount()).isEqualTo(1);
+  }
+
+  @Test
+  void next_relayOptionsThatAreCutOff_areLeftToTheNode() throws Exception {
+    String relays = "'relays':[{'link':'::','peer':'fe80::1','options':'001200'}]";
+
+    assertThat(exchange(read(with(ONE, relays)).get(0)).getRelays(0).getOptions().size())
+        .isEqualTo(3);
+  }
+
+  @Test
+  void checkHead_anotherKindOfFile_isRefusedByName() {
+    Map.of(
+            "address,duid\n",
+            "no line is an update",
+            "{\n  \"Dhcp6\": {}\n}\n",
+            "no line is an update",
+            "[" + ONE + "]\n",
+            "an array",
+            ONE + "\r" + TWO + "\r",
+            "CR line ends",
+            "\037\213\010",
+            "gzip",
+            "\377\376{\0",
+            "UTF-16")
+        .forEach(
+            (text, cause) ->
+                assertThatThrownBy(
+                        () ->
+                            JsonUpdates.checkHead("f", text.getBytes(StandardCharsets.ISO_8859_1)))
+                    .hasMessageContainingAll("f: not a file of JSON lines", cause));
+  }
+
+  @Test
+  void checkHead_blankFileOrAnyUpdate_passes() {
+    for (String text : List.of("", "\r\n", "\ufeff" + ONE + "\r\n", "a title\n" + ONE)) {
+      assertThatCode(() -> JsonUpdates.checkHead("f", text.getBytes(StandardCharsets.UTF_8)))
+          .doesNotThrowAnyException();
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.LeftOut;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
@@ -213,11 +214,11 @@ final class LeaseFileReaderTest {
   }
 
   @Test
-  void next_stringLongerThanAnyClientsId_isRefusedByItsLength() throws IOException {
+  void next_stringLongerThanAnyClientsId_isSkippedForItsLength() throws IOException {
     String id = "\"" + "d".repeat(2 * Tokens.TOKEN_BYTES_MAX) + "\"";
 
-    assertThat(fault("ia-na " + id + ADDRESS.substring(ADDRESS.indexOf(" {"))))
-        .startsWith("DUID: ")
+    assertThat(((Skipped) read(HEAD + withId(id)).get(0)).reason())
+        .startsWith("2001:db8:a::1: a DUID of ")
         .contains(String.valueOf(Tokens.TOKEN_BYTES_MAX - 4), "expected 3..130");
   }
 
@@ -285,6 +286,114 @@ final class LeaseFileReaderTest {
       } catch (IOException e) {
         assertThat(e).hasMessageContaining("expected");
       }
+    }
+  }
+
+  private static String withId(String id) {
+    return "ia-na " + id + ADDRESS.substring(ADDRESS.indexOf(" {"));
+  }
+
+  // dhcpd 4.4.3 grants and writes all of these.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 131, 300})
+  void next_duidOfAnInvalidSize_isSkipped(int size) throws IOException {
+    List<FeedEntry> entries = read(HEAD + withId("\"" + "\\007".repeat(4 + size) + "\"") + ADDRESS);
+
+    assertThat(((Skipped) entries.get(0)).reason())
+        .isEqualTo("2001:db8:a::1: a DUID of " + size + " octets (expected 3..130)");
+    assertThat(entries.get(1)).isInstanceOf(Update.class);
+  }
+
+  @Test
+  void next_shortDuidInADamagedDeclaration_isAFault() throws IOException {
+    assertThat(fault(withId("\"abcde\"").replace("max-life", "max"))).contains("'max'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "default-lease-time 600;\nsubnet6 2001:db8::/64 { range6 2001:db8::1 2001:db8::9; }\n",
+        "authoring-byte-order little-endian;\nauthoritative;\n",
+        "host cafe { fixed-prefix6 3fff:1::/56; }\n",
+        "default-duid \"abc\";\nlease6 {\n  ia-na 01:02:03:04 { starts 1; }\n}\n",
+        "address,duid,valid_lifetime\n2001:db8::1,00:03:01,60\n",
+        "{\"op\":\"put\"}\n",
+        "# only a comment\n",
+        "\n",
+        "\037\213\010\0\0\0"
+      })
+  void open_anotherKindOfFile_isRefused(String text) throws IOException {
+    Path file = Files.writeString(folder.resolve("other"), text, StandardCharsets.ISO_8859_1);
+
+    assertThatThrownBy(() -> LeaseFileReader.open(file))
+        .hasMessageContaining("not a lease file of dhcpd")
+        .hasMessageContaining("expected");
+  }
+
+  @Test
+  void open_otherEncodings_areRefusedByName() {
+    String text = HEAD + ADDRESS;
+    assertThatThrownBy(() -> read(text.replace('\n', '\r'))).hasMessageContaining("CR line ends");
+    for (var charset :
+        List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      assertThatThrownBy(
+              () -> read(new String(text.getBytes(charset), StandardCharsets.ISO_8859_1)))
+          .hasMessageContaining("UTF-16");
+    }
+  }
+
+  @Test
+  void next_byteOrderMark_changesNothing() throws IOException {
+    assertThat(read("\357\273\277" + ADDRESS)).hasSize(1).isEqualTo(read(ADDRESS));
+  }
+
+  @Test
+  void next_fileOfAFreshServer_hasNoEntry() throws IOException {
+    assertThat(read(HEAD)).isEmpty();
+    assertThat(read(HEAD.substring(0, HEAD.indexOf("# authoring")))).isEmpty();
+  }
+
+  @Test
+  void next_fileWithoutBytes_isReportedAsEmpty() throws IOException {
+    assertThat(((LeftOut) read("").get(0)).kind()).isEqualTo(LeftOut.EMPTY);
+  }
+
+  @Test
+  void next_objectsOfOmapi_areIgnored() throws IOException {
+    assertThat(exchange("host a {\n  dynamic;\n}\nhost b {\n  deleted;\n}\n" + ADDRESS))
+        .isEqualTo(exchange(ADDRESS));
+  }
+
+  @Test
+  void next_anyBraceOrQuoteMissingInTheMiddle_isAFault_andTheRestIsRead() throws IOException {
+    for (int at = 0; at < ADDRESS.length(); at++) {
+      if ("{}\"".indexOf(ADDRESS.charAt(at)) >= 0) {
+        String damaged = new StringBuilder(ADDRESS).deleteCharAt(at).toString();
+
+        List<FeedEntry> entries = read(HEAD + damaged + ADDRESS);
+
+        assertThat(entries.get(0)).as(damaged).isInstanceOf(Fault.class);
+        assertThat(entries.get(entries.size() - 1)).as(damaged).isInstanceOf(Update.class);
+      }
+    }
+  }
+
+  @Test
+  void next_zeroedBlockInTheMiddle_isAFault() throws IOException {
+    List<FeedEntry> entries = read(HEAD + ADDRESS + "\0".repeat(500) + "\n" + ADDRESS);
+
+    assertThat(entries).hasExactlyElementsOfTypes(Update.class, Fault.class, Update.class);
+  }
+
+  @Test
+  void next_fileCutAnywhereInTheLastDeclaration_isUnfinished() throws IOException {
+    for (int size = 1; size <= ADDRESS.lastIndexOf('}'); size++) {
+      List<FeedEntry> entries = read(HEAD + ADDRESS.substring(0, size));
+
+      assertThat(entries)
+          .singleElement()
+          .isInstanceOfSatisfying(
+              LeftOut.class, entry -> assertThat(entry.kind()).isEqualTo(LeftOut.UNFINISHED));
     }
   }
 }

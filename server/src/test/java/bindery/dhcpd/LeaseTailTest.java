@@ -175,4 +175,35 @@ final class LeaseTailTest {
 
     assertThatThrownBy(this::open).isInstanceOf(NoSuchFileException.class);
   }
+
+  @Test
+  void isBegun_onlyComments_isFalseUntilDhcpdWrites() throws Exception {
+    Files.writeString(base, "# not from dhcpd\n");
+    LeaseTail tail = open();
+    assertThat(read(tail)).isEmpty();
+    assertThat(tail.isBegun()).isFalse();
+
+    append(HEAD);
+    assertThat(read(tail)).isEmpty();
+    assertThat(tail.isBegun()).isTrue();
+    assertThat(tail.behind()).isZero();
+  }
+
+  @Test
+  void next_anotherKindOfFile_isRefused() throws Exception {
+    Files.writeString(base, "address,duid\n");
+
+    assertThatThrownBy(() -> read(open())).hasMessageContaining("not a lease file of dhcpd");
+  }
+
+  @Test
+  void next_braceMissingBeforeAnUnfinishedLease_losesOnlyItsOwnLease() throws Exception {
+    append(lease(1).replace("  }\n", "") + lease(2).substring(0, 30));
+    LeaseTail tail = open();
+    assertThat(tail.next()).isInstanceOf(FeedEntry.Fault.class);
+    assertThat(read(tail)).isEmpty();
+
+    append(lease(2).substring(30));
+    assertThat(read(tail)).containsExactly(2);
+  }
 }

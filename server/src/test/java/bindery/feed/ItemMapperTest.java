@@ -31,7 +31,18 @@ final class ItemMapperTest {
   private static bindery.log.v1.Exchange accepted(Exchange.Builder exchange) {
     Mapped mapped = ItemMapper.map(Fed.item(exchange));
     assertThat(mapped.message()).isEmpty();
+    assertThat(mapped.warning()).isEmpty();
     assertThat(mapped.reason()).isEqualTo(RejectReason.REJECT_REASON_UNSPECIFIED);
+    return mapped.item().getExchange();
+  }
+
+  private static bindery.log.v1.Exchange warned(
+      RejectReason reason, String says, Exchange.Builder exchange) {
+    Mapped mapped = ItemMapper.map(Fed.item(exchange));
+    assertThat(mapped.isRejected()).isFalse();
+    assertThat(mapped.warning().orElseThrow().getReason()).isEqualTo(reason);
+    assertThat(mapped.warning().orElseThrow().getMessage()).contains(says).contains("expected");
+    assertThat(mapped.item().getExchange().getLeasesCount()).isEqualTo(exchange.getLeasesCount());
     return mapped.item().getExchange();
   }
 
@@ -290,10 +301,13 @@ final class ItemMapperTest {
         Fed.exchange(1).setOptions(Fed.hex("002700")));
     ByteString most = Fed.hex("00273ffc").concat(ByteString.copyFrom(new byte[16_380]));
     accepted(Fed.exchange(1).setOptions(most));
-    assertRejected(
-        RejectReason.BAD_OPTIONS,
-        "16389 octets (expected at most 16384)",
-        Fed.exchange(1).setOptions(most.concat(Fed.hex("0027000161"))));
+    assertThat(
+            warned(
+                    RejectReason.BAD_OPTIONS,
+                    "16389 octets (expected at most 16384)",
+                    Fed.exchange(1).setOptions(most.concat(Fed.hex("0027000161"))))
+                .getOptions())
+        .isEqualTo(Fed.hex("0027000161"));
     assertRejected(
         RejectReason.BAD_OPTIONS,
         "2001:db8::1 options",
@@ -379,17 +393,24 @@ final class ItemMapperTest {
         RejectReason.BAD_RELAY,
         "without relays",
         Fed.exchange(1).setRelaySource(Fed.address("::1")));
-    assertRejected(
-        RejectReason.MALFORMED_ITEM,
-        "33 octets",
-        Fed.exchange(1).setHardwareAddress(ByteString.copyFrom(new byte[33])));
+    assertThat(
+            warned(
+                    RejectReason.MALFORMED_ITEM,
+                    "33 octets",
+                    Fed.exchange(1).setHardwareAddress(ByteString.copyFrom(new byte[33])))
+                .getHardwareAddress())
+        .isEmpty();
     assertRejected(
         RejectReason.MALFORMED_ITEM, "4294967296", Fed.exchange(1).setSubnetId(0x1_0000_0000L));
     assertRejected(
         RejectReason.MALFORMED_ITEM, "18446744073709551615", Fed.exchange(1).setSubnetId(-1));
-    assertRejected(
-        RejectReason.MALFORMED_ITEM,
-        "256 octets",
-        with(Fed.put("2001:db8::1").setHostname("\u00e4".repeat(128))));
+    assertThat(
+            warned(
+                    RejectReason.MALFORMED_ITEM,
+                    "256 octets",
+                    with(Fed.put("2001:db8::1").setHostname("\u00e4".repeat(128))))
+                .getLeases(0)
+                .getHostname())
+        .isEmpty();
   }
 }

@@ -3,11 +3,19 @@ package bindery.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.RemoteId;
+import bindery.v1.ItemWarning;
 import bindery.v1.RejectReason;
 import bindery.v1.RelayHop;
+import bindery.wire.RelayData;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -32,11 +40,33 @@ final class RelayChainTest {
         .build();
   }
 
+  /** Builds the chain, and checks that nothing was ignored. */
+  private static RelayChain chain(List<RelayHop> hops, ByteString source) throws RejectException {
+    IgnoredParts ignored = new IgnoredParts();
+    RelayChain chain = RelayChain.of(hops, source, ignored);
+    assertThat(ignored.warning()).isEmpty();
+    return chain;
+  }
+
+  private static RelayChain warned(RejectReason reason, String says, RelayHop... hops)
+      throws RejectException {
+    IgnoredParts ignored = new IgnoredParts();
+    RelayChain chain = RelayChain.of(List.of(hops), ByteString.EMPTY, ignored);
+    ItemWarning warning = ignored.warning().orElseThrow();
+    assertThat(warning.getReason()).isEqualTo(reason);
+    assertThat(warning.getMessage()).contains(says);
+    return chain;
+  }
+
+  private static ByteString relayData(RelayHop... hops) throws RejectException {
+    return chain(List.of(hops), ByteString.EMPTY).relayData();
+  }
+
   @Test
   @DisplayName("S-55, T-10: the relay data of the worked example R1, octet by octet")
   void relayData_oneHop_isThatOfTheExample() throws Exception {
     RelayChain chain =
-        RelayChain.of(
+        chain(
             List.of(hop(0, "2001:db8:a::1", "fe80::5eff:fe20:b", OPTIONS)),
             Fed.address("2001:db8:ff::1"));
 
@@ -60,7 +90,7 @@ final class RelayChainTest {
   void relayData_fourHops_nestsExactly() throws Exception {
     ByteString interfaceId = Fed.hex("0012000161");
     RelayChain chain =
-        RelayChain.of(
+        chain(
             List.of(
                 hop(3, "2001:db8:d::1", "2001:db8:c::1", ByteString.EMPTY),
                 hop(2, "2001:db8:c::1", "2001:db8:b::1", interfaceId),
@@ -106,7 +136,7 @@ final class RelayChainTest {
                         Fed.hex("0012%04x".formatted(size) + "ab".repeat(size))))
             .toList();
 
-    ByteString rest = RelayChain.of(hops, ByteString.EMPTY).relayData();
+    ByteString rest = chain(hops, ByteString.EMPTY).relayData();
 
     assertThat(rest.substring(0, 16)).isEqualTo(hops.get(0).getLinkAddress());
     rest = rest.substring(16);
@@ -131,13 +161,12 @@ final class RelayChainTest {
   @DisplayName("T-10: without a source the outermost link-address stands in for it")
   void relayData_noSource_takesTheOutermostLinkAddress() throws Exception {
     assertThat(
-            RelayChain.of(
-                    List.of(hop(0, "2001:db8:a::1", "fe80::1", ByteString.EMPTY)), ByteString.EMPTY)
+            chain(List.of(hop(0, "2001:db8:a::1", "fe80::1", ByteString.EMPTY)), ByteString.EMPTY)
                 .relayData()
                 .substring(0, 16))
         .isEqualTo(Fed.address("2001:db8:a::1"));
     assertThat(
-            RelayChain.of(List.of(hop(0, "::", "fe80::1", ByteString.EMPTY)), ByteString.EMPTY)
+            chain(List.of(hop(0, "::", "fe80::1", ByteString.EMPTY)), ByteString.EMPTY)
                 .relayData()
                 .substring(0, 16))
         .isEqualTo(Fed.address("::"));
@@ -147,7 +176,7 @@ final class RelayChainTest {
   @DisplayName("Relay-IDs and remote-IDs of all hops are kept, each once")
   void ids_ofSeveralHops_areDistinct() throws Exception {
     RelayChain chain =
-        RelayChain.of(
+        chain(
             List.of(
                 hop(1, "::", "fe80::1", OPTIONS.concat(Fed.hex("003500030002aa"))),
                 hop(0, "2001:db8:a::1", "fe80::1", OPTIONS)),
@@ -159,50 +188,96 @@ final class RelayChainTest {
   }
 
   private static void assertRejected(RejectReason reason, String says, RelayHop... hops) {
-    assertThatThrownBy(() -> RelayChain.of(List.of(hops), ByteString.EMPTY))
+    assertThatThrownBy(() -> chain(List.of(hops), ByteString.EMPTY))
         .isInstanceOfSatisfying(
             RejectException.class, e -> assertThat(e.reason()).isEqualTo(reason))
         .hasMessageContaining(says);
   }
 
+  private static RelayHop hop(ByteString options) {
+    return hop(0, "::", "fe80::1", options);
+  }
+
   @Test
-  void of_optionsCutShort_areRejected() {
+  void of_optionCutShort_isDropped_andTheOthersAreKept() throws Exception {
     for (String cut : List.of("00", "0012", "001200", "00120002ab")) {
-      assertRejected(
-          RejectReason.BAD_RELAY, "relay 0 options", hop(0, "::", "fe80::1", Fed.hex(cut)));
+      RelayChain chain =
+          warned(RejectReason.BAD_RELAY, "relay 0 options", hop(OPTIONS.concat(Fed.hex(cut))));
+
+      assertThat(chain.relayData()).isEqualTo(relayData(hop(OPTIONS)));
+      assertThat(chain.relayIds()).hasSize(1);
     }
   }
 
   @Test
-  void of_relayMessageAmongTheOptions_isRejected() {
-    assertRejected(
-        RejectReason.BAD_RELAY,
-        "Relay Message",
-        hop(0, "::", "fe80::1", Fed.hex("00090002" + "0102")));
+  void of_relayMessageAmongTheOptions_isDropped() throws Exception {
+    RelayChain chain =
+        warned(
+            RejectReason.BAD_RELAY, "Relay Message", hop(Fed.hex("000900020102").concat(OPTIONS)));
+
+    assertThat(chain.relayData()).isEqualTo(relayData(hop(OPTIONS)));
+  }
+
+  private static ByteString option(int code, int size) {
+    return Fed.hex("%04x%04x".formatted(code, size) + "03".repeat(size));
   }
 
   @Test
-  void of_relayIdsOfTheWrongSize_areRejected() {
-    assertRejected(
-        RejectReason.BAD_RELAY_ID,
-        "2 octets (expected a DUID of 3..130)",
-        hop(0, "::", "fe80::1", Fed.hex("00350002" + "0003")));
-    assertRejected(
-        RejectReason.BAD_RELAY_ID,
-        "131 octets",
-        hop(0, "::", "fe80::1", Fed.hex("00350083" + "03".repeat(131))));
+  void of_relayIdOfTheWrongSize_staysInTheRelayData_andIsNotIndexed() throws Exception {
+    for (int size : List.of(0, 2, 131)) {
+      ByteString options = option(53, size).concat(OPTIONS);
+      RelayChain chain =
+          warned(RejectReason.BAD_RELAY_ID, size + " octets (expected 3..130)", hop(options));
+
+      assertThat(chain.relayIds()).containsExactly(Fed.hex("0003000102005e1000aa"));
+      assertThat(chain.relayData().endsWith(options)).isTrue();
+    }
   }
 
   @Test
-  void of_remoteIdsOfTheWrongSize_areRejected() {
-    assertRejected(
-        RejectReason.BAD_REMOTE_ID,
-        "4 octets with its enterprise number (expected 5..1024)",
-        hop(0, "::", "fe80::1", Fed.hex("00250004" + "00000009")));
-    assertRejected(
-        RejectReason.BAD_REMOTE_ID,
-        "1025 octets",
-        hop(0, "::", "fe80::1", Fed.hex("00250401" + "09".repeat(1_025))));
+  void of_remoteIdOfTheWrongSize_staysInTheRelayData_andIsNotIndexed() throws Exception {
+    for (int size : List.of(0, 4, 1_025)) {
+      ByteString options = option(37, size).concat(OPTIONS);
+      RelayChain chain =
+          warned(RejectReason.BAD_REMOTE_ID, size + " octets (expected 5..1024)", hop(options));
+
+      assertThat(chain.remoteIds()).containsExactly(Fed.hex("000000096d6f64656d2d3137"));
+      assertThat(chain.relayData().endsWith(options)).isTrue();
+    }
+  }
+
+  // Nodes of older releases validate log entries again, so the result must be within their limits.
+  @Property(tries = 200)
+  void of_anyOptions_giveRelayDataAndIdsThatTheStoreAccepts(@ForAll long seed) throws Exception {
+    Random random = new Random(seed);
+    List<RelayHop> hops = new ArrayList<>();
+    for (int i = random.nextInt(40); i >= 0; i--) {
+      ByteString options = ByteString.EMPTY;
+      for (int j = random.nextInt(6); j > 0; j--) {
+        byte[] data = new byte[random.nextInt(1 << (random.nextInt(8) * 2))];
+        random.nextBytes(data);
+        int code = List.of(9, 18, 37, 53).get(random.nextInt(4));
+        options =
+            options
+                .concat(Fed.hex("%04x%04x".formatted(code, data.length)))
+                .concat(ByteString.copyFrom(data));
+      }
+      hops.add(hop(options.substring(0, Math.max(0, options.size() - random.nextInt(2)))));
+    }
+
+    RelayChain chain = RelayChain.of(hops, ByteString.EMPTY, new IgnoredParts());
+
+    assertThat(chain.relayData().size()).isLessThanOrEqualTo(65_535);
+    RelayData data =
+        new RelayData(
+            Ipv6Address.parse("::"), Bytes.wrap(chain.relayData().substring(16).toByteArray()));
+    assertThat(data.hops()).hasSize(Math.min(32, hops.size()));
+    assertThat(chain.relayIds())
+        .hasSizeLessThanOrEqualTo(32)
+        .allMatch(id -> Duid.isValidSize(id.size()));
+    assertThat(chain.remoteIds())
+        .hasSizeLessThanOrEqualTo(32)
+        .allMatch(id -> id.size() >= RemoteId.SIZE_MIN && id.size() <= RemoteId.SIZE_MAX);
   }
 
   // Options of one relay: that many distinct ids of 3 octets, or of 5 with their enterprise number.
@@ -216,21 +291,27 @@ final class RelayChainTest {
   }
 
   @Test
-  void of_moreIdsThanRelaysCouldAdd_areRejected() throws Exception {
+  void of_moreIdsThanRelaysCouldAdd_indexesTheOutermost() throws Exception {
     ByteString most = ids(53, 32).concat(ids(37, 32));
-    RelayChain chain = RelayChain.of(List.of(hop(0, "::", "fe80::1", most)), ByteString.EMPTY);
+    RelayChain chain = chain(List.of(hop(0, "::", "fe80::1", most)), ByteString.EMPTY);
     assertThat(chain.relayIds()).hasSize(32);
     assertThat(chain.remoteIds()).hasSize(32);
 
-    assertRejected(
-        RejectReason.BAD_RELAY_ID,
-        "more than 32 distinct relay-IDs in one exchange",
-        hop(1, "::", "fe80::1", ids(53, 32)),
-        hop(0, "::", "fe80::1", Fed.hex("00350003ffffff")));
-    assertRejected(
-        RejectReason.BAD_REMOTE_ID,
-        "more than 32 distinct remote-IDs in one exchange",
-        hop(0, "::", "fe80::1", ids(37, 33)));
+    assertThat(
+            warned(
+                    RejectReason.BAD_RELAY_ID,
+                    "more than 32 distinct relay-IDs in one exchange",
+                    hop(1, "::", "fe80::1", ids(53, 32)),
+                    hop(0, "::", "fe80::1", Fed.hex("00350003ffffff")))
+                .relayIds())
+        .isEqualTo(chain.relayIds());
+    assertThat(
+            warned(
+                    RejectReason.BAD_REMOTE_ID,
+                    "more than 32 distinct remote-IDs in one exchange",
+                    hop(0, "::", "fe80::1", ids(37, 33)))
+                .remoteIds())
+        .isEqualTo(chain.remoteIds());
   }
 
   @Test
@@ -248,7 +329,7 @@ final class RelayChainTest {
         RejectReason.BAD_RELAY,
         "hop_count 256 (expected 0..255)",
         good.toBuilder().setHopCount(256).build());
-    assertThatThrownBy(() -> RelayChain.of(List.of(good), Fed.hex("00")))
+    assertThatThrownBy(() -> chain(List.of(good), Fed.hex("00")))
         .hasMessageContaining("relay_source of 1 octets");
   }
 
@@ -256,16 +337,22 @@ final class RelayChainTest {
   void of_32Hops_isTheMost() throws Exception {
     RelayHop hop = hop(0, "::", "fe80::1", ByteString.EMPTY);
 
-    assertThat(RelayChain.of(Collections.nCopies(32, hop), ByteString.EMPTY).relayData().size())
+    assertThat(chain(Collections.nCopies(32, hop), ByteString.EMPTY).relayData().size())
         .isEqualTo(16 + 32 * 38 - 4);
-    assertRejected(
-        RejectReason.BAD_RELAY,
-        "33 relays (expected at most 32)",
-        Collections.nCopies(33, hop).toArray(RelayHop[]::new));
+    List<RelayHop> hops = new ArrayList<>(Collections.nCopies(32, hop));
+    hops.add(hop(0, "2001:db8:a::1", "fe80::2", OPTIONS));
+    RelayChain chain =
+        warned(
+            RejectReason.BAD_RELAY,
+            "33 relays (expected at most 32)",
+            hops.toArray(RelayHop[]::new));
+    assertThat(chain.relayData())
+        .isEqualTo(relayData(hops.subList(1, 33).toArray(RelayHop[]::new)));
+    assertThat(chain.linkAddress()).isEqualTo(Fed.address("2001:db8:a::1"));
   }
 
   @Test
-  void of_relayDataLargerThanAnOption_isRejected() throws Exception {
+  void of_relayDataLargerThanAnOption_losesItsLargestOptions() throws Exception {
     // 16 + 34 and the option's own header leave 65,481 octets.
     int most = 65_535 - 16 - 34 - 4;
     ByteString fits =
@@ -273,14 +360,15 @@ final class RelayChainTest {
     ByteString over =
         Fed.hex("0012%04x".formatted(most + 1)).concat(ByteString.copyFrom(new byte[most + 1]));
 
-    assertThat(
-            RelayChain.of(List.of(hop(0, "::", "fe80::1", fits)), ByteString.EMPTY)
-                .relayData()
-                .size())
+    assertThat(chain(List.of(hop(0, "::", "fe80::1", fits)), ByteString.EMPTY).relayData().size())
         .isEqualTo(65_535);
-    assertRejected(
-        RejectReason.BAD_RELAY,
-        "65536 octets (expected at most 65535)",
-        hop(0, "::", "fe80::1", over));
+    assertThat(
+            warned(RejectReason.BAD_RELAY, "65536 octets (expected at most 65535)", hop(over))
+                .relayData())
+        .isEqualTo(relayData(hop(ByteString.EMPTY)));
+    assertThat(
+            warned(RejectReason.BAD_RELAY, "expected at most 65535", hop(fits.concat(OPTIONS)))
+                .relayData())
+        .isEqualTo(relayData(hop(OPTIONS)));
   }
 }

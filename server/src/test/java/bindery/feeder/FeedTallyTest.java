@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FeedTally.Place;
 import bindery.feeder.FeedTally.Settled;
 import bindery.model.Ipv6Address;
 import bindery.v1.Exchange;
+import bindery.v1.Item;
 import bindery.v1.ItemResult;
+import bindery.v1.ItemWarning;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
@@ -24,10 +27,12 @@ final class FeedTallyTest {
       ByteString.copyFrom(Ipv6Address.parse("2001:db8::7").toArray());
 
   private final List<String> rejects = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final FeedTally tally =
       new FeedTally(
           System::nanoTime,
-          (lines, lease, reason) -> rejects.add(lease + " " + lines + ": " + reason));
+          (lines, lease, reason) -> rejects.add(lease + " " + lines + ": " + reason),
+          (lines, message) -> warnings.add(lines + ": " + message));
   private final AckListener listener = tally.begin(Settled.NOTHING);
 
   private static Optional<FilePosition> behind(long line) {
@@ -60,7 +65,7 @@ final class FeedTallyTest {
   }
 
   private void ack(long first, long through, ItemResult... results) {
-    listener.committed(new Committed(first, through, 1, List.of(results)));
+    listener.committed(new Committed(first, through, 1, List.of(results), List.of()));
   }
 
   @Test
@@ -193,5 +198,51 @@ final class FeedTallyTest {
     put(2, FeedTally.BYTES_MAX);
 
     assertThat(tally.hasRoom()).isFalse();
+  }
+
+  @Test
+  void skippedEntryAndWarning_areReported_andTheTallyStaysClean() {
+    tally.skipped(new Skipped(Lines.of("f", 1), "a short DUID"), place(2));
+    put(2);
+    ItemWarning warning = ItemWarning.newBuilder().setSequence(1).setMessage("not indexed").build();
+    listener.committed(new Committed(1, 1, 1, List.of(), List.of(warning)));
+
+    assertThat(warnings)
+        .containsExactly("f:1: a short DUID; skipped", "f:2: not indexed; the lease is kept");
+    assertThat(tally.counts().text()).contains("accepted 1", "skipped 1, with warnings 1");
+    assertThat(tally.isClean()).isTrue();
+  }
+
+  private static ItemResult overLimit(long sequence) {
+    return result(sequence, ItemResult.Outcome.REJECTED).toBuilder()
+        .setReason(RejectReason.TOO_LARGE)
+        .build();
+  }
+
+  @Test
+  void clientOverItsLimit_isSkipped_andItsLeasesAreMarked() {
+    put(2);
+    ack(1, 1, overLimit(1));
+
+    assertThat(tally.isIdle()).as("the resync must wait for the marker").isFalse();
+    Item marker = tally.puttingLost().orElseThrow();
+    assertThat(marker.getExchange().getLeases(0).getOperation())
+        .isEqualTo(LeaseUpdate.Operation.SEEN);
+    assertThat(marker.getExchange().getLeases(0).getAddress()).isEqualTo(LEASE);
+    ack(2, 2, result(2, ItemResult.Outcome.STALE));
+    assertThat(tally.isIdle()).isTrue();
+    assertThat(tally.isClean()).isTrue();
+    assertThat(tally.counts().skipped()).isEqualTo(1);
+  }
+
+  @Test
+  void markerThatIsRejectedToo_makesTheResyncIncomplete() {
+    put(2);
+    ack(1, 1, overLimit(1));
+    assertThat(tally.puttingLost()).isPresent();
+    ack(2, 2, overLimit(2));
+
+    assertThat(tally.isIdle()).isTrue();
+    assertThat(tally.isClean()).isFalse();
   }
 }

@@ -14,6 +14,7 @@ import bindery.v1.FeedResponse;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.LeaseUpdate;
 import bindery.v1.Link;
 import bindery.v1.ListLinksRequest;
 import bindery.v1.ListLinksResponse;
@@ -73,6 +74,8 @@ public final class FakeCluster implements AutoCloseable {
   @GuardedBy("this") private boolean isHolding;
 
   @GuardedBy("this") private boolean isLosingRejection;
+
+  private volatile boolean isOverLimit;
 
   @GuardedBy("this") private long epoch;
 
@@ -300,7 +303,7 @@ public final class FakeCluster implements AutoCloseable {
         ItemResult.Builder result = ack.addResultsBuilder().setSequence(sequence);
         result.setOutcome(outcome);
         if (outcome == Outcome.REJECTED) {
-          result.setReason(RejectReason.BAD_CLIENT);
+          reject(batch.getItems(i), result);
         }
       }
     }
@@ -327,6 +330,21 @@ public final class FakeCluster implements AutoCloseable {
       return leases.apply(item.getExchange());
     }
     return Outcome.OUTCOME_UNSPECIFIED;
+  }
+
+  /** Makes the rejected lease one of a client that has too many, instead of an invalid one. */
+  public void rejectAsOverLimit() {
+    isOverLimit = true;
+  }
+
+  private void reject(Item item, ItemResult.Builder result) {
+    if (!isOverLimit) {
+      result.setReason(RejectReason.BAD_CLIENT);
+    } else if (item.getExchange().getLeases(0).getOperation() == LeaseUpdate.Operation.SEEN) {
+      result.setOutcome(Outcome.STALE);
+    } else {
+      result.setReason(RejectReason.TOO_MANY_LEASES);
+    }
   }
 
   private final class Feed extends FeedGrpc.FeedImplBase {

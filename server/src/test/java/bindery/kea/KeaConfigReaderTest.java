@@ -256,4 +256,11 @@ final class KeaConfigReaderTest {
                         "Dhcp6.subnet6[2].subnet is 2001:db8:a::/64, as Dhcp6.subnet6[0].subnet"
                             + " is"));
   }
+
+  @Test
+  void read_utf16_namesTheEncoding() throws Exception {
+    Files.writeString(file, "{ \"Dhcp6\": {} }", StandardCharsets.UTF_16);
+
+    assertThatThrownBy(() -> KeaConfigReader.read(file, "east")).hasMessageContaining("UTF-16");
+  }
 }

@@ -12,6 +12,7 @@ import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Fault;
 import bindery.feeder.FeedEntry.LeftOut;
 import bindery.feeder.FeedEntry.Lines;
+import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.LineReader;
 import bindery.model.Bytes;
@@ -21,10 +22,12 @@ import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,8 +156,53 @@ final class LeaseFileReaderTest {
   }
 
   @Test
-  void row_heldByNoClient_isMalformed() throws Exception {
-    assertThat(fault(address(cell("duid", "00:00:00")))).contains("no client");
+  void row_heldByADuidOfZeros_isALease() throws Exception {
+    assertThat(exchange(address(cell("duid", "00:00:00"))).getClient()).isEqualTo(hex("000000"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"00, 1", "00:01, 2"})
+  void row_duidThatIsTooShort_isSkipped(String duid, int size) throws Exception {
+    assertThat(((Skipped) read(address(cell("duid", duid))).get(0)).reason())
+        .contains("duid: a DUID of " + size + " octets");
+  }
+
+  @Test
+  void row_shortDuidInADamagedRow_isMalformed() throws Exception {
+    assertThat(fault(address(cell("duid", "00:01"), cell("user_context", "{"))))
+        .contains("not JSON");
+  }
+
+  @Test
+  void open_anotherKindOfFileBesideAnOlderLeaseFile_isRefusedByName() throws Exception {
+    Rows.write(folder.resolve("leases.csv.2"), address());
+    Path file = folder.resolve("leases.csv");
+    Map<String, String> causes =
+        Map.of(
+            "{ \"Dhcp6\": {} }",
+            "no header line",
+            Rows.HEADER + "\r" + address() + "\r",
+            "CR line ends",
+            "\037\213\010",
+            "gzip",
+            "\377\376a\0d\0\n\0",
+            "UTF-16",
+            "address,hwaddr,client_id,valid_lifetime\n",
+            "no column duid");
+    for (Map.Entry<String, String> cause : causes.entrySet()) {
+      Files.writeString(file, cause.getKey(), StandardCharsets.ISO_8859_1);
+
+      assertThatThrownBy(() -> LeaseFileReader.open(file)).hasMessageContaining(cause.getValue());
+    }
+  }
+
+  @Test
+  void next_fileCutWithinItsHeader_isUnfinished() throws Exception {
+    Rows.write(folder.resolve("leases.csv.2"), address());
+
+    List<FeedEntry> entries = Rows.read(Rows.writeText(folder.resolve("leases.csv"), "address,du"));
+
+    assertThat(((LeftOut) entries.get(1)).kind()).isEqualTo(LeftOut.UNFINISHED);
   }
 
   @Test
@@ -213,7 +261,7 @@ final class LeaseFileReaderTest {
     "address, nonsense, address: not an IPv6 address",
     "address, 10.0.0.1, address: not an IPv6 address",
     "duid, 00:0x, duid: not hexadecimal",
-    "duid, 00:01, duid: a DUID of 2 octets",
+    "duid, '', duid is empty",
     "valid_lifetime, 4294967296, 'valid_lifetime is \"4294967296\" (expected a number'",
     "valid_lifetime, -1, valid_lifetime is",
     "expire, 100, 'expire is 100 (expected at least valid_lifetime, 7200)'",

@@ -141,7 +141,7 @@ final class LeaseFollowerTest extends FollowerCase {
 
   @Test
   void run_rowThatStaysBad_makesNoFurtherResyncs() {
-    String bad = KeaFiles.put(9, CLTT).replace("00:03:00:01:00:00:00:00:00:09", "00:09");
+    String bad = KeaFiles.put(9, CLTT).replace("00:03:00:01:00:00:00:00:00:09", "00:0x");
     kea.append(KeaFiles.put(1, CLTT), bad);
     start().awaitFollowing();
     kea.cleanUp();
@@ -235,5 +235,16 @@ final class LeaseFollowerTest extends FollowerCase {
     assertThat(new Run(elsewhere).failure())
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no folder " + folder.resolve("none"));
+  }
+
+  @Test
+  void run_clientWithAShortDuid_doesNotBlockTheResync() throws Exception {
+    kea.append(
+        KeaFiles.put(1, CLTT),
+        KeaFiles.put(9, CLTT).replace("00:03:00:01:00:00:00:00:00:09", "00:09"));
+    start().awaitFollowing();
+
+    assertThat(cluster.lastEndBehind(0).orElseThrow().getIncomplete()).isFalse();
+    assertThat(told).anyMatch(line -> line.startsWith("resynced: ") && line.contains("skipped 1"));
   }
 }

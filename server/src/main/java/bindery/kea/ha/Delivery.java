@@ -8,16 +8,19 @@ import java.util.Set;
  *
  * @param rejects why some were rejected, by their place in what was given
  * @param stale those of which the cluster held something already that was no older, likewise
+ * @param overLimit the rejects whose client exceeds a limit of the cluster, likewise
  */
-record Delivery(Fate fate, Map<Integer, String> rejects, Set<Integer> stale) {
+record Delivery(
+    Fate fate, Map<Integer, String> rejects, Set<Integer> stale, Set<Integer> overLimit) {
   Delivery {
     rejects = Map.copyOf(rejects);
     stale = Set.copyOf(stale);
+    overLimit = Set.copyOf(overLimit);
   }
 
   /** Of items of which nothing more is known. */
   static Delivery of(Fate fate) {
-    return new Delivery(fate, Map.of(), Set.of());
+    return new Delivery(fate, Map.of(), Set.of(), Set.of());
   }
 
   /** Whether the cluster learned something by each of them. */

@@ -295,7 +295,8 @@ final class LiveFeed implements AutoCloseable {
   }
 
   private void complete(PendingItems entry) {
-    if (!entry.told.complete(new Delivery(Delivery.Fate.COMMITTED, entry.rejects, entry.stale))) {
+    if (!entry.told.complete(
+        new Delivery(Delivery.Fate.COMMITTED, entry.rejects, entry.stale, entry.overLimit))) {
       metrics.told("rejected", entry.rejects.size());
       entry.rejects.values().forEach(reason -> LOG.warn("event=kea_lease_refused {}", reason));
     }

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.feeder.ClientLimit;
 import bindery.feeder.OutcomeQuestion;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
@@ -23,6 +24,7 @@ final class PendingItems {
   final CompletableFuture<Delivery> told = new CompletableFuture<>();
   final Map<Integer, String> rejects = new HashMap<>();
   final Set<Integer> stale = new HashSet<>();
+  final Set<Integer> overLimit = new HashSet<>();
   private boolean isSeenBefore;
 
   /** Items of those sequences; copies belong to a sync. */
@@ -53,6 +55,9 @@ final class PendingItems {
     int place = (int) (result.getSequence() - first);
     if (result.getOutcome() == Outcome.REJECTED) {
       rejects.put(place, result.getMessage() + " [" + result.getReason() + "]");
+      if (ClientLimit.isExceeded(result)) {
+        overLimit.add(place);
+      }
     } else if (result.getOutcome() == Outcome.STALE) {
       stale.add(place);
     } else if (result.getOutcome() == Outcome.SEEN_BEFORE) {

@@ -1,6 +1,8 @@
 package bindery.kea.ha;
 
+import bindery.feeder.ClientLimit;
 import bindery.feeder.FeedStream;
+import bindery.kea.InvalidClientException;
 import bindery.kea.KeaLease;
 import bindery.kea.LeaseJson;
 import bindery.kea.MalformedRowException;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,7 @@ final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
   private static final int PAGES_MAX = 1_000_000;
   private static final int FAULTS_TOLD_MAX = 20;
+  private static final int MARKERS_MAX = 100_000;
 
   private final LiveFeed feed;
   private final int pageLeases;
@@ -76,6 +81,26 @@ final class Reconciler {
   /** Counts what could not be told, and tells of the first ones. */
   private static final class Faults {
     private final AtomicLong count = new AtomicLong();
+    private final AtomicLong skipped = new AtomicLong();
+    private final Queue<Item> markers = new LinkedBlockingQueue<>(MARKERS_MAX);
+
+    /** Reports a lease that is skipped because of its client; the resync stays complete. */
+    void skip(String address, String reason) {
+      if (skipped.incrementAndGet() <= FAULTS_TOLD_MAX) {
+        LOG.warn("event=kea_lease_refused {}: {}; skipped", address, reason);
+      }
+    }
+
+    /** Sorts the rejects of a lease's copy into skipped leases and faults. */
+    void note(String address, Exchange copy, Delivery delivery) {
+      for (String reason : delivery.rejects().values()) {
+        if (!delivery.overLimit().isEmpty() && markers.offer(ClientLimit.marker(copy))) {
+          skip(address, reason);
+        } else {
+          add(address, reason);
+        }
+      }
+    }
 
     void add(String what, String reason) {
       if (count.incrementAndGet() <= FAULTS_TOLD_MAX) {
@@ -141,6 +166,10 @@ final class Reconciler {
       }
       if (missed.isEmpty() && read.size() > 1) {
         tellEnded(survey.toRead(), ended, stream, missed);
+      }
+      feed.awaitCopies(stream);
+      for (Item marker : faults.markers) {
+        put(stream, marker, faults);
       }
       feed.awaitCopies(stream);
       if (missed.isEmpty() && refusedCopies.isAny()) {
@@ -334,7 +363,7 @@ final class Reconciler {
           stream,
           item,
           told -> {
-            told.rejects().values().forEach(reason -> faults.add(address, reason));
+            faults.note(address, held, told);
             if (isCopy && told.isNews()) {
               unreported.found(address, read.cltt());
             }
@@ -352,6 +381,9 @@ final class Reconciler {
             });
       }
       return true;
+    } catch (InvalidClientException e) {
+      faults.skip(address, String.valueOf(e.getMessage()));
+      return false;
     } catch (MalformedRowException e) {
       faults.add(address, String.valueOf(e.getMessage()));
       return false;

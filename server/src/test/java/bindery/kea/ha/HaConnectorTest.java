@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.api.ApiException;
 import bindery.kea.FakeCluster;
+import bindery.model.DhcpTime;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
@@ -112,6 +113,21 @@ class HaConnectorTest {
     scene.awaitNoGap();
     assertThat(cluster.syncs()).isGreaterThan(compared);
     assertThat(cluster.held()).containsExactlyInAnyOrder(1, 2, 3);
+  }
+
+  @Test
+  void start_shortDuidAndClientOverItsLimit_doNotBlockTheResync() throws Exception {
+    kea.hold(1);
+    kea.hold(0xbad);
+    kea.leases.put(KeaListener.address(2), KeaListener.lease(2).put("duid", "00:02"));
+    cluster.rejectAsOverLimit();
+    connectAndReconcile();
+
+    assertThat(cluster.lastEndBehind(0).orElseThrow().getIncomplete()).isFalse();
+    assertThat(cluster.held()).containsExactly(1);
+    assertThat(cluster.items())
+        .as("the marker of the rejected lease")
+        .anyMatch(item -> item.getExchange().getCltt() == DhcpTime.EPOCH_UNIX_SECONDS);
   }
 
   @Test
