@@ -76,7 +76,7 @@ final class ConformanceTableTest {
                 ids("D", 1, 16),
                 ids("U", 1, 17),
                 ids("A", 1, 39),
-                ids("P", 1, 22),
+                ids("P", 1, 23),
                 ids("E", 1, 78))
             .flatMap(stream -> stream)
             .toList();
@@ -92,7 +92,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(told).containsExactlyElementsOf(ids("P", 1, 22).toList());
+    assertThat(told).containsExactlyElementsOf(ids("P", 1, 23).toList());
   }
 
   @Test

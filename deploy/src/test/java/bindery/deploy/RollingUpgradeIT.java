@@ -78,7 +78,7 @@ final class RollingUpgradeIT {
           cluster.restart(1, next);
           cluster.restart(2, next);
           cluster.assertAlike(); // old and new side by side
-          assertRefusedFor("member n3 supports level 3");
+          assertRefusedFor("member n3 supports level 4");
           cluster.restart(3, next);
         });
     cluster.assertNothingLost();
@@ -88,7 +88,7 @@ final class RollingUpgradeIT {
     PackagedProgram.Outcome refused =
         old.run("upgrade", "finalize", "--server", nodes.api(1), "--server", nodes.api(2));
     assertThat(refused.exit()).as(refused.err()).isEqualTo(5);
-    assertThat(refused.err()).contains("the cluster stays at level 3", obstacle);
+    assertThat(refused.err()).contains("the cluster stays at level 4", obstacle);
   }
 
   @Test
@@ -104,7 +104,7 @@ final class RollingUpgradeIT {
                         .atMost(MixedCluster.PATIENCE)
                         .untilAsserted(
                             () ->
-                                assertThat(cluster.finalizeUpgrade()).contains("now at level 4"))));
+                                assertThat(cluster.finalizeUpgrade()).contains("now at level 5"))));
     int fed = cluster.fed();
     StringBuilder renewals = new StringBuilder();
     for (int client = 1; client <= RENEWED; client++) {
@@ -146,7 +146,7 @@ final class RollingUpgradeIT {
 
     await().atMost(MixedCluster.PATIENCE).until(() -> !nodes.again(2).isAlive());
     assertThat(nodes.again(2).exitValue()).isEqualTo(1);
-    assertLogged("is of level 4 (this program knows up to 3)", 2);
+    assertLogged("is of level 5 (this program knows up to 4)", 2);
 
     nodes.startAgain(2, next);
     nodes.awaitReady(2);

@@ -35,7 +35,7 @@ final class SettingsSetCommand implements Callable<Integer> {
   @Option(
       names = "--retain-ended",
       paramLabel = "DURATION",
-      description = "How long an ended lease is remembered, such as 24h; whole seconds.")
+      description = "How long ended and moved leases are kept, such as 24h; whole seconds.")
   private @Nullable Duration retainEnded;
 
   @Option(

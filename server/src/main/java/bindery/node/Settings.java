@@ -139,7 +139,8 @@ final class Settings {
           "feed.retain-ended",
           SettingType.SECONDS,
           "24h",
-          "How long an ended lease is remembered, so that a late copy of it cannot bring it back."
+          "How long the cluster keeps ended and moved leases: for active leasequery, and so that a"
+              + " late copy cannot bring a lease back."
               + " Seeds the cluster at its first start; afterwards `bindery settings set` changes"
               + " it.");
 

@@ -1,16 +1,17 @@
 package bindery.query;
 
 import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
 import bindery.store.BindingChange;
-import bindery.store.Selector;
 import bindery.store.StoreException;
 import bindery.store.StoreView;
 import bindery.wire.ActiveQuery;
 import bindery.wire.ReplyEncoder;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
-import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,11 +50,14 @@ public final class ActiveAnswer implements AutoCloseable {
   private final BaseTime baseTime = new BaseTime();
 
   private Plan plan = ActiveAnswers.linksChanged(); // until it is planned
-  private Selector about = new Selector.All(List.of());
+  private Subscription subscription = Subscription.ALL;
   private long linksChanged;
   private Phase phase = Phase.TO_REPLY;
   private Status status = Status.SUCCESS;
+  private @Nullable ChangeReport report;
   private @Nullable ChangedBinding current;
+  private @Nullable ChangedBinding previous;
+  private long reportReachedMillis;
   private long bindings;
   private long revision = -1;
 
@@ -86,22 +90,18 @@ public final class ActiveAnswer implements AutoCloseable {
   /** Decides what it is about, and has it told of changes from then on. Blocks on the store. */
   void begin() {
     OptionalLong startTime = query.startTime();
-    boolean isForgotten;
     try (StoreView view = answers.view()) {
       plan = answers.plan(query, scope, view);
       linksChanged = view.linksChanged();
       revision = view.revision();
-      isForgotten = startTime.isPresent() && ActiveAnswers.isForgotten(view, startTime.getAsLong());
     }
     if (plan instanceof Plan.Scan scan) {
-      about = scan.selector();
-      long reached = changes.add(this, about);
+      subscription = new Subscription(scan.selector(), Answers.linkAddress(query), scope.links());
+      long reached = changes.add(this, subscription.trigger());
       baseTime.begin(reached);
-      if (isForgotten) {
-        catchUp.tellMissing();
-      } else if (startTime.isPresent()) {
+      if (startTime.isPresent()) {
         baseTime.owes(reached);
-        catchUp.begin(answers.view(), about, startTime.getAsLong());
+        catchUp.begin(answers.view(), subscription, startTime.getAsLong());
       }
     }
   }
@@ -109,10 +109,9 @@ public final class ActiveAnswer implements AutoCloseable {
   // Told by other threads.
 
   void changed(BindingChange change, long atRevision, long untilMillis) {
-    if (about.finds(
-        new Selector.Traits(
-            change.key(), change.relayIds(), change.remoteIds(), change.leases()))) {
-      pending.add(change.key(), atRevision, change.lost(), change.cltt(), untilMillis);
+    Optional<Set<LeaseKey>> lost = subscription.mayHaveLost(change);
+    if (lost.isPresent()) {
+      pending.add(change.key(), atRevision, lost.get(), change.cltt(), untilMillis);
       wake.run();
     }
   }
@@ -147,10 +146,11 @@ public final class ActiveAnswer implements AutoCloseable {
     filled = 0;
     try {
       String reason = endReason;
-      if (phase == Phase.TO_REPLY) {
+      // An error before the first message belongs in the REPLY (RFC 7653 9.3).
+      if (phase == Phase.TO_REPLY && (reason == null || isRefused())) {
         reply(page);
       }
-      if (phase == Phase.TELLING) {
+      if (phase != Phase.ENDED) {
         if (reason != null) {
           end(page, new Status(StatusCode.QUERY_TERMINATED, reason));
         } else {
@@ -227,7 +227,7 @@ public final class ActiveAnswer implements AutoCloseable {
         if (!tellNotice(page)) {
           return;
         }
-        if (current == null) {
+        if (!isReporting()) {
           long reached = changes.reachedMillis();
           PendingBindings.Item item = pending.poll();
           if (item == null) {
@@ -240,14 +240,17 @@ public final class ActiveAnswer implements AutoCloseable {
           }
           catchUp.told();
           baseTime.owes(item.untilMillis());
-          if (item.revision() > view.revision()) {
+          report = new ChangeReport(item, subscription);
+          reportReachedMillis = reached;
+        }
+        ChangeReport running = report;
+        if (current == null && running != null) {
+          if (running.revision() > view.revision()) {
             view.close();
             view = answers.view();
           }
-          long clusterMillis = view.clusterTimeMillis();
-          current =
-              ChangedBinding.of(
-                  item, about, view, second(clusterMillis), Math.min(reached, clusterMillis));
+          current = running.next(view, previous, reportReachedMillis);
+          report = running.isDone() ? null : running;
         }
         revision = view.revision();
         if (current != null && !tell(page, current)) {
@@ -259,10 +262,14 @@ public final class ActiveAnswer implements AutoCloseable {
     }
   }
 
+  private boolean isReporting() {
+    return current != null || report != null;
+  }
+
   private boolean isStillPlanned(StoreView view) {
     linksChanged = view.linksChanged();
     return answers.plan(query, scope, view) instanceof Plan.Scan scan
-        && scan.selector().equals(about);
+        && scan.selector().equals(subscription.selector());
   }
 
   private void allTold(byte[] page, long reached) {
@@ -285,13 +292,13 @@ public final class ActiveAnswer implements AutoCloseable {
     if (catchUp.isRunning()) {
       first = Math.min(first, query.startTime().orElse(first));
     }
-    catchUp.restart(answers.view(), about, first);
+    catchUp.restart(answers.view(), subscription, first);
     return true;
   }
 
   /** Says how catching up stands, once all that it found is told; false if there is no room. */
   private boolean tellNotice(byte[] page) {
-    Status notice = current == null ? catchUp.notice() : null;
+    Status notice = isReporting() ? null : catchUp.notice();
     if (notice == null) {
       return true;
     }
@@ -312,9 +319,10 @@ public final class ActiveAnswer implements AutoCloseable {
         return false;
       }
       // The last of all that is to be told may promise all that was reached before it was taken.
-      boolean isLast = size <= most && pending.isEmpty() && catchUp.isOver();
+      boolean isLast = size <= most && report == null && pending.isEmpty() && catchUp.isOver();
       write(page, told, catchUp.isRunning() || isLast ? told.reachedMillis() : baseTime.millis());
     }
+    previous = told;
     current = null;
     bindings++;
     return true;
@@ -336,7 +344,7 @@ public final class ActiveAnswer implements AutoCloseable {
   public boolean hasMore() {
     return phase == Phase.TO_REPLY
         || (phase == Phase.TELLING
-            && (current != null || endReason != null || !catchUp.isOver() || !pending.isEmpty()));
+            && (isReporting() || endReason != null || !catchUp.isOver() || !pending.isEmpty()));
   }
 
   /** Whether the last message is told; the connection is to be closed then. */

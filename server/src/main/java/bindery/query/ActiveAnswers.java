@@ -1,7 +1,6 @@
 package bindery.query;
 
 import bindery.model.DaemonThreads;
-import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.ChangeSource;
 import bindery.store.StoreException;
@@ -55,7 +54,7 @@ public final class ActiveAnswers implements AutoCloseable {
 
   @GuardedBy("this") private int open;
 
-  // Of the thread that looks alone.
+  private final Object lookLock = new Object();
   private long seenMillis;
   private long seenNanos;
 
@@ -129,8 +128,14 @@ public final class ActiveAnswers implements AutoCloseable {
     return running;
   }
 
-  // Looks what has run out, and whether time stands still.
-  private void look() {
+  /** Reports expired leases, and ends all answers if cluster time has stalled. Runs each second. */
+  void look() {
+    synchronized (lookLock) {
+      lookOnce();
+    }
+  }
+
+  @GuardedBy("lookLock") private void lookOnce() {
     ChangeDispatcher running;
     synchronized (this) {
       running = dispatcher;
@@ -145,7 +150,7 @@ public final class ActiveAnswers implements AutoCloseable {
         seenMillis = view.clusterTimeMillis();
         seenNanos = now;
       } else if (now - seenNanos > ChangeSource.STANDSTILL_MAX.toNanos()) {
-        index.all().forEach(answer -> answer.terminate("this node hears no majority"));
+        index.all().forEach(answer -> answer.terminate(ChangeSource.STANDSTILL_REASON));
       }
     } catch (StoreException e) {
       LOG.error("event=store_fault active answers end", e);
@@ -202,16 +207,6 @@ public final class ActiveAnswers implements AutoCloseable {
 
   Plan plan(ActiveQuery query, QueryScope scope, StoreView view) {
     return planner.plan(query, scope, view);
-  }
-
-  /**
-   * Why changes since an instant cannot all be told; empty if they can.
-   *
-   * @param since seconds since 2000
-   */
-  static boolean isForgotten(StoreView view, long since) {
-    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
-    return since < now - view.settingsInForce().getRetainEndedSeconds();
   }
 
   static Plan.Refuse linksChanged() {

@@ -112,8 +112,11 @@ public final class Answers {
 
   /** The same for an active query. Never blocks. */
   public CompletionStage<ReadPoint> admit(ActiveQuery query) {
-    Ipv6Address link = query.filter().map(LeaseQuery::linkAddress).orElse(Ipv6Address.UNSPECIFIED);
-    return gate.pass(true).thenCompose(point -> rehomed.await(link, point));
+    return gate.pass(true).thenCompose(point -> rehomed.await(linkAddress(query), point));
+  }
+
+  static Ipv6Address linkAddress(ActiveQuery query) {
+    return query.filter().map(LeaseQuery::linkAddress).orElse(Ipv6Address.UNSPECIFIED);
   }
 
   /** Keeps the age of bounded reads known: see {@link ReadGate#refresh}. Never blocks. */

@@ -1,97 +1,100 @@
 package bindery.query;
 
-import bindery.store.Selector;
 import bindery.store.StoreView;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a requestor has caught up with what changed before it was told of each change: looks it
- * up in the rows, and says once that it is all told (RFC 7653 8.4.1).
+ * Runs the scan for changes that a subscriber missed, because it was disconnected or read too
+ * slowly, and decides on CatchUpComplete or DataMissing (RFC 7653 8.4.1).
  *
- * <p>Pins a snapshot while it looks. One thread at a time.
+ * <p>Pins a snapshot while it scans. One thread at a time.
  */
 final class CatchUp implements AutoCloseable {
   private @Nullable ChangeScan scan;
-  private boolean isAsked;
+  private boolean isRequested;
   private @Nullable Status notice;
   private int pendingBeforeNotice;
 
   /**
-   * Begins, as the requestor asks for what changed since an instant.
+   * Starts the catch-up that the query's start-time requests.
    *
-   * @param view taken over
+   * @param view closed by this object
    * @param since seconds since 2000
    */
-  void begin(StoreView view, Selector about, long since) {
-    isAsked = true;
-    scan = new ChangeScan(view, about, since);
-  }
-
-  /** Has the requestor told that some changes it asks for are known no more. */
-  void tellMissing() {
-    notice = new Status(StatusCode.DATA_MISSING, "ended leases are not kept for so long");
+  void begin(StoreView view, Subscription subscription, long since) {
+    isRequested = true;
+    restart(view, subscription, since);
   }
 
   /**
-   * Begins anew, as changes were forgotten before they were told.
+   * Starts again after pending changes were dropped.
    *
-   * @param view taken over
+   * @param view closed by this object
    * @param since seconds since 2000
    */
-  void restart(StoreView view, Selector about, long since) {
+  void restart(StoreView view, Subscription subscription, long since) {
     close();
-    scan = new ChangeScan(view, about, since);
-    isAsked |= notice != null; // what it was about is forgotten, and found again
+    isRequested |= notice != null && notice.code().equals(StatusCode.CATCH_UP_COMPLETE);
     notice = null;
+    ChangeScan started = new ChangeScan(view, subscription, since);
+    scan = started;
+    if (started.missing().isPresent()) {
+      finish(started, 0);
+    }
   }
 
-  /** Looks up some more; false if there is nothing to look for. */
+  /** Scans one turn; returns false if no scan is running. */
   boolean next(PendingBindings found) {
     ChangeScan running = scan;
     if (running == null) {
       return false;
     }
     if (!running.next(found)) {
-      if (running.isIncomplete()) {
-        notice = new Status(StatusCode.DATA_MISSING, "some leases ended before level 3");
-      } else if (isAsked) {
-        notice = new Status(StatusCode.CATCH_UP_COMPLETE, "");
-      }
-      isAsked = false;
-      pendingBeforeNotice = found.count();
-      close();
+      // After an overrun nothing is pending, but the status must wait for the next scan.
+      finish(running, found.isEmpty() ? 0 : Math.max(1, found.count()));
     }
     return true;
   }
 
-  /** One of the pending bindings is told. */
-  void told() {
-    pendingBeforeNotice--;
+  private void finish(ChangeScan finished, int pending) {
+    String missing = finished.missing().orElse(null);
+    if (missing != null) {
+      notice = new Status(StatusCode.DATA_MISSING, missing);
+    } else if (isRequested) {
+      notice = new Status(StatusCode.CATCH_UP_COMPLETE, "");
+    }
+    isRequested = false;
+    pendingBeforeNotice = missing == null ? pending : 0;
+    close();
   }
 
-  /** What is to be said now that all that was found is told; null if there is nothing to say. */
+  /** Counts a pending binding as sent. */
+  void told() {
+    pendingBeforeNotice = Math.max(0, pendingBeforeNotice - 1);
+  }
+
+  /** Returns the status to send now; null if there is none or bindings must be sent first. */
   @Nullable Status notice() {
     return pendingBeforeNotice > 0 ? null : notice;
   }
 
-  /** The notice is sent. */
+  /** Notes that the status was sent. */
   void noticed() {
     notice = null;
   }
 
-  /** Whether the requestor waits for what it asked for. */
+  /** Returns true while the requested catch-up is scanning. */
   boolean isRunning() {
-    return isAsked;
+    return isRequested;
   }
 
-  /** Whether nothing is to be looked up, and nothing to be said. */
+  /** Returns true if no scan is running and no status is waiting. */
   boolean isOver() {
     return scan == null && notice == null;
   }
 
-  /** Lets go of the snapshot. */
   @Override
   public void close() {
     if (scan != null) {

@@ -4,97 +4,166 @@ import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.BindingCursor;
 import bindery.store.BindingKey;
-import bindery.store.EndedCursor;
+import bindery.store.HistoryCursor;
+import bindery.store.HistoryEntry;
 import bindery.store.Selector;
 import bindery.store.StoreView;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what has changed since an instant, some at a time: the leases that were ended, then the
- * bindings that changed or had a lease run out.
+ * Finds the changes of a subscription since a given time, in bounded turns. It reads the history
+ * for leases that left the subscription, then the bindings that changed or have an expired lease.
  *
  * <p>Pins a snapshot until closed. One thread at a time.
  */
 final class ChangeScan implements AutoCloseable {
-  private static final int ROWS_A_TURN = 4_096;
-  // Whoever runs out is told some seconds later: it may not have been, when the time was told.
-  private static final long RUN_OUTS_EARLIER_SECONDS = 15;
+  private static final int ROWS_PER_TURN = 4_096;
+  private static final int FORMER_OWNERS_MAX = 16_384;
+  // An expiry is reported a few seconds late, so base-time may already have passed it.
+  private static final long EXPIRY_DELAY_SECONDS = 15;
 
   private final StoreView view;
-  private final Selector selector;
+  private final Subscription subscription;
   private final long since;
-  private final long untilMillis;
-  private final EndedCursor ended;
+  private final long sinceMillis;
   private final BindingCursor rows;
-  private boolean hasEndedAll;
-  private boolean isIncomplete;
+  // By address, the answer has all leases of the owner, also those that ended before the owner lost
+  // the address. So a first pass over the history finds the owners, and a second their leases.
+  private final Set<BindingKey> owners = new HashSet<>();
+  private boolean isFindingOwners;
+  private @Nullable HistoryCursor history;
+  private @Nullable String missing;
 
   /**
-   * Begins.
+   * Starts a scan.
    *
-   * @param view taken over
-   * @param since seconds since 2000, included
+   * @param view closed by this scan
+   * @param since seconds since 2000, inclusive
    */
-  ChangeScan(StoreView view, Selector selector, long since) {
+  ChangeScan(StoreView view, Subscription subscription, long since) {
     this.view = view;
-    this.selector = selector;
+    this.subscription = subscription;
     this.since = since;
-    untilMillis = DhcpTime.toUnixSeconds(since) * 1_000;
-    ended = view.endedSince(since);
-    // By address a lease is found that was live then.
-    rows = view.scan(selector, !(selector instanceof Selector.ByAddress), since);
+    sinceMillis = DhcpTime.toUnixSeconds(since) * 1_000;
+    Selector selector = subscription.trigger();
+    isFindingOwners = selector instanceof Selector.ByAddress;
+    try {
+      owners.addAll(subscription.owners(view));
+      openHistory();
+      // By address, this finds the owner as of that time.
+      rows = view.scan(selector, !isFindingOwners, since);
+    } catch (RuntimeException e) {
+      closeHistory();
+      view.close();
+      throw e;
+    }
+  }
+
+  private void openHistory() {
+    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    if (since >= now - view.settingsInForce().getRetainEndedSeconds()) {
+      history = view.historySince(since).orElse(null);
+    }
+    if (history == null) {
+      missing = "the history does not reach back to that time";
+    }
+  }
+
+  /** Returns why the scan cannot find every change, as far as it has come; empty if it can. */
+  Optional<String> missing() {
+    return Optional.ofNullable(missing);
   }
 
   /**
-   * Finds the next ones.
+   * Adds the next changes to the pending bindings.
    *
-   * @return false once there are none left
+   * @return false when the scan is finished
    */
   boolean next(PendingBindings found) {
-    int turns = 0;
-    while (!hasEndedAll && turns < ROWS_A_TURN) {
-      turns++;
-      if (ended.next()) {
-        takeEnded(found);
-      } else {
-        hasEndedAll = true;
-      }
-    }
-    long runOutsUntil = RunOuts.knownUntil(view);
-    while (turns < ROWS_A_TURN) {
-      turns++;
-      if (!rows.next()) {
+    long expiredUntil = RunOuts.knownUntil(view);
+    for (int turn = 0; turn < ROWS_PER_TURN && found.hasRoom(); turn++) {
+      if (history != null) {
+        readHistory(history.next(), found);
+      } else if (missing != null || !rows.next()) {
         return false;
-      }
-      List<LeaseKey> over = rows.row().endedBetween(since - RUN_OUTS_EARLIER_SECONDS, runOutsUntil);
-      if (rows.row().lastChange() >= since || !over.isEmpty()) {
-        BindingKey key = new BindingKey(rows.linkId(), rows.row().client());
-        found.add(key, view.revision(), over, rows.row().cltt(), untilMillis);
+      } else {
+        List<LeaseKey> expired =
+            rows.row().endedBetween(since - EXPIRY_DELAY_SECONDS, expiredUntil);
+        if (rows.row().lastChange() >= since || !expired.isEmpty()) {
+          BindingKey key = new BindingKey(rows.linkId(), rows.row().client());
+          found.addFound(key, view.revision(), expired, rows.row().cltt(), sinceMillis);
+        }
       }
     }
     return true;
   }
 
-  private void takeEnded(PendingBindings found) {
-    BindingKey key = ended.key();
-    if (key == null) {
-      isIncomplete = true;
-    } else if (selector.finds(
-        new Selector.Traits(key, ended.relayIds(), ended.remoteIds(), List.of(ended.lease())))) {
-      found.add(key, view.revision(), List.of(ended.lease()), ended.cltt(), untilMillis);
+  private void readHistory(@Nullable HistoryEntry entry, PendingBindings found) {
+    if (entry == null) {
+      closeHistory();
+      if (isFindingOwners) {
+        isFindingOwners = false;
+        addExcludedOwners(found);
+        openHistory();
+      }
+      return;
+    }
+    Selector.Traits former = entry.formerBinding().orElse(null);
+    if (former == null) {
+      if (entry.formerLink().filter(subscription::selectsDifferently).isPresent()) {
+        giveUp("the query selected other links at that time");
+      }
+    } else if (isFindingOwners) {
+      addOwner(former);
+    } else if (owners.contains(former.key()) || subscription.trigger().finds(former)) {
+      Set<LeaseKey> lost = new HashSet<>(former.leases());
+      if (owners.contains(former.key())) {
+        // The subscriber gets no later change of a former owner, so take its leases from here.
+        view.binding(former.key()).ifPresent(held -> lost.addAll(held.state().leases()));
+      }
+      found.addFound(former.key(), view.revision(), lost, entry.cltt(), sinceMillis);
     }
   }
 
-  /** Whether something ended of which it is not known where it was. */
-  boolean isIncomplete() {
-    return isIncomplete;
+  // An owner leaves the answer without a change when its lease expires.
+  private void addExcludedOwners(PendingBindings found) {
+    for (BindingKey key : subscription.owners(view)) {
+      if (view.binding(key).filter(held -> subscription.includes(held, view)).isEmpty()) {
+        found.addFound(key, view.revision(), List.of(), 0, sinceMillis);
+      }
+    }
+  }
+
+  private void addOwner(Selector.Traits former) {
+    if (subscription.trigger().finds(former)) {
+      owners.add(former.key());
+      if (owners.size() > FORMER_OWNERS_MAX) {
+        giveUp("the address had more than " + FORMER_OWNERS_MAX + " owners since that time");
+      }
+    }
+  }
+
+  private void giveUp(String reason) {
+    missing = reason;
+    closeHistory();
+  }
+
+  private void closeHistory() {
+    if (history != null) {
+      history.close();
+      history = null;
+    }
   }
 
   @Override
   public void close() {
     try (view;
-        ended) {
-      rows.close();
+        rows) {
+      closeHistory();
     }
   }
 }

@@ -1,25 +1,20 @@
 package bindery.query;
 
+import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.BindingKey;
-import bindery.store.BindingState;
 import bindery.store.HeldBinding;
-import bindery.store.Selector;
 import bindery.store.StoreView;
 import bindery.store.StreamPart;
 import bindery.wire.ReplyEncoder;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one requestor is told of a binding that changed: all its live leases, and with lifetimes 0
- * those that it lost. Written in one message or several. One thread.
- *
- * <p>A lease that went to another binding of which this requestor is told is told there alone, so
- * that no route is withdrawn behind the one that replaces it.
+ * Encodes one changed binding for a subscriber, in one message or several: all its live leases, and
+ * the lost ones with zero lifetimes. One thread at a time.
  */
 final class ChangedBinding {
   private static final long AGE_MAX = 0xffff_ffffL;
@@ -29,78 +24,46 @@ final class ChangedBinding {
   private final List<LeaseKey> lost;
   private final long cltt;
   private final long now;
+  private final long revision;
   private final long reachedMillis;
   private boolean isBegun;
   private int lostTold;
 
-  private ChangedBinding(
-      PendingBindings.Item item,
+  /**
+   * Captures a binding as the snapshot has it.
+   *
+   * @param live null if the subscriber gets no live lease of it
+   * @param reachedMillis cluster time until which all changes were pending before this one
+   */
+  ChangedBinding(
+      BindingKey key,
       @Nullable HeldBinding live,
       Set<LeaseKey> lost,
       long cltt,
-      long now,
+      StoreView view,
       long reachedMillis) {
-    key = item.key();
+    this.key = key;
     row = live == null ? null : live.row();
     this.lost = new ArrayList<>(lost);
     this.cltt = cltt;
-    this.now = now;
-    this.reachedMillis = reachedMillis;
+    now = now(view);
+    revision = view.revision();
+    this.reachedMillis = Math.min(reachedMillis, view.clusterTimeMillis());
   }
 
-  /**
-   * As the rows have it.
-   *
-   * @param about which bindings the requestor is told of
-   * @param now cluster time of the view, seconds since 2000
-   * @param reachedMillis up to when all that concerns the requestor was pending before
-   * @return null if there is nothing to tell
-   */
-  static @Nullable ChangedBinding of(
-      PendingBindings.Item item, Selector about, StoreView view, long now, long reachedMillis) {
-    HeldBinding held = view.binding(item.key()).orElse(null);
-    boolean isIn = held != null && isIn(held, about);
-    Set<LeaseKey> lost = new LinkedHashSet<>(item.lost());
-    if (held != null && !isIn && isOfRelay(about)) {
-      lost.addAll(held.state().leases()); // the client is behind another relay now
-    }
-    lost.removeIf(lease -> isTold(lease, held, isIn, about, view, now));
-    boolean isLive = held != null && isIn && held.row().isLive(now);
-    if (!isLive && lost.isEmpty()) {
-      return null;
-    }
-    long cltt = held == null ? item.cltt() : Math.max(item.cltt(), held.row().cltt());
-    return new ChangedBinding(item, isLive ? held : null, lost, cltt, now, reachedMillis);
+  /** Returns the cluster time of a snapshot, in seconds since 2000. */
+  static long now(StoreView view) {
+    return Math.max(0, DhcpTime.ofUnixMillis(view.clusterTimeMillis()));
   }
 
-  private static boolean isOfRelay(Selector about) {
-    return about instanceof Selector.ByRelay || about instanceof Selector.ByRemote;
+  /** Returns true if this reports the lease as live in that binding. */
+  boolean hasLive(BindingKey binding, LeaseKey lease) {
+    return key.equals(binding) && row != null && row.isLive(lease, now);
   }
 
-  private static boolean isIn(HeldBinding held, Selector about) {
-    BindingState state = held.state();
-    return about.finds(
-        new Selector.Traits(held.key(), state.relayIds(), state.remoteIds(), state.leases()));
-  }
-
-  /** Whether a lease is live in a binding that this requestor is told of. */
-  private static boolean isTold(
-      LeaseKey lease,
-      @Nullable HeldBinding held,
-      boolean isIn,
-      Selector about,
-      StoreView view,
-      long now) {
-    BindingKey holder = view.holder(lease).orElse(null);
-    if (holder == null) {
-      return false;
-    }
-    if (held != null && holder.equals(held.key())) {
-      return isIn && held.row().isLive(lease, now);
-    }
-    return view.binding(holder)
-        .filter(other -> other.row().isLive(lease, now) && isIn(other, about))
-        .isPresent();
+  /** Returns true if this already reports that binding as the snapshot has it. */
+  boolean isCurrent(BindingKey binding, StoreView view) {
+    return key.equals(binding) && revision == view.revision();
   }
 
   /** The instant at which it is told, seconds since 2000. */

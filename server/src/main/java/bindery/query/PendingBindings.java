@@ -82,7 +82,27 @@ final class PendingBindings implements AutoCloseable {
   /** Adds a binding, or what was lost of one that is there. */
   synchronized void add(
       BindingKey key, long revision, Collection<LeaseKey> lost, long cltt, long untilMillis) {
-    if (isClosed || overrunMillis.isPresent()) {
+    addFound(key, revision, lost, cltt, untilMillis);
+    if (size > SIZE_MAX || (size > SHARE && total.get() > TOTAL_MAX)) {
+      overrun(untilMillis);
+    }
+  }
+
+  /** Returns true if a scan may add another binding. It leaves most of the room to live changes. */
+  synchronized boolean hasRoom() {
+    return size < SHARE / 2 || (size < SIZE_MAX / 16 && total.get() < TOTAL_MAX / 2);
+  }
+
+  /**
+   * Adds a binding for a scan. An overrun here would restart the scan at the same place forever.
+   */
+  synchronized void addFound(
+      BindingKey key, long revision, Collection<LeaseKey> lost, long cltt, long untilMillis) {
+    if (isClosed) {
+      return;
+    }
+    if (overrunMillis.isPresent()) {
+      overrun(untilMillis); // the next scan must start early enough to find this one again
       return;
     }
     Item fresh = new Item(key, revision, Set.copyOf(lost), cltt, untilMillis);
@@ -90,9 +110,6 @@ final class PendingBindings implements AutoCloseable {
     Item both = held == null ? fresh : held.and(fresh);
     items.put(key, both);
     resize(both.size() - (held == null ? 0 : held.size()));
-    if (size > SIZE_MAX || (size > SHARE && total.get() > TOTAL_MAX)) {
-      overrun(untilMillis);
-    }
   }
 
   @GuardedBy("this") private void resize(int by) {

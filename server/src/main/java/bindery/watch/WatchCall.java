@@ -7,6 +7,7 @@ import bindery.model.LeaseKey;
 import bindery.store.BindingCursor;
 import bindery.store.BindingKey;
 import bindery.store.BindingState;
+import bindery.store.ChangeSource;
 import bindery.store.HeldBinding;
 import bindery.store.HeldLease;
 import bindery.store.StoreView;
@@ -95,7 +96,7 @@ final class WatchCall {
         toldNanos = System.nanoTime();
       } else if (System.nanoTime() - toldNanos > patience.standstill().toNanos()) {
         throw Status.UNAVAILABLE
-            .withDescription("this node hears no majority; go on at another")
+            .withDescription(ChangeSource.STANDSTILL_REASON + "; continue at another node")
             .asRuntimeException();
       }
       long from = told;

@@ -26,9 +26,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,8 +57,7 @@ final class ActiveQueryTest {
   @BeforeEach
   void start(@TempDir Path folder) {
     store =
-        FedStore.open(folder)
-            .level(3)
+        FedStore.open(folder, 4)
             .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
             .link("b", List.of("2001:db8:b::/64"), List.of())
             .feed(told(1, RELAY).addLeases(address("2001:db8:a::1", 3_600, 7_200)));
@@ -293,27 +295,118 @@ final class ActiveQueryTest {
     }
   }
 
-  // What ended before the cluster followed level 3 does not say where it was.
-  @Test
-  void startTime_withAnEndOfWhichTheBindingIsNotKnown_isToldAsMissing(@TempDir Path folder)
+  // Before level 4 a node knows only what it applied since its start.
+  @ParameterizedTest(name = "level {0}")
+  @CsvSource({"1, 12", "3, 12", "4, 0"})
+  void startTime_beforeARestart_isMissingBelowLevelFour(int level, int status, @TempDir Path folder)
       throws IOException {
     front.start();
-    try (FedStore old = FedStore.open(folder).link("a", List.of("2001:db8:a::/64"), List.of());
+    try (FedStore old =
+            FedStore.open(folder, level).link("a", List.of("2001:db8:a::/64"), List.of());
         Front other = new Front(old)) {
       Lease lease = address("2001:db8:a::1", 3_600, 7_200);
       old.feed(told(1, RELAY).addLeases(lease))
           .at(NOW + 10)
-          .feed(told(1, RELAY).setCltt(NOW + 5).addLeases(ended(lease)));
+          .feed(told(1, RELAY).setCltt(NOW + 5).addLeases(ended(lease)))
+          .restart(folder);
       other.active = front.active;
       other.start();
-      try (RawRequestor requestor = other.connect()) {
-        requestor.send(active(7, lqQuery(3, ANY, option(53, RELAY)) + time(101, NOW)));
 
-        assertThat(requestor.read().status()).isZero();
-        List<Message> told = until(requestor, DATA_MISSING);
-        assertThat(told.get(told.size() - 1).type()).isEqualTo(DATA);
-        assertThat(baseTime(told.get(told.size() - 1))).isEqualTo(NOW + 10);
+      try (RawRequestor requestor = other.connect()) {
+        String options = lqQuery(3, ANY, option(53, RELAY)) + BASE_TIME + time(101, NOW + 1);
+        Message reply = requestor.send(active(7, options)).read();
+
+        assertThat(reply.status()).isEqualTo(status);
+        assertThat(baseTime(reply)).isEqualTo(NOW + 10);
       }
+    }
+  }
+
+  @Test
+  void startTime_afterTheLinkAddressMovedToAnotherLink_isMissing() throws IOException {
+    front.start();
+    store.at(NOW + 10).link("b", List.of("2001:db8::/32"), List.of());
+
+    try (RawRequestor requestor = follow(lqQuery(4, LINK, "") + time(101, NOW + 5))) {
+      Message notice = requestor.read();
+
+      assertThat(notice.type()).isEqualTo(DATA);
+      assertThat(notice.status()).isEqualTo(DATA_MISSING);
+      assertThat(baseTime(notice)).isEqualTo(NOW + 10);
+    }
+  }
+
+  @Test
+  void startTime_afterTheLinkWasNarrowed_reportsTheLeaseThatLeftIt() throws IOException {
+    front.start();
+    store.feed(exchange(2, "").addLeases(address("2001:db8:a:0:8000::2", 3_600, 7_200)));
+    store.at(NOW + 10).link("a", List.of("2001:db8:a::/65"), List.of());
+
+    try (RawRequestor requestor = follow(lqQuery(4, LINK, "") + time(101, NOW + 5))) {
+      List<Message> told = until(requestor, CATCH_UP_COMPLETE);
+
+      assertThat(told).hasSize(2);
+      assertThat(told.get(0).client(5))
+          .containsExactly("20010db8000a00008000000000000002" + "00".repeat(8));
+    }
+  }
+
+  @Test
+  void withoutAQuorum_theReplyCarriesTheError() throws IOException {
+    front.barrier = () -> CompletableFuture.failedStage(new IllegalStateException("no leader"));
+    front.start();
+
+    try (RawRequestor requestor = front.connect()) {
+      List<Message> all = requestor.send(active(7, "")).readAll();
+
+      assertThat(all).hasSize(1);
+      assertThat(all.get(0).type()).isEqualTo(REPLY);
+      assertThat(all.get(0).status()).isEqualTo(11);
+      assertThat(all.get(0).statusText()).contains("no majority");
+    }
+  }
+
+  // Each client has several leases, so they exceed what may be pending for one requestor.
+  @ParameterizedTest(name = "level {0}")
+  @CsvSource({"3", "4"})
+  void requestor_thatPausesWhileItsClientsLeave_getsEveryLease(int level, @TempDir Path folder)
+      throws IOException {
+    front.start();
+    int clients = 10_000;
+    try (FedStore own =
+            FedStore.open(folder, level).link("a", List.of("2001:db8:a::/64"), List.of());
+        Front other = new Front(own)) {
+      other.active = front.active;
+      other.start();
+      feedAll(own, clients, RELAY, NOW);
+      own.at(NOW + 5).tick();
+      try (RawRequestor requestor = new RawRequestor(other.address(), 4_096)) {
+        requestor.send(active(7, lqQuery(3, ANY, option(53, RELAY))));
+        assertThat(requestor.read().status()).isZero();
+
+        feedAll(own, clients, OTHER_RELAY, NOW + 10);
+
+        Set<String> ended = new HashSet<>();
+        while (ended.size() < 5 * clients) {
+          Message told = requestor.read();
+          assertThat(told.status()).isZero();
+          assertThat(told.client(5)).allMatch(lease -> lease.endsWith("00".repeat(8)));
+          ended.addAll(told.client(5));
+        }
+      }
+    }
+  }
+
+  private static void feedAll(FedStore store, int clients, String relay, long time) {
+    for (int from = 1; from <= clients; from += 1_000) {
+      Exchange.Builder[] some = new Exchange.Builder[1_000];
+      for (int i = 0; i < some.length; i++) {
+        some[i] = told(from + i, relay).setCltt(time);
+        for (int lease = 1; lease <= 5; lease++) {
+          some[i].addLeases(address("2001:db8:a::%x:%d".formatted(from + i, lease), 3_600, 7_200));
+        }
+      }
+      store.at(time).feed(some);
     }
   }
 

@@ -1,10 +1,12 @@
 package bindery.query;
 
+import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
+import bindery.log.v1.DeleteLink;
 import bindery.log.v1.EndSync;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Group;
@@ -16,9 +18,11 @@ import bindery.log.v1.Link;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.PutLink;
+import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
 import bindery.log.v1.Step;
+import bindery.log.v1.Sweep;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -42,7 +46,7 @@ public final class FedStore implements AutoCloseable {
   /** Cluster time of every entry unless told otherwise: 2026-01-01, in seconds since 1970. */
   public static final long NOW = 1_767_225_600L;
 
-  private final BindingStore store;
+  private BindingStore store;
   private long index;
   private long session;
   private long syncSession;
@@ -88,14 +92,77 @@ public final class FedStore implements AutoCloseable {
 
   /** A cluster with the session of one feeder open. */
   public static FedStore open(Path folder) {
-    FedStore fed = neverFed(folder);
+    return neverFed(folder).openSession();
+  }
+
+  /** Returns the same for a cluster that was bootstrapped at that level. */
+  public static FedStore open(Path folder, int level) {
+    return neverFed(folder).level(level).openSession();
+  }
+
+  private FedStore openSession() {
     Result opened =
-        fed.apply(
+        apply(
             Command.newBuilder()
                 .setOpenSession(
                     OpenSession.newBuilder().setSource("kea").setFeeder("test").setEpoch(1)));
-    fed.session = opened.getOpen().getSession();
-    return fed;
+    session = opened.getOpen().getSession();
+    return this;
+  }
+
+  /** Closes the store and opens it again; the feeder's session continues. */
+  public void restart(Path folder) {
+    store.close();
+    store = withoutIdentity(folder).store;
+  }
+
+  /** Applies one entry of the feeder, whose items may be stale or rejected. */
+  public FedStore send(List<Item> items) {
+    Group.Builder group =
+        Group.newBuilder()
+            .setSource("kea")
+            .setFeeder("test")
+            .setSession(session)
+            .setFirstSequence(sequence + 1)
+            .addAllItems(items);
+    apply(Command.newBuilder().setApply(Apply.newBuilder().addGroups(group)));
+    sequence += items.size();
+    return this;
+  }
+
+  /** Removes the feeder's source, and opens a session of a new source with the same name. */
+  public FedStore removeSource() {
+    apply(Command.newBuilder().setRemoveSource(RemoveSource.newBuilder().setSource("kea")));
+    sequence = 0;
+    return finishJobs().openSession();
+  }
+
+  /** Deletes a link. */
+  public FedStore deleteLink(String name) {
+    apply(Command.newBuilder().setDeleteLink(DeleteLink.newBuilder().setName(name)));
+    return this;
+  }
+
+  /**
+   * Runs all jobs to their end, accepts a sweep that is on hold, and takes one step of the purge.
+   */
+  public FedStore finishJobs() {
+    for (int steps = 0; steps < 1_000; steps++) {
+      List<Job> jobs;
+      try (StoreView view = store.view()) {
+        jobs = view.jobs();
+      }
+      if (jobs.isEmpty()) {
+        apply(Command.newBuilder().setStep(Step.getDefaultInstance()));
+        return this;
+      }
+      if (jobs.get(0).getSweep().getPhase() == Sweep.Phase.HELD) {
+        apply(Command.newBuilder().setAcceptSweep(AcceptSweep.newBuilder().setSource("kea")));
+      } else {
+        step();
+      }
+    }
+    throw new IllegalStateException("a job does not end");
   }
 
   /** Moves cluster time on. */

@@ -50,7 +50,8 @@ public final class RowSeeds {
         List.of(new HoldingSource(2, 1)),
         Bytes.EMPTY,
         0,
-        "cpe");
+        "cpe",
+        end == Long.MAX_VALUE ? 500 : 1_000);
   }
 
   private static byte[] seed(int kind, byte[] row) {

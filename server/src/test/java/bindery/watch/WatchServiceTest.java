@@ -192,7 +192,7 @@ final class WatchServiceTest {
 
     assertThatThrownBy(() -> told.forEachRemaining(response -> {}))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessageContaining("UNAVAILABLE: this node hears no majority");
+        .hasMessageContaining("UNAVAILABLE: this node applies no changes");
   }
 
   @Test

@@ -3,6 +3,9 @@ package bindery.store;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +30,23 @@ final class AddressSearch {
 
   /** The binding that holds the address in the global space; null if none does. */
   @Nullable BindingKey holder(Ipv6Address address) {
-    BindingKey found = holder(LeaseKey.ofAddress(address));
-    return found != null ? found : holderOfPrefix(address);
+    return leasesAround(address)
+        .map(this::holder)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
-  private @Nullable BindingKey holderOfPrefix(Ipv6Address address) {
-    for (int length : rows.generation().bounds().prefixLengths()) {
-      LeaseKey prefix = LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length));
-      BindingKey found = holder(prefix);
-      if (found != null) {
-        return found;
-      }
-    }
-    return null;
+  /** Returns every binding with a lease that contains the address, longest match first. */
+  List<BindingKey> holders(Ipv6Address address) {
+    return leasesAround(address).map(this::holder).filter(Objects::nonNull).distinct().toList();
+  }
+
+  private Stream<LeaseKey> leasesAround(Ipv6Address address) {
+    return Stream.concat(
+        Stream.of(LeaseKey.ofAddress(address)),
+        rows.generation().bounds().prefixLengths().stream()
+            .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length))));
   }
 
   // The owner, if there is one and the lease has not ended.

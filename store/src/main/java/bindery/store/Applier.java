@@ -58,6 +58,8 @@ final class Applier {
     ClusterTime time = new ClusterTime(Math.max(before, command.getProposedAtMillis()));
     Result.Builder result =
         Result.newBuilder().setRevision(at.index()).setClusterTimeMillis(time.unixMillis());
+    HistoryCoverage.closeGap(rows, batch, time);
+    rows.generation().historyBuffer().start(() -> HistoryCoverage.firstWholeSecond(rows, time));
     switch (command.getKindCase()) {
       case OPEN_SESSION -> open(rows, batch, at, command, time, result);
       case APPLY ->
@@ -83,9 +85,9 @@ final class Applier {
 
   // Items that were applied before the node ended in the entry stay.
   private static void skip(RowReader rows, RowBatch batch, AppliedIndex at, Result.Builder result) {
-    List<Long> skipped = new ArrayList<>(MetaRow.readSkipped(rows));
+    List<Long> skipped = new ArrayList<>(MetaRow.readNumbers(rows, MetaKey.SKIPPED));
     skipped.add(at.index());
-    batch.put(Family.META, MetaKey.SKIPPED.octets(), MetaRow.skipped(skipped));
+    batch.put(Family.META, MetaKey.SKIPPED.octets(), MetaRow.numbers(skipped));
     batch.delete(Family.META, MetaKey.PART.octets());
     result.setRefusal(
         Refusal.newBuilder()
@@ -129,8 +131,8 @@ final class Applier {
       Command command,
       ClusterTime time,
       Result.Builder result) {
-    LinkChanges changes =
-        new LinkChanges(rows, rows.generation().topologies().of(rows), room(rows));
+    Topology before = rows.generation().topologies().of(rows);
+    LinkChanges changes = new LinkChanges(rows, before, room(rows));
     LinkChanges.Change change =
         command.hasPutLink()
             ? changes.put(command.getPutLink(), batch)
@@ -146,11 +148,16 @@ final class Applier {
     if (change.link() != null) {
       told.setLink(change.link());
     }
-    if (change.link() != null && change.after() != null && !change.affected().isEmpty()) {
+    if (change.link() != null && change.after() != null) {
+      int id = change.link().getId();
       JobEntry entry = new JobEntry(rows, change.after(), limits, room(rows), time);
-      StepResult step = entry.rehome(change.affected(), Set.of(change.link().getId()));
+      Link after = command.hasPutLink() ? change.link() : null;
+      before.byId(id).ifPresent(former -> entry.history().linkChanged(former, after));
+      if (!change.affected().isEmpty()) {
+        StepResult step = entry.rehome(change.affected(), Set.of(id));
+        told.setBindingsMoved(step.getChanged()).setJob(step.getDone() ? 0 : entry.begun());
+      }
       entry.writeTo(batch);
-      told.setBindingsMoved(step.getChanged()).setJob(step.getDone() ? 0 : entry.begun());
     }
     result.setLink(told);
   }
@@ -215,6 +222,10 @@ final class Applier {
       if (held < EntryLimits.LEVEL && request.getLevel() >= EntryLimits.LEVEL) {
         decideLinksAnew(rows, batch, time);
       }
+      if (held < Schema.LEVEL_OF_HISTORY && request.getLevel() >= Schema.LEVEL_OF_HISTORY) {
+        HistoryCoverage.advance(rows, batch, HistoryCoverage.firstWholeSecond(rows, time));
+        forgetIdsOfRemovedSources(rows, batch);
+      }
       batch.put(
           Family.META, MetaKey.LEVEL.octets(), MetaRow.number(Math.max(held, request.getLevel())));
     }
@@ -228,6 +239,15 @@ final class Applier {
           Family.META,
           MetaKey.SETTINGS.octets(),
           MetaRow.message(held.toBuilder().mergeFrom(request.getSettings()).build()));
+    }
+  }
+
+  // Earlier levels kept the marks when a source was removed.
+  private static void forgetIdsOfRemovedSources(RowReader rows, RowBatch batch) {
+    if (Sessions.all(rows).size() < MetaRow.readNumber(rows, MetaKey.SOURCE_ID)) {
+      CarriedIds carried = new CarriedIds(rows);
+      carried.forgetUnused(binding -> false);
+      carried.writeTo(batch);
     }
   }
 

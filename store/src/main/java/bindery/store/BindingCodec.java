@@ -25,8 +25,9 @@ import java.util.List;
  *               count(varint) *( size(varint) remote-ID )
  *               *lease                                 ; as many as in the stream part, in its order
  * lease       = flags(1)                               ; 01: the hint is that of the lease before
+ *                                                      ; 02: since differs from clt (level 4)
  *               iaid(4) granted(signed) clt(signed)    ; each what the binding's CLT is ahead of it
- *               [ hint ]
+ *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)
  *               count(varint) *( source(varint) generation(varint) )
  *               pool-id(varint) size(varint) hostname
@@ -42,6 +43,7 @@ import java.util.List;
  */
 final class BindingCodec {
   private static final int SAME_HINT = 0x01;
+  private static final int HAS_SINCE = 0x02;
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
@@ -95,10 +97,14 @@ final class BindingCodec {
 
   private static void writeLease(long cltt, LeaseRecord lease, LinkHint before, RowEncoder out) {
     boolean sameHint = lease.hint().equals(before);
-    out.u8(sameHint ? SAME_HINT : 0)
+    boolean hasSince = lease.since() != lease.cltt();
+    out.u8((sameHint ? SAME_HINT : 0) | (hasSince ? HAS_SINCE : 0))
         .u32(lease.iaid())
         .zigzag(cltt - lease.granted())
         .zigzag(cltt - lease.cltt());
+    if (hasSince) {
+      out.zigzag(cltt - lease.since());
+    }
     if (!sameHint) {
       writeHint(lease.hint(), out);
     }
@@ -201,6 +207,7 @@ final class BindingCodec {
       int iaid = in.i32();
       times.granted = binding.cltt() - in.zigzag();
       times.cltt = binding.cltt() - in.zigzag();
+      times.since = (flags & HAS_SINCE) == 0 ? times.cltt : binding.cltt() - in.zigzag();
       if ((flags & SAME_HINT) == 0) {
         hint = readHint(in);
       }

@@ -141,6 +141,11 @@ final class BindingRecord {
     return remoteIds;
   }
 
+  /** Returns true if the binding has exactly these relay-IDs and remote-IDs. */
+  boolean hasIds(SortedSet<Duid> relays, SortedSet<RemoteId> remotes) {
+    return relayIds.equals(relays) && remoteIds.equals(remotes);
+  }
+
   /** The leases, as they are; changed by {@link #put} and {@link #remove}. */
   SortedMap<LeaseKey, LeaseRecord> leases() {
     return leasesToRead;

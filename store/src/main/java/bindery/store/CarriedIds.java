@@ -1,38 +1,78 @@
 package bindery.store;
 
+import java.util.function.Function;
+import java.util.function.Predicate;
+
 /**
- * The kinds of id that any binding ever carried, relay-IDs or remote-IDs: while none did, queries
- * by them are of a type that this server does not support. Written once each.
+ * Tracks whether any source supplies relay-IDs and remote-IDs. While none does, a query by such an
+ * ID is refused: an empty answer would make the relay withdraw its routes.
+ *
+ * <p>A kind of ID is set by the first binding that carries it. It is reset only after a source was
+ * removed, and only if no binding carries it then.
  */
 final class CarriedIds {
-  private boolean relay;
-  private boolean remote;
-  private boolean relayKnown;
-  private boolean remoteKnown;
+  private final RowReader rows;
+  private final Kind relay;
+  private final Kind remote;
 
-  /** What the rows say already. */
+  private static final class Kind {
+    final MetaKey key;
+    boolean isStored;
+    boolean isCarried;
+
+    Kind(RowReader rows, MetaKey key) {
+      this.key = key;
+      isStored = rows.get(key) != null;
+      isCarried = isStored;
+    }
+
+    void writeTo(RowBatch batch) {
+      if (isCarried && !isStored) {
+        batch.put(Family.META, key.octets(), MetaRow.mark());
+      } else if (!isCarried && isStored) {
+        batch.delete(Family.META, key.octets());
+      }
+      isStored = isCarried;
+    }
+  }
+
   CarriedIds(RowReader rows) {
-    relayKnown = rows.get(MetaKey.CARRIED_RELAY_ID) != null;
-    remoteKnown = rows.get(MetaKey.CARRIED_REMOTE_ID) != null;
-    relay = relayKnown;
-    remote = remoteKnown;
+    this.rows = rows;
+    relay = new Kind(rows, MetaKey.CARRIED_RELAY_ID);
+    remote = new Kind(rows, MetaKey.CARRIED_REMOTE_ID);
   }
 
-  /** Takes note of a binding that is written. */
+  /** Notes a binding that is written. */
   void note(BindingRecord binding) {
-    relay |= !binding.relayIds().isEmpty();
-    remote |= !binding.remoteIds().isEmpty();
+    relay.isCarried |= !binding.relayIds().isEmpty();
+    remote.isCarried |= !binding.remoteIds().isEmpty();
   }
 
-  /** Puts what became true. */
+  /**
+   * Resets each kind of ID that no stored binding carries.
+   *
+   * @param isDeleted tests whether the current batch deletes a stored binding
+   */
+  void forgetUnused(Predicate<BindingKey> isDeleted) {
+    relay.isCarried = isIndexed(Family.RELAY, key -> Keys.parseRelay(key).binding(), isDeleted);
+    remote.isCarried = isIndexed(Family.REMOTE, key -> Keys.parseRemote(key).binding(), isDeleted);
+  }
+
+  private boolean isIndexed(
+      Family index, Function<byte[], BindingKey> parse, Predicate<BindingKey> isDeleted) {
+    try (RowRange range = rows.all(index)) {
+      while (range.next()) {
+        if (!isDeleted.test(parse.apply(range.key()))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Adds what changed to the batch. */
   void writeTo(RowBatch batch) {
-    if (relay && !relayKnown) {
-      batch.put(Family.META, MetaKey.CARRIED_RELAY_ID.octets(), MetaRow.mark());
-      relayKnown = true;
-    }
-    if (remote && !remoteKnown) {
-      batch.put(Family.META, MetaKey.CARRIED_REMOTE_ID.octets(), MetaRow.mark());
-      remoteKnown = true;
-    }
+    relay.writeTo(batch);
+    remote.writeTo(batch);
   }
 }

@@ -10,6 +10,9 @@ public interface ChangeSource {
    */
   Duration STANDSTILL_MAX = Duration.ofSeconds(15);
 
+  /** The reason that ends a subscription after {@link #STANDSTILL_MAX}. */
+  String STANDSTILL_REASON = "this node applies no changes: it reaches no majority, or is stalled";
+
   /** Has a listener told of each entry that is applied after the call. */
   void follow(ChangeListener listener);
 

@@ -14,14 +14,15 @@ import java.util.List;
 /**
  * SHA-256 over what rows say, not over how they say it: rows of two formats with the same content
  * hash alike. Bindings in key order, then tombstones in key order, links by id, sources by name,
- * and what the whole cluster goes by. When a binding is armed for the purge is no content, nor is
- * the instant that the log has reached.
+ * history by time, and what the whole cluster goes by. When a binding is armed for the purge is no
+ * content, nor is the instant that the log has reached.
  */
 final class ContentHash {
   private static final int BINDING = 'B';
   private static final int LINK = 'L';
   private static final int SOURCE = 'S';
   private static final int TOMBSTONE = 'T';
+  private static final int HISTORY = 'H';
   private static final int CLUSTER = 'C';
 
   private final MessageDigest digest;
@@ -86,6 +87,12 @@ final class ContentHash {
     take();
   }
 
+  /** Adds the next history record. */
+  void addHistory(byte[] key, byte[] row) {
+    out.u8(HISTORY).bytes(key).counted(row);
+    take();
+  }
+
   /**
    * Takes in what the whole cluster goes by: its level, its settings, the jobs not done, and the
    * entries that were passed over.
@@ -98,7 +105,10 @@ final class ContentHash {
     for (Job job : jobs) {
       out.counted(job.toByteArray());
     }
-    MetaRow.readSkipped(rows).forEach(out::u64); // none at almost every cluster: no octet then
+    // Absent rows add no bytes, so that programs of earlier levels compute the same hash.
+    for (MetaKey key : List.of(MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS)) {
+      MetaRow.readNumbers(rows, key).forEach(out::u64);
+    }
     take();
   }
 

@@ -14,7 +14,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.HistogramType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.RocksDB;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
 import org.rocksdb.TickerType;
@@ -66,7 +65,6 @@ final class EngineOptions implements AutoCloseable {
             .setInfoLogLevel(InfoLogLevel.INFO_LEVEL)
             .setMaxLogFileSize(8 << 20)
             .setKeepLogFileNum(4);
-    add(RocksDB.DEFAULT_COLUMN_FAMILY, false, cache, options);
     for (Family family : Family.values()) {
       add(family.labelOctets(), family.isPointRead(), cache, options);
     }
@@ -133,7 +131,7 @@ final class EngineOptions implements AutoCloseable {
     return counts.getTickerCount(what);
   }
 
-  /** The engine's own unused family first, then ours as {@link Family} lists them. */
+  /** Returns the column families in the order of {@link Family}. */
   List<ColumnFamilyDescriptor> families() {
     return families;
   }

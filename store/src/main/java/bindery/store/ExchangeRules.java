@@ -102,7 +102,8 @@ final class ExchangeRules {
       BindingRecord binding = overlay.binding(new BindingKey(link.getAsInt(), client));
       if (!binding.leases().isEmpty() && freshness.beats(binding.cltt())) {
         room.check(told, binding);
-        takeOwn(binding, told);
+        takeOwn(binding, told, new ExchangePeriods(overlay, told.cltt(), now));
+        overlay.history().finishChange();
         return null;
       }
     }
@@ -206,6 +207,7 @@ final class ExchangeRules {
       ExchangeRoom room) {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> spoken = new LinkedHashSet<>();
+    ExchangePeriods periods = new ExchangePeriods(overlay, told.cltt(), now);
     for (int i = 0; i < steps.size(); i++) {
       LeaseStep step = steps.get(i);
       if (!step.applies) {
@@ -214,9 +216,9 @@ final class ExchangeRules {
         continue;
       }
       switch (step.told.operation()) {
-        case PUT -> spoken.add(put(told, step, teller, hint));
+        case PUT -> spoken.add(put(told, step, teller, hint, periods));
         case END -> {
-          end(told, step, teller);
+          end(told, step, teller, periods);
           addSpoken(spoken, told, step);
         }
         case SEEN -> {
@@ -229,7 +231,7 @@ final class ExchangeRules {
     for (BindingRecord binding : spoken) {
       if (freshness.beats(binding.cltt())) {
         if (room.isForOwn(told, binding)) {
-          takeOwn(binding, told);
+          takeOwn(binding, told, periods);
         } else { // leases ended, and are not to stay for want of room
           binding.setCltt(told.cltt());
           overlay.changed(binding);
@@ -242,6 +244,7 @@ final class ExchangeRules {
         step.holder.forget();
       }
     }
+    overlay.history().finishChange();
     return stale.getStaleLeasesCount() == 0 ? null : stale;
   }
 
@@ -251,7 +254,8 @@ final class ExchangeRules {
     }
   }
 
-  private BindingRecord put(ToldExchange told, LeaseStep step, Teller teller, LinkHint hint) {
+  private BindingRecord put(
+      ToldExchange told, LeaseStep step, Teller teller, LinkHint hint, ExchangePeriods periods) {
     ToldLease lease = step.told;
     BindingRecord target = step.target(told, overlay);
     LinkHint kept = hint;
@@ -262,10 +266,6 @@ final class ExchangeRules {
       if (holder.client().equals(target.client())) {
         holders = marked(step.held.holders(), teller);
       }
-      if (!holder.key().equals(target.key())) {
-        overlay.remove(holder, lease.key());
-        holder.setLastChange(now);
-      }
     }
     boolean isNew = !target.leases().containsKey(lease.key());
     // A source whose clock is ahead grants from now, not for longer than it said.
@@ -274,19 +274,45 @@ final class ExchangeRules {
     times.preferredEnd = DhcpTime.end(from, lease.preferred());
     times.validEnd = DhcpTime.end(from, lease.valid());
     times.cltt = told.cltt();
-    overlay.put(target, LeaseRecord.told(lease, times, kept, teller, holders), isNew);
+    times.since = told.cltt();
+    LeaseRecord granted = LeaseRecord.told(lease, times, kept, teller, holders);
+    if (!isNew && isRepeated(step.held, granted)) {
+      mark(step, told.client(), teller);
+      return target;
+    }
+    granted = periods.put(step, target.key(), granted);
+    if (holder != null && !holder.key().equals(target.key())) {
+      overlay.remove(holder, lease.key());
+      holder.setLastChange(now);
+    }
+    overlay.put(target, granted, isNew);
     target.setLastChange(now);
     if (step.startsBinding) {
-      takeOwn(target, told);
+      takeOwn(target, told, periods);
     }
     return target;
   }
 
-  private void end(ToldExchange told, LeaseStep step, Teller teller) {
+  // dhcpd repeats every lease when it rewrites its file. Subscribers must not get them all again.
+  private boolean isRepeated(@Nullable LeaseRecord held, LeaseRecord granted) {
+    return overlay.history().isStored() && held != null && held.hasSameContent(granted);
+  }
+
+  private boolean isRepeated(BindingRecord binding, ToldExchange told) {
+    return overlay.history().isStored()
+        && binding.cltt() == told.cltt()
+        && binding.relayData().equals(told.relayData())
+        && binding.options().equals(told.options())
+        && (told.hardwareAddress().isEmpty()
+            || binding.hardwareAddress().equals(told.hardwareAddress()));
+  }
+
+  private void end(ToldExchange told, LeaseStep step, Teller teller, ExchangePeriods periods) {
     LeaseKey key = step.told.key();
     Duid client = told.client();
     FormerBinding former = step.ended == null ? FormerBinding.NONE : step.ended.former();
-    if (step.holder != null) {
+    if (step.holder != null && step.held != null) {
+      periods.end(step.holder, step.held, step.told);
       client = step.holder.client();
       former = FormerBinding.of(step.holder);
       overlay.remove(step.holder, key);
@@ -335,7 +361,12 @@ final class ExchangeRules {
    * relay-IDs and remote-IDs; a direct one drops relay data and leaves the ids, which are those of
    * the most recent Relay-Forward (RFC 5460 5.3.3).
    */
-  private void takeOwn(BindingRecord binding, ToldExchange told) {
+  private void takeOwn(BindingRecord binding, ToldExchange told, ExchangePeriods periods) {
+    if (told.relayed() && !binding.hasIds(told.relayIds(), told.remoteIds())) {
+      periods.move(binding);
+    } else if (isRepeated(binding, told)) {
+      return;
+    }
     binding.setCltt(told.cltt());
     binding.setRelayData(told.relayData());
     binding.setOptions(told.options());

@@ -24,7 +24,9 @@ enum Family {
   /** Sources and their feeders. */
   SOURCE("source", true),
   /** What there is one of. */
-  META("meta", true);
+  META("meta", true),
+  /** Ended lease periods and former links by time, and an index by lease. */
+  HISTORY("history", false);
 
   private final String label;
   private final boolean pointRead;
@@ -34,14 +36,17 @@ enum Family {
     this.pointRead = pointRead;
   }
 
-  /** The name of the column family on disk. */
+  /** Returns the name in messages and metrics. */
   String label() {
     return label;
   }
 
-  /** The name on disk as octets. */
+  /**
+   * Returns the name on disk. History uses RocksDB's default family, which every store already has:
+   * an older program cannot open a store with a new family, and that would prevent a rollback.
+   */
   byte[] labelOctets() {
-    return label.getBytes(StandardCharsets.US_ASCII);
+    return (this == HISTORY ? "default" : label).getBytes(StandardCharsets.US_ASCII);
   }
 
   /** Whether rows are got by their exact key, so that a Bloom filter pays. */

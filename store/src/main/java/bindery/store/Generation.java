@@ -29,7 +29,6 @@ final class Generation {
   private final Path folder;
   private final EngineOptions options;
   private final RocksDB db;
-  private final ColumnFamilyHandle defaultHandle;
   private final Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
   private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
   private final ReadOptions latest = new ReadOptions();
@@ -39,6 +38,7 @@ final class Generation {
   private final Observations observations = new Observations();
   private final RowBounds bounds = new RowBounds();
   private final ChangeNotes changes = new ChangeNotes();
+  private final HistoryBuffer historyBuffer = new HistoryBuffer();
   private volatile Runnable onClosed = () -> {};
 
   /**
@@ -57,8 +57,7 @@ final class Generation {
       closeOptions();
       throw failure("cannot open the store in " + folder, e);
     }
-    defaultHandle = opened.get(0);
-    int next = 1;
+    int next = 0;
     for (Family family : Family.values()) {
       handles.put(family, opened.get(next++));
     }
@@ -100,6 +99,11 @@ final class Generation {
   /** What the entry that is being applied to it changes. */
   ChangeNotes changes() {
     return changes;
+  }
+
+  /** Returns the history that is kept in memory until the level stores it. */
+  HistoryBuffer historyBuffer() {
+    return historyBuffer;
   }
 
   /** Where it has rows. */
@@ -166,7 +170,6 @@ final class Generation {
    */
   void flush() {
     List<ColumnFamilyHandle> all = new ArrayList<>(handles.values());
-    all.add(defaultHandle);
     try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true)) {
       db.flush(flushOptions, all);
     } catch (RocksDBException e) {
@@ -265,7 +268,6 @@ final class Generation {
   private void closeNative() {
     db.cancelAllBackgroundWork(true);
     handles.values().forEach(ColumnFamilyHandle::close);
-    defaultHandle.close();
     db.close();
     closeOptions();
   }

@@ -1,5 +1,6 @@
 package bindery.store;
 
+import bindery.log.v1.LeasePeriod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -48,6 +49,10 @@ final class HolderRemoval {
   }
 
   private int end(BindingRecord binding, LeaseRecord lease) {
+    LeasePeriod.Reason reason =
+        absentFrom == null ? LeasePeriod.Reason.SOURCE_REMOVED : LeasePeriod.Reason.SWEPT;
+    overlay.history().endPeriod(binding, lease, now, lease.cltt(), reason);
+    overlay.history().finishChange();
     overlay.remove(binding, lease.key());
     if (absentFrom != null) {
       overlay.bury(

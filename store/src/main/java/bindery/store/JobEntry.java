@@ -33,7 +33,7 @@ final class JobEntry {
   JobEntry(
       RowReader rows, Topology topology, JobLimits limits, EntryLimits room, ClusterTime time) {
     this.rows = rows;
-    overlay = new Overlay(rows, room);
+    overlay = new Overlay(rows, room, new HistoryWriter(rows, time));
     jobs = new JobRows(rows);
     List<Source> sources = Sessions.all(rows);
     steps =
@@ -52,6 +52,11 @@ final class JobEntry {
   /** The id of the job that was begun or accepted. */
   long begun() {
     return begun;
+  }
+
+  /** Returns the writer for the history of this entry. */
+  HistoryWriter history() {
+    return overlay.history();
   }
 
   /** Takes the step that is asked for. */
@@ -117,6 +122,9 @@ final class JobEntry {
   void writeTo(RowBatch batch) {
     CarriedIds carried = new CarriedIds(rows);
     overlay.writeTo(batch, carried);
+    if (steps.hasFinishedRemoval() && overlay.history().isStored()) {
+      carried.forgetUnused(key -> overlay.binding(key).leases().isEmpty());
+    }
     carried.writeTo(batch);
     jobs.writeTo(batch);
   }

@@ -27,6 +27,7 @@ final class JobSteps {
   private final JobLimits limits;
   private final EntryLimits room;
   private final long now;
+  private boolean hasFinishedRemoval;
 
   /**
    * For one entry.
@@ -76,6 +77,11 @@ final class JobSteps {
       case REMOVAL -> remove(job);
       case KIND_NOT_SET -> throw new StoreException("a job of no kind: " + job.getId());
     };
+  }
+
+  /** Returns true if a step of this entry completed the removal of a source. */
+  boolean hasFinishedRemoval() {
+    return hasFinishedRemoval;
   }
 
   private JobWalk overLeases(Job job, JobWalk.LeaseVisit visit) {
@@ -175,6 +181,7 @@ final class JobSteps {
     HolderRemoval holders =
         new HolderRemoval(overlay, holder -> holder.source() == removal.getSourceId(), null, now);
     JobWalk walk = overLeases(job, holders::of);
+    hasFinishedRemoval = walk.isEnd();
     return walk.isEnd() ? finish(job, walk) : goOn(job.toBuilder(), walk);
   }
 }

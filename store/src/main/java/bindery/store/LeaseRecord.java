@@ -26,6 +26,8 @@ import java.util.List;
  *     octets
  * @param poolId the server's pool, unsigned; 0 if not told
  * @param hostname at most 255 octets of UTF-8; empty if not told
+ * @param since the first known time at which this client held it at this place; equal to {@code
+ *     cltt} below {@link Schema#LEVEL_OF_HISTORY}
  */
 record LeaseRecord(
     LeaseKey key,
@@ -40,7 +42,8 @@ record LeaseRecord(
     List<HoldingSource> holders,
     Bytes options,
     long poolId,
-    String hostname) {
+    String hostname,
+    long since) {
   /** The most octets of {@code options}. */
   static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
 
@@ -92,7 +95,8 @@ record LeaseRecord(
         holders,
         options,
         poolId,
-        hostname);
+        hostname,
+        times.since);
   }
 
   /**
@@ -138,10 +142,27 @@ record LeaseRecord(
       out.u32(holder.source()).u64(holder.generation());
     }
     out.counted(options).u64(poolId).counted(hostname.getBytes(StandardCharsets.UTF_8));
+    if (since != cltt) {
+      out.u64(since);
+    }
   }
 
   /** The same with other holders. */
   LeaseRecord withHolders(List<HoldingSource> changed) {
+    return with(changed, sequence, since);
+  }
+
+  /** Returns the same lease with another start of its period. */
+  LeaseRecord withSince(long start) {
+    return start == since ? this : with(holders, sequence, start);
+  }
+
+  /** Returns true if the other lease differs at most in its holders, sequence and period. */
+  boolean hasSameContent(LeaseRecord other) {
+    return cltt == other.cltt && with(other.holders, other.sequence, other.since).equals(other);
+  }
+
+  private LeaseRecord with(List<HoldingSource> newHolders, long newSequence, long newSince) {
     return new LeaseRecord(
         key,
         iaid,
@@ -151,11 +172,12 @@ record LeaseRecord(
         cltt,
         hint,
         feeder,
-        sequence,
-        changed,
+        newSequence,
+        newHolders,
         options,
         poolId,
-        hostname);
+        hostname,
+        newSince);
   }
 
   /** The most octets that it takes in a binding's row. */

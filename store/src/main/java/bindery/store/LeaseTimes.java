@@ -18,4 +18,7 @@ final class LeaseTimes {
 
   /** The client's exchange that told of the lease last. */
   long cltt;
+
+  /** The start of the current period; see {@link LeaseRecord#since}. */
+  long since;
 }

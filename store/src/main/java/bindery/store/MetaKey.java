@@ -28,9 +28,15 @@ enum MetaKey {
   SOURCE_ID("source-id"),
   /** The last id given to a feeder. */
   FEEDER_ID("feeder-id"),
-  /** There if a binding ever carried a relay-ID. */
+  /** The serial of the last history record. */
+  HISTORY_SERIAL("history-serial"),
+  /** The time from which history is kept; see {@link HistoryCoverage}. */
+  HISTORY_FROM("history-from"),
+  /** The first and last second of each gap in the history. */
+  HISTORY_GAPS("history-gaps"),
+  /** Present if a binding carried a relay-ID; see {@link CarriedIds}. */
   CARRIED_RELAY_ID("carried-relay-id"),
-  /** There if a binding ever carried a remote-ID. */
+  /** Present if a binding carried a remote-ID. */
   CARRIED_REMOTE_ID("carried-remote-id");
 
   private final String label;

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Values of the families {@code meta}, {@code link} and {@code source}.
+ * Values of the families {@code meta}, {@code link}, {@code source} and {@code history}.
  *
  * <pre>
  * applied                           = format(1)=01 term(8) index(8)
@@ -22,9 +22,12 @@ import java.util.List;
  * level                             = format(1)=01 level(8)
  * links-changed                     = format(1)=01 index(8)
  * link-id, source-id, feeder-id     = format(1)=01 id(8)
+ * history-serial                    = format(1)=01 serial(8)
+ * history-from                      = format(1)=01 seconds-since-2000(8)
+ * history-gaps                      = format(1)=01 *( first(8) last(8) )
  * carried-relay-id, -remote-id      = format(1)=01
  * identity, settings, jobs           = format(1)=01 message    ; bindery.log.v1, protobuf
- * link, source                      = format(1)=01 message    ; bindery.log.v1, protobuf
+ * link, source, history             = format(1)=01 message    ; bindery.log.v1, protobuf
  * </pre>
  *
  * <p>{@code 01 0000000000000003 00000000000004d2}: applied up to index 1234 of term 3.
@@ -54,26 +57,26 @@ final class MetaRow {
     return row == null ? AppliedIndex.NONE : parseApplied(row);
   }
 
-  /** The value of {@link MetaKey#SKIPPED}. */
-  static byte[] skipped(List<Long> indexes) {
-    RowEncoder out = new RowEncoder(1 + 8 * indexes.size()).u8(FORMAT);
-    indexes.forEach(out::u64);
+  /** Encodes a row that holds a list of numbers. */
+  static byte[] numbers(List<Long> values) {
+    RowEncoder out = new RowEncoder(1 + 8 * values.size()).u8(FORMAT);
+    values.forEach(out::u64);
     return out.toArray();
   }
 
-  /** The entries that were passed over, ascending; empty if none were. */
-  static List<Long> readSkipped(RowReader rows) {
-    byte[] row = rows.get(MetaKey.SKIPPED);
+  /** Reads a row that {@link #numbers} encoded; empty if there is no such row. */
+  static List<Long> readNumbers(RowReader rows, MetaKey key) {
+    byte[] row = rows.get(key);
     if (row == null) {
       return List.of();
     }
-    RowDecoder in = new RowDecoder("meta row skipped", row);
+    RowDecoder in = new RowDecoder("meta row " + key.label(), row);
     in.format(FORMAT);
-    List<Long> indexes = new ArrayList<>();
+    List<Long> values = new ArrayList<>();
     while (in.remaining() > 0) {
-      indexes.add(in.i64());
+      values.add(in.i64());
     }
-    return indexes;
+    return values;
   }
 
   /** The value of {@link MetaKey#PART}. */

@@ -38,6 +38,7 @@ final class Overlay {
   private final Map<LeaseKey, OwnerRow> leasesSet = new TreeMap<>();
   private final Map<BindingKey, byte[]> bindingsAhead = new HashMap<>();
   private final ChangeNotes changes;
+  private final HistoryWriter history;
   private long bytes;
 
   /** A binding as it was and as it is. */
@@ -70,7 +71,8 @@ final class Overlay {
     }
   }
 
-  Overlay(RowReader rows, EntryLimits limits) {
+  Overlay(RowReader rows, EntryLimits limits, HistoryWriter history) {
+    this.history = history;
     this.rows = rows;
     this.limits = limits;
     changes = rows.generation().changes();
@@ -83,7 +85,12 @@ final class Overlay {
 
   /** Whether it holds as much as may be written at once. */
   boolean isFull() {
-    return bytes >= limits.partBytes();
+    return bytes + history.bytes() >= limits.partBytes();
+  }
+
+  /** Returns the writer for the history of these changes. */
+  HistoryWriter history() {
+    return history;
   }
 
   /** Whether a binding may get a lease of another, and that one's own. */
@@ -262,7 +269,7 @@ final class Overlay {
   void writeTo(RowBatch batch, CarriedIds carried) {
     long level = MetaRow.readNumber(rows, MetaKey.LEVEL);
     for (Map.Entry<LeaseKey, OwnerRow> lease : leasesSet.entrySet()) {
-      writeLease(batch, lease.getKey(), lease.getValue(), level >= Schema.LEVEL_OF_ENDS);
+      writeLease(batch, lease.getKey(), lease.getValue(), level == Schema.LEVEL_OF_ENDS);
     }
     int format = Schema.rowFormat(level);
     List<Entry> changed =
@@ -273,6 +280,7 @@ final class Overlay {
     for (Entry entry : changed) {
       writeBinding(batch, entry, format, carried);
     }
+    history.writeTo(batch);
     // Whoever follows is told in the order of the updates.
     bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::note);
   }

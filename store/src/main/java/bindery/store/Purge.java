@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The removal of what ended longer ago than ends are kept for: leases that ran out, and tombstones.
- * What a silent source held is kept, since nobody told how it went on.
+ * The removal of what ended longer ago than ends are kept for: leases that ran out, tombstones and
+ * history records. What a silent source held is kept, since nobody told how it went on.
  *
  * <p>Goes by the rows of {@code expiry} that are due, some in each step: each is deleted, or comes
  * back for a later instant, so that a step needs no cursor. It begins where the rows do, see {@link
@@ -25,6 +25,8 @@ final class Purge {
   private final long cutoff;
   private final JobLimits limits;
   private final long now;
+  private int visited;
+  private int writes;
 
   /**
    * For one step.
@@ -60,7 +62,13 @@ final class Purge {
    * snapshot is read. After the next step it is right in any case.
    */
   static boolean isDue(RowReader rows, Settings settings, long now) {
-    return isDue(rows.generation().bounds().expiryStart(), cutoff(settings, now));
+    RowBounds bounds = rows.generation().bounds();
+    long cutoff = cutoff(settings, now);
+    return isDue(bounds.expiryStart(), cutoff) || isHistoryDue(bounds.historyStart(), cutoff);
+  }
+
+  private static boolean isHistoryDue(byte[] record, long cutoff) {
+    return RowBounds.isBefore(record, HistoryKeys.record(cutoff, 0));
   }
 
   private static boolean isDue(byte[] expiry, long cutoff) {
@@ -69,32 +77,59 @@ final class Purge {
 
   /** Takes one step. */
   StepResult step() {
+    boolean isDone = purgeExpired() && purgeHistory();
+    if (visited > 0) {
+      overlay.history().purgedBefore(cutoff);
+    }
+    return StepResult.newBuilder()
+        .setTaken(true)
+        .setVisited(visited)
+        .setChanged(visited)
+        .setDone(isDone)
+        .build();
+  }
+
+  private boolean isFull() {
+    return visited >= limits.reads() || writes >= limits.writes() || overlay.isFull();
+  }
+
+  /** Returns true if nothing more is due. */
+  private boolean purgeExpired() {
     RowBounds bounds = rows.generation().bounds();
-    int visited = 0;
-    int writes = 0;
     try (RowRange range = rows.range(Family.EXPIRY, bounds.expiryStart(), null)) {
       while (range.next()) {
         byte[] key = range.key();
         boolean isDue = isDue(key, cutoff);
-        if (!isDue || visited >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
+        if (!isDue || isFull()) {
           bounds.advanceExpiry(key);
-          return result(visited, !isDue);
+          return !isDue;
         }
         visited++;
         writes += visit(Keys.parseExpiry(key));
       }
     }
     bounds.emptyExpiry();
-    return result(visited, true);
+    return true;
   }
 
-  private static StepResult result(int visited, boolean done) {
-    return StepResult.newBuilder()
-        .setTaken(true)
-        .setVisited(visited)
-        .setChanged(visited)
-        .setDone(done)
-        .build();
+  /** Returns true if nothing more is due. */
+  private boolean purgeHistory() {
+    RowBounds bounds = rows.generation().bounds();
+    try (RowRange range =
+        rows.range(Family.HISTORY, bounds.historyStart(), HistoryKeys.recordsEnd())) {
+      while (range.next()) {
+        byte[] key = range.key();
+        boolean isDue = isHistoryDue(key, cutoff);
+        if (!isDue || isFull()) {
+          bounds.advanceHistory(key);
+          return !isDue;
+        }
+        visited++;
+        writes += overlay.history().purge(key, range.value());
+      }
+    }
+    bounds.advanceHistory(null);
+    return true;
   }
 
   private int visit(Keys.ExpiryKey expiry) {

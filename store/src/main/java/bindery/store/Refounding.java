@@ -67,6 +67,9 @@ public final class Refounding {
       batch.put(Family.SOURCE, Keys.source(source.getName()), MetaRow.message(incomplete));
     }
     batch.delete(Family.META, MetaKey.PART.octets()); // of an entry that the new log has not
+    if (MetaRow.readNumber(rows, MetaKey.LEVEL) >= Schema.LEVEL_OF_HISTORY) {
+      HistoryCoverage.openGap(rows, batch);
+    }
     generation.write(batch);
     generation.flush();
     return MetaRow.readApplied(rows);

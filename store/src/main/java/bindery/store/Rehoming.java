@@ -1,5 +1,6 @@
 package bindery.store;
 
+import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Rehome;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
@@ -103,6 +104,7 @@ final class Rehoming {
     for (Map.Entry<LeaseKey, Integer> move : leaving.entrySet()) {
       cost += move(from, move.getKey(), move.getValue());
     }
+    overlay.history().finishChange();
     return cost;
   }
 
@@ -116,6 +118,12 @@ final class Rehoming {
     return stays ? from.link() : LinkDecider.NO_LINK;
   }
 
+  /** Ends the lease's period in the binding, and returns the lease with a new period. */
+  private LeaseRecord restart(BindingRecord binding, LeaseRecord lease) {
+    overlay.history().endPeriod(binding, lease, now, lease.cltt(), LeasePeriod.Reason.REHOMED);
+    return overlay.history().startPeriod(lease, now);
+  }
+
   private int move(BindingRecord from, LeaseKey key, int link) {
     LeaseRecord lease = from.leases().get(key);
     BindingRecord to = overlay.binding(new BindingKey(link, from.client()));
@@ -126,12 +134,16 @@ final class Rehoming {
     }
     int cost = 1;
     if (to.leases().isEmpty() || from.cltt() > to.cltt()) {
+      if (!to.hasIds(from.relayIds(), from.remoteIds())) {
+        List.copyOf(to.leases().values())
+            .forEach(held -> overlay.put(to, restart(to, held), false));
+      }
       to.takeOwn(from);
       cost += Overlay.rowsOf(to);
     }
     to.setLastChange(now);
     from.setLastChange(now);
-    overlay.put(to, lease, true);
+    overlay.put(to, restart(from, lease), true);
     overlay.remove(from, key);
     if (from.leases().isEmpty()) {
       cost += Overlay.rowsOf(from);

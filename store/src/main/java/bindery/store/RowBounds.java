@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where an open store has rows, so that nobody walks over deleted ones to find that out: an
@@ -16,9 +17,11 @@ import java.util.stream.Stream;
 final class RowBounds {
   // Behind every key: what ends at that instant never ends, and has no row.
   private static final byte[] NO_EXPIRY = Keys.expiryFrom(Long.MAX_VALUE);
+  private static final byte[] NO_HISTORY = HistoryKeys.record(Long.MAX_VALUE, 0);
   private static final int PREFIX_LENGTH_MAX = 128;
 
   private volatile byte[] expiryStart = new byte[0];
+  private volatile byte[] historyStart = HistoryKeys.record(0, 0);
   private volatile List<Integer> prefixLengths =
       longestFirst(IntStream.rangeClosed(1, PREFIX_LENGTH_MAX).boxed());
 
@@ -30,6 +33,9 @@ final class RowBounds {
   void find(RowReader rows) {
     try (RowRange range = rows.all(Family.EXPIRY)) {
       expiryStart = range.next() ? range.key() : NO_EXPIRY;
+    }
+    try (RowRange range = rows.range(Family.HISTORY, historyStart, HistoryKeys.recordsEnd())) {
+      historyStart = range.next() ? range.key() : NO_HISTORY;
     }
     prefixLengths =
         longestFirst(
@@ -48,6 +54,8 @@ final class RowBounds {
   void put(Family family, byte[] key) {
     if (family == Family.EXPIRY && isBefore(key, expiryStart)) {
       expiryStart = key;
+    } else if (family == Family.HISTORY && isBefore(key, historyStart)) {
+      historyStart = key;
     } else if (family == Family.LEASE) {
       int length = Keys.prefixLength(key);
       if (length != 0 && !prefixLengths.contains(length)) {
@@ -69,6 +77,16 @@ final class RowBounds {
   /** Notes that all rows of {@code expiry} are gone with what is written next. */
   void emptyExpiry() {
     expiryStart = NO_EXPIRY;
+  }
+
+  /** Returns the key of the oldest history record, or a key before it. Do not modify it. */
+  byte[] historyStart() {
+    return historyStart;
+  }
+
+  /** Notes that the next write deletes all history records before that key; null for all. */
+  void advanceHistory(byte @Nullable [] first) {
+    historyStart = first == null ? NO_HISTORY : first;
   }
 
   /** The lengths of all delegated prefixes in {@code lease}, the longest first. */

@@ -19,6 +19,8 @@ package bindery.store;
  * link    = link(4)                                                => {@link MetaRow}
  * source  = name                                                   => {@link MetaRow}
  * meta    = name                                                   => {@link MetaRow}
+ * history = 01 instant(8) serial(8)                                => {@link MetaRow}
+ *         / 02 space(2) kind(1) length(1) prefix(16) instant(8) serial(8)
  *
  * link    = id of a link; 0 for none known. Never used again
  * client  = DUID, 3..130 octets; so is relay-ID
@@ -27,6 +29,7 @@ package bindery.store;
  * length  = prefix length, 1..128; 80 (128) for an address
  * prefix  = address octets, no bit set beyond the length
  * instant = seconds since 2000, not negative
+ * serial  = number of a history record, counted from 1
  * name    = UTF-8 for a source, ASCII in meta
  * </pre>
  *
@@ -52,6 +55,10 @@ package bindery.store;
  * each tombstone has exactly one, at its end (at 0 if that lies before 2000). The purge adds the
  * time for which ends are kept, so that a change of that setting moves no row.
  *
+ * <p>A {@code history} record is keyed by the cluster time of the change that wrote it. Each of its
+ * leases has an index row of the second form. A lease that expires and stays in its binding has no
+ * record until a later change replaces it.
+ *
  * <p>Which formats are written follows from the level that the cluster has, never from the program:
  * two replicas that run two programs write the same octets. A program of a higher level raises
  * {@link #LEVEL_SUPPORTED}, writes its new format from that level on, and still reads all before: a
@@ -60,10 +67,16 @@ package bindery.store;
  */
 final class Schema {
   /** The highest level whose rules and formats this program knows. */
-  static final int LEVEL_SUPPORTED = 3;
+  static final int LEVEL_SUPPORTED = 4;
 
-  /** From this level on what is left of an ended lease says which binding held it. */
+  /** The only level at which a tombstone names its former binding. History replaced that. */
   static final int LEVEL_OF_ENDS = 3;
+
+  /**
+   * The first level that stores history. From this level on, an identical update is no change, and
+   * removing a source resets {@link CarriedIds}.
+   */
+  static final int LEVEL_OF_HISTORY = 4;
 
   /** The newest format of rows in {@code binding} and {@code relay} that this program reads. */
   static final int ROW_FORMAT_NEWEST = 1;

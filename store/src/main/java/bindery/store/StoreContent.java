@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * What a store holds at one revision, as counts and one hash. The hash is over decoded content:
- * bindings, tombstones, links, sources, level, settings and jobs. Two nodes that hold the same have
- * the same hash, whatever the formats of their rows; it tells nothing of indexes, which {@link
- * StoreVerifier} compares with the bindings.
+ * bindings, tombstones, links, sources, history, level, settings and jobs. Two nodes that hold the
+ * same have the same hash, whatever the formats of their rows; it tells nothing of indexes, which
+ * {@link StoreVerifier} compares with the bindings.
  *
  * @param revision the Raft index that it is of
  * @param leases in all bindings; those that ended and are not yet forgotten are not among them
@@ -87,12 +87,21 @@ public record StoreContent(
           hash.add(source);
         }
       }
+      try (RangeScan scan = scan(Family.HISTORY, HistoryKeys.RECORDS)) {
+        while (next(scan)) {
+          hash.addHistory(key(scan), row(scan));
+        }
+      }
       hash.addCluster(pinned.reader());
       return new StoreContent(revision, bindings, leases, links, sources, hash.finish());
     }
 
     private RangeScan scan(Family family) {
-      return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(KeyRange.ALL));
+      return scan(family, KeyRange.ALL);
+    }
+
+    private RangeScan scan(Family family, KeyRange range) {
+      return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(range));
     }
 
     private boolean next(RangeScan scan) {

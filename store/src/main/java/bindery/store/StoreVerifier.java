@@ -77,6 +77,7 @@ public final class StoreVerifier {
               verifier.armedRows);
       verifier.readLinks();
       verifier.readSources();
+      HistoryVerifier.verify(pinned, verifier.faults, verifier.hash);
       verifier.hash.addCluster(verifier.rows);
       return new Report(
           view.revision(),

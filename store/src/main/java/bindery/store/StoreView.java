@@ -6,6 +6,7 @@ import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ public final class StoreView implements AutoCloseable {
 
   /** The entries of the log that were passed over by an operator's word, ascending. */
   public synchronized List<Long> skipped() {
-    return MetaRow.readSkipped(open());
+    return MetaRow.readNumbers(open(), MetaKey.SKIPPED);
   }
 
   private synchronized @Nullable Identity identity() {
@@ -148,12 +149,12 @@ public final class StoreView implements AutoCloseable {
     return Purge.isDue(open(), settings(), time.second());
   }
 
-  /** Whether any binding ever carried a relay-ID. */
+  /** Returns true if a source supplies relay-IDs; see {@link CarriedIds}. */
   public synchronized boolean hasCarriedRelayIds() {
     return open().get(MetaKey.CARRIED_RELAY_ID) != null;
   }
 
-  /** Whether any binding ever carried a remote-ID. */
+  /** Returns true if a source supplies remote-IDs. */
   public synchronized boolean hasCarriedRemoteIds() {
     return open().get(MetaKey.CARRIED_REMOTE_ID) != null;
   }
@@ -240,13 +241,23 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Walks over the leases that were ended at or after an instant.
-   *
-   * @param from seconds since 2000
+   * Returns the bindings that have the address or a delegated prefix around it, live or expired.
+   * The longest match is first.
    */
-  public synchronized EndedCursor endedSince(long from) {
+  public synchronized List<BindingKey> owners(Ipv6Address address) {
     open();
-    return EndedCursor.open(pinned, from);
+    return new AddressSearch(pinned, Long.MIN_VALUE).holders(address);
+  }
+
+  /**
+   * Opens the history from the given time on. The caller closes the cursor.
+   *
+   * @param since seconds since 2000, inclusive
+   * @return empty if changes since then may be missing from the history
+   */
+  public synchronized Optional<HistoryCursor> historySince(long since) {
+    open();
+    return HistoryCursor.open(pinned, since);
   }
 
   /** One more reference to the snapshot, to be released by the caller. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param end cluster time of the end, seconds since 2000: the purge counts from it
  * @param absentFrom the source, and the generation of its sync, that no longer told of it; null if
  *     the end itself was told
- * @param former the binding that held it; null in rows from before {@link Schema#LEVEL_OF_ENDS}
+ * @param former the binding that held it; null unless written at {@link Schema#LEVEL_OF_ENDS}
  */
 record Tombstone(
     @Nullable Duid client,

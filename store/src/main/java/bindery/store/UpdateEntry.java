@@ -58,7 +58,7 @@ final class UpdateEntry {
   }
 
   private Part begin() {
-    Overlay overlay = new Overlay(rows, limits);
+    Overlay overlay = new Overlay(rows, limits, new HistoryWriter(rows, time));
     long now = time.second();
     Rehoming rehoming =
         jobs.find(Job::hasRehome)

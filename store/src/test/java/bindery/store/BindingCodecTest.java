@@ -52,7 +52,8 @@ class BindingCodecTest {
             List.of(new HoldingSource(-1, -1)),
             Bytes.wrap(new byte[LeaseRecord.OPTIONS_MAX]),
             -1,
-            "\uffff".repeat(255));
+            "\uffff".repeat(255),
+            Long.MAX_VALUE / 4);
     BindingRecord binding = Samples.binding(-1, Samples.CLIENT, lease);
     int others = Samples.row(Samples.binding(-1, Samples.CLIENT)).length;
 
@@ -100,7 +101,8 @@ class BindingCodecTest {
             List.of(new HoldingSource(2, 1)),
             Bytes.EMPTY,
             0,
-            "");
+            "",
+            256);
     BindingRecord binding = Samples.binding(7, Samples.CLIENT, lease);
     binding.setCltt(256);
     binding.setLastChange(257);

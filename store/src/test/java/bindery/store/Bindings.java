@@ -109,7 +109,8 @@ final class Bindings {
                     held,
                     (Bytes) rest[0],
                     longs[3],
-                    ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x")));
+                    ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x"),
+                    longs[0] % 2 == 0 ? longs[1] : longs[0]));
   }
 
   static Arbitrary<BindingRecord> bindings() {

@@ -3,6 +3,10 @@ package bindery.store;
 import static bindery.store.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.BeginSync;
+import bindery.log.v1.EndSync;
+import bindery.log.v1.Item;
+import bindery.log.v1.ItemResult;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is told of each entry, and what is left of an ended lease from level 3 on. */
+/** Tests which changes the store reports to listeners. */
 final class ChangesTest implements ChangeListener {
   private static final LeaseKey FIRST = LeaseKey.ofAddress(Ipv6Address.parse("2001:db8:a::1"));
 
@@ -152,25 +156,44 @@ final class ChangesTest implements ChangeListener {
     }
   }
 
+  // dhcpd repeats every lease when it rewrites its file. Level 3 must keep its rule.
   @ParameterizedTest(name = "level {0}")
-  @CsvSource({"2, false", "3, true"})
-  void endedSince_tellsTheBinding_fromLevelThreeOn(int level, boolean isKnown) {
-    var unused1 = cluster.apply(ApplyFixture.level(level));
-    var unused2 = kea.send(exchange(CLIENT, NOW - 100).put(FIRST));
-    cluster.setNow(NOW + 10);
-    var unused3 = kea.send(exchange(CLIENT, NOW - 5).end(FIRST));
+  @CsvSource({"3, 1", "4, 0"})
+  void identicalUpdate_fromLevelFourOn_isNoChange(int level, int changes) {
+    var unused = cluster.apply(ApplyFixture.level(level));
+    follow();
 
-    try (StoreView view = cluster.view();
-        EndedCursor ended = view.endedSince(ApplyFixture.instant(NOW))) {
-      assertThat(ended.next()).isTrue();
-      assertThat(ended.lease()).isEqualTo(FIRST);
-      assertThat(ended.key() != null).isEqualTo(isKnown);
-      assertThat(ended.relayIds()).isEqualTo(isKnown ? List.of(RELAY) : List.of());
-      assertThat(ended.next()).isFalse();
-    }
-    try (StoreView view = cluster.view();
-        EndedCursor later = view.endedSince(ApplyFixture.instant(NOW + 11))) {
-      assertThat(later.next()).isFalse();
-    }
+    ItemResult put = kea.send(exchange(CLIENT, NOW - 100).put(FIRST));
+
+    assertThat(put).isEqualTo(ItemResult.getDefaultInstance());
+    assertThat(told).hasSize(changes);
+    assertThat(cluster.binding(1, CLIENT).orElseThrow().lastChange())
+        .isEqualTo(ApplyFixture.instant(changes == 0 ? NOW : NOW + 10));
+  }
+
+  @Test
+  void update_withTheSameCltButOtherContent_isAChange() {
+    var unused = cluster.apply(ApplyFixture.level(4));
+    follow();
+
+    var unused1 = kea.send(exchange(CLIENT, NOW - 100).put(FIRST, 100, 900_000));
+    var unused2 = kea.send(exchange(CLIENT, NOW - 100).put(FIRST, 100, 900_000).options("name"));
+    var unused3 = kea.send(exchange(CLIENT, NOW - 100).seen(FIRST).options("name").relay(OTHER));
+
+    assertThat(told).hasSize(3);
+  }
+
+  @Test
+  void identicalUpdate_duringAResync_stillProtectsTheLeaseFromTheSweep() {
+    var unused = cluster.apply(ApplyFixture.level(4));
+    follow();
+
+    var unused1 = kea.send(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
+    var unused2 = kea.send(exchange(CLIENT, NOW - 100).put(FIRST));
+    var unused3 = kea.send(Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build());
+    var unused4 = cluster.stepAll();
+
+    assertThat(told).isEmpty();
+    assertThat(cluster.holder("2001:db8:a::1")).hasValue(CLIENT);
   }
 }

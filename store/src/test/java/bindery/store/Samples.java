@@ -52,7 +52,8 @@ final class Samples {
         List.of(new HoldingSource(1, 0)),
         Bytes.EMPTY,
         0,
-        "");
+        "",
+        0);
   }
 
   static BindingRecord binding(int link, Duid client, LeaseRecord... leases) {
