@@ -50,16 +50,17 @@ final class FaultRun {
     int faults = Integer.parseInt(arguments[2]);
     Findings findings = new Findings();
     try (Cluster cluster = Cluster.start(PackagedProgram.unpack(folder), folder, findings)) {
-      cluster.putLinks(Workload.FEEDERS);
-      try (Workload workload = Workload.start(cluster, findings, seed)) {
-        new FaultRun(cluster, workload, findings).run(Schedule.of(seed, faults));
+      cluster.putLinks(RoamingFeeder.LAST_PLACE);
+      try (Workload workload = Workload.start(cluster, findings, seed);
+          MirrorWorkload mirrors = new MirrorWorkload(findings, seed)) {
+        new FaultRun(cluster, workload, findings).run(Schedule.of(seed, faults), mirrors);
       }
     }
     System.out.println("seed=" + seed + " faults=" + faults + " " + findings.summary());
     System.exit(findings.isClean() ? 0 : 1);
   }
 
-  private void run(List<Step> steps) throws IOException, InterruptedException {
+  private void run(List<Step> steps, MirrorWorkload mirrors) throws Exception {
     for (Step step : steps) {
       TimeUnit.MILLISECONDS.sleep(step.before().toMillis());
       endDue(OVERLAPPING_MAX - 1);
@@ -73,6 +74,7 @@ final class FaultRun {
     endDue(0);
     settle();
     workload.finish();
+    mirrors.finish();
     compare();
     workload.readAll();
   }

@@ -87,6 +87,7 @@ final class Node {
         leasequery:
           listen: "%s:%d"
           requestors: [ "%s" ]
+          active: any
           max-connections: 100
           max-connections-per-requestor: 100
         """

@@ -1,5 +1,6 @@
 package bindery.deploy.fault;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,12 +34,14 @@ final class Workload implements AutoCloseable {
 
   static Workload start(Cluster cluster, Findings findings, long seed) {
     Workload workload = new Workload(cluster, findings, seed);
-    workload.feeders.forEach(feeder -> workload.feeding.add(workload.started(feeder)));
-    workload.readers.forEach(reader -> workload.reading.add(workload.started(reader)));
+    workload.feeders.forEach(feeder -> workload.feeding.add(started(feeder, findings)));
+    workload.readers.forEach(reader -> workload.reading.add(started(reader, findings)));
     return workload;
   }
 
-  private Thread started(Runnable runnable) {
+  /** Starts a daemon thread whose failure is a violation. */
+  @CanIgnoreReturnValue
+  static Thread started(Runnable runnable, Findings findings) {
     Thread thread = new Thread(runnable, runnable.getClass().getSimpleName());
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler(
