@@ -1,9 +1,7 @@
 package bindery.cli;
 
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.routes.Interfaces;
 import bindery.routes.Route;
 import bindery.routes.RouteMaker;
 import bindery.routes.RouteRules;
@@ -33,7 +31,7 @@ final class RouteWriter extends BindingWriter {
    */
   RouteWriter(PrintWriter out, String interfaceName, RouteRules rules, QuerySums sums) {
     super(out);
-    maker = new RouteMaker(rules, Interfaces.only(interfaceName));
+    maker = RouteMaker.behind(interfaceName, rules);
     this.sums = sums;
   }
 
@@ -44,17 +42,14 @@ final class RouteWriter extends BindingWriter {
         data,
         new RouteMaker.Receiver() {
           @Override
-          public void route(Duid client, Route route, long validLifetime) {
+          public void route(Route route, long validLifetime) {
             sums.countRoute(LeaseKey.ofPrefix(route.prefix()));
             String expires = validLifetime == DhcpTime.INFINITY ? "" : " expires " + validLifetime;
             out().println("ip -6 route replace " + route + expires);
           }
 
           @Override
-          public void ended(Duid client, LeaseKey prefix) {} // the kernel ends its route by itself
-
-          @Override
-          public void leftOut(Duid client, LeaseKey prefix, long validLifetime, String reason) {
+          public void leftOut(LeaseKey prefix, String reason) {
             sums.countLeftOut(origin.query(), prefix, reason);
           }
         });

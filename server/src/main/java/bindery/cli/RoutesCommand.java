@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -97,9 +98,17 @@ final class RoutesCommand implements Callable<Integer> {
       names = "--interface",
       paramLabel = "NAME",
       description =
-          "The interface that all clients are behind. Default: for each client the one on the link"
-              + " that its relay named.")
+          "The interface that all clients are behind. Default: determined for each client from"
+              + " the link-address and the Interface-ID.")
   private @Nullable String device;
+
+  @Option(
+      names = "--table",
+      paramLabel = "NUMBER",
+      description =
+          "Put all routes in this routing table. Default: the table of each interface's VRF, else"
+              + " the main table.")
+  private @Nullable Long table;
 
   @Option(
       names = "--every",
@@ -140,7 +149,7 @@ final class RoutesCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "The most routes, 1..1000000. Each 100,000 take some 10 MiB of memory. Default:"
+          "The most routes, 1..1000000. Each 100,000 take about 50 MiB of memory. Default:"
               + " ${DEFAULT-VALUE}.")
   private int most = 100_000;
 
@@ -254,6 +263,7 @@ final class RoutesCommand implements Callable<Integer> {
                   relays,
                   links),
               Optional.ofNullable(device),
+              table == null ? OptionalLong.empty() : OptionalLong.of(table),
               new RouteRules(shortest),
               protocol,
               every,

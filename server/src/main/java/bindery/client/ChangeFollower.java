@@ -46,7 +46,7 @@ public final class ChangeFollower implements AutoCloseable {
   private volatile @Nullable LeasequeryClient connection;
 
   // Up to when all was told, seconds since 2000; empty if not all that is held was.
-  private OptionalLong toldUntil = OptionalLong.empty();
+  private volatile OptionalLong toldUntil = OptionalLong.empty();
 
   /**
    * Of these servers. Connects to none yet.
@@ -88,11 +88,54 @@ public final class ChangeFollower implements AutoCloseable {
    */
   public void follow(LeaseQuery query, ChangeReceiver receiver)
       throws FollowRefusedException, InterruptedException {
+    repeat(server -> ask(server, query, receiver), receiver);
+  }
+
+  /**
+   * Follows changes until it is closed, and leaves all bulk queries to the caller. Unlike {@link
+   * #follow}, it can subscribe to all bindings. After DataMissing it calls {@link
+   * ChangeReceiver#dataMissing} and stays subscribed.
+   *
+   * @param query its start-time is the base-time of the caller's bulk answer
+   * @throws IllegalArgumentException if the query has no start-time
+   * @throws FollowRefusedException if a server refuses the query permanently
+   * @throws InterruptedException if the thread is interrupted while it waits
+   */
+  public void followChanges(ActiveQuery query, ChangeReceiver receiver)
+      throws FollowRefusedException, InterruptedException {
+    if (query.startTime().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a query without start-time (expected the base-time of a bulk answer)");
+    }
+    toldUntil = query.startTime();
+    repeat(server -> subscribe(server, query, receiver, true), receiver);
+  }
+
+  /**
+   * Returns the time up to which all changes were delivered, in seconds since 2000; empty if there
+   * is none yet. Any thread.
+   */
+  public OptionalLong resumeTime() {
+    return toldUntil;
+  }
+
+  /** Follows one server until that fails, and returns the reason. */
+  private interface Attempt {
+    String run(HostPort server) throws FollowRefusedException, UnreachableException;
+  }
+
+  private void repeat(Attempt attempt, ChangeReceiver receiver)
+      throws FollowRefusedException, InterruptedException {
     int brief = 0;
     for (int next = 0; closed.getCount() > 0; next++) {
       HostPort server = servers.get(next % servers.size());
       long begunNanos = System.nanoTime();
-      String reason = ask(server, query, receiver);
+      String reason;
+      try {
+        reason = attempt.run(server);
+      } catch (UnreachableException e) {
+        reason = String.valueOf(e.getMessage());
+      }
       if (closed.getCount() == 0) {
         return;
       }
@@ -111,30 +154,29 @@ public final class ChangeFollower implements AutoCloseable {
     }
   }
 
-  /** Follows one server for as long as it goes well; returns why no longer. */
   private String ask(HostPort server, LeaseQuery query, ChangeReceiver receiver)
-      throws FollowRefusedException {
-    try {
-      if (toldUntil.isEmpty()) {
-        String failure = askAll(server, query, receiver);
-        if (!failure.isEmpty()) {
-          return failure;
-        }
+      throws FollowRefusedException, UnreachableException {
+    if (toldUntil.isEmpty()) {
+      String failure = askAll(server, query, receiver);
+      if (!failure.isEmpty()) {
+        return failure;
       }
-      Stream stream = new Stream(server, receiver, toldUntil);
-      LeasequeryClient client = connect(server, options.withDataTimeout(RECEIVE_TIMEOUT));
-      ActiveQuery active =
-          ActiveQuery.of(query).numbered(client.nextTransactionId()).since(toldUntil);
-      String end = client.follow(active, stream::take);
-      toldUntil = stream.toldUntil;
-      Status status = stream.status;
-      if (status != null && isForGood(status)) {
-        throw new FollowRefusedException(server, status);
-      }
-      return status == null ? end : server + " says " + status;
-    } catch (UnreachableException e) {
-      return String.valueOf(e.getMessage());
     }
+    return subscribe(server, ActiveQuery.of(query), receiver, false);
+  }
+
+  private String subscribe(
+      HostPort server, ActiveQuery query, ChangeReceiver receiver, boolean acceptsGaps)
+      throws FollowRefusedException, UnreachableException {
+    Stream stream = new Stream(server, receiver, acceptsGaps);
+    LeasequeryClient client = connect(server, options.withDataTimeout(RECEIVE_TIMEOUT));
+    String end =
+        client.follow(query.numbered(client.nextTransactionId()).since(toldUntil), stream::take);
+    Status status = stream.status;
+    if (status != null && isForGood(status)) {
+      throw new FollowRefusedException(server, status);
+    }
+    return status == null ? end : server + " says " + status;
   }
 
   private static boolean isForGood(Status status) {
@@ -187,32 +229,34 @@ public final class ChangeFollower implements AutoCloseable {
   }
 
   /** What a server has told of changes so far. */
-  private static final class Stream {
+  private final class Stream {
     private final HostPort server;
     private final ChangeReceiver receiver;
-    private OptionalLong toldUntil;
+    private final boolean acceptsGaps;
     private boolean isCaughtUp;
     private @Nullable Status status;
 
-    Stream(HostPort server, ChangeReceiver receiver, OptionalLong toldUntil) {
+    Stream(HostPort server, ChangeReceiver receiver, boolean acceptsGaps) {
       this.server = server;
       this.receiver = receiver;
-      this.toldUntil = toldUntil;
+      this.acceptsGaps = acceptsGaps;
     }
 
     /** Takes a message; false if no more is wanted. */
     boolean take(ServerMessage message) {
       if (message instanceof ServerMessage.Reply reply) {
-        if (!reply.status().isSuccess()) {
+        if (!reply.status().isSuccess() && !acceptGap(reply.status())) {
           return failed(reply.status());
         }
         receiver.follows(server);
-        reply.clientData().ifPresent(data -> told(reply.baseTime(), data));
+        reply.clientData().ifPresent(data -> receiver.clientData(reply.baseTime(), data));
+        note(reply.baseTime());
       } else if (message instanceof ServerMessage.Data data) {
         told(data.baseTime(), data.clientData());
       } else if (message instanceof ServerMessage.Notice notice) {
         return noticed(notice);
       } else if (message instanceof ServerMessage.Done done) {
+        var unused = acceptGap(done.status());
         note(done.baseTime());
         return failed(done.status());
       }
@@ -227,7 +271,7 @@ public final class ChangeFollower implements AutoCloseable {
     private boolean noticed(ServerMessage.Notice notice) {
       if (notice.status().code().equals(StatusCode.CATCH_UP_COMPLETE)) {
         isCaughtUp = true;
-      } else if (!notice.status().isSuccess()) {
+      } else if (!notice.status().isSuccess() && !acceptGap(notice.status())) {
         return failed(notice.status());
       }
       note(notice.baseTime());
@@ -242,9 +286,19 @@ public final class ChangeFollower implements AutoCloseable {
       }
     }
 
+    /** Returns true if the status is DataMissing and the receiver fills the gap. */
+    private boolean acceptGap(Status reason) {
+      if (!acceptsGaps || !reason.code().equals(StatusCode.DATA_MISSING)) {
+        return false;
+      }
+      isCaughtUp = true;
+      receiver.dataMissing(server);
+      return true;
+    }
+
     private boolean failed(Status reason) {
       status = reason;
-      if (reason.code().equals(StatusCode.DATA_MISSING)) {
+      if (!acceptsGaps && reason.code().equals(StatusCode.DATA_MISSING)) {
         toldUntil = OptionalLong.empty(); // all is to be told again
       }
       return false;

@@ -39,6 +39,12 @@ public interface ChangeReceiver {
   default void follows(HostPort server) {}
 
   /**
+   * Reports that a server cannot send some changes (DataMissing). Later changes still arrive; run a
+   * bulk query to get the missing ones. Only {@link ChangeFollower#followChanges} calls this.
+   */
+  default void dataMissing(HostPort server) {}
+
+  /**
    * Nothing is told for now. What was told holds on.
    *
    * @param reason what the server said or did

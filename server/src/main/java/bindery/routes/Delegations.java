@@ -1,106 +1,169 @@
 package bindery.routes;
 
 import bindery.wire.ClientData;
-import bindery.wire.QueryKey;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The delegations as this relay is told of them, on their way into the plan of its routes, and
- * whether anybody tells. Any thread may ask; one at a time tells.
+ * Serializes access to the {@link DelegationTable}, logs prefixes without a route, and tracks
+ * whether a server answers. Any thread.
  */
-final class Delegations implements DelegationSource.Receiver {
+final class Delegations implements DelegationReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(Delegations.class);
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RECOMPUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final RoutePlan plan;
-  private final RouteMaker maker;
-  private final Runnable changed;
+  private final Runnable wake;
   private final LongSupplier nanos;
 
-  // Not final: what is so now, for those who ask.
-  private volatile String awayReason = "no server has answered yet";
-  private volatile int recoveries;
-  private volatile long completedNanos;
+  @GuardedBy("this") private final DelegationTable table;
 
-  // Not final: what was logged last.
-  private int heldBack;
-  private int leftOut;
+  @GuardedBy("this") private String awayReason = "no server has answered yet";
+
+  @GuardedBy("this") private int recoveries;
+
+  @GuardedBy("this") private int heldBack;
+
+  @GuardedBy("this") private long completedNanos;
+
+  @GuardedBy("this") private long reportedNanos;
+
+  @GuardedBy("this") private long recomputedNanos;
 
   /**
-   * Nothing was told yet.
+   * Creates one that has received nothing.
    *
-   * @param changed is run when the plan may have changed
+   * @param wake runs when the plan may have changed
    * @param nanos a monotonic clock
    */
-  Delegations(RoutePlan plan, RouteMaker maker, Runnable changed, LongSupplier nanos) {
+  Delegations(RoutePlan plan, DelegationTable table, Runnable wake, LongSupplier nanos) {
     this.plan = plan;
-    this.maker = maker;
-    this.changed = changed;
+    this.table = table;
+    this.wake = wake;
     this.nanos = nanos;
     completedNanos = nanos.getAsLong();
+    recomputedNanos = completedNanos;
+    reportedNanos = completedNanos - REPORT_NANOS;
   }
 
   @Override
-  public void begins() {
-    plan.begin();
+  public synchronized void retain(Set<Subject> subjects) {
+    table.retain(subjects);
+    wake.run();
   }
 
   @Override
-  public void told(QueryKey asked, ClientData data) {
-    maker.make(asked, data, plan);
-    changed.run();
+  public synchronized void beginRound() {
+    table.beginRound();
   }
 
   @Override
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread tells
-  public void complete(Predicate<String> isTold) {
-    int held = plan.complete(isTold);
-    RoutePlan.Figures figures = plan.figures();
+  public synchronized void answered(Subject subject, ClientData data) {
+    table.answered(subject, data);
+    wake.run();
+  }
+
+  @Override
+  public synchronized boolean endRound(Set<Subject> complete, Set<Subject> unanswered) {
+    return table.endRound(complete, unanswered);
+  }
+
+  @Override
+  public synchronized void complete(Predicate<String> isCovered, boolean isWholeScope) {
+    int held = plan.complete(isCovered);
     if (held > 0 && held != heldBack) {
       LOG.warn(
           "event=routes_held_back {} of {} routes are not in the answer, which is more than"
-              + " --remove-limit lets go: they stay until their leases end. If the server is right,"
-              + " start once with --remove-limit 100%",
-          held, figures.wanted());
+              + " --remove-limit allows; they stay until their leases expire. If the server is"
+              + " right, start once with --remove-limit 100%",
+          held, plan.figures().wanted());
     }
     heldBack = held;
-    if (figures.leftOut() > 0 && figures.leftOut() != leftOut) {
-      LOG.warn(
-          "event=prefixes_without_route {} delegated prefixes have no route: {}",
-          figures.leftOut(),
-          String.join("; ", plan.leftOut()));
+    reportLeftOut();
+    if (isWholeScope) {
+      completedNanos = nanos.getAsLong();
     }
-    leftOut = figures.leftOut();
-    completedNanos = nanos.getAsLong();
     if (!awayReason.isEmpty()) {
       awayReason = "";
       recoveries++;
     }
-    changed.run();
+    wake.run();
   }
 
   @Override
-  public void away(String reason) {
+  public synchronized void changed(Subject subject, ClientData data) {
+    table.changed(subject, data);
+    wake.run();
+  }
+
+  @Override
+  public synchronized void changedAnywhere(Optional<Subject> subject, ClientData data) {
+    if (table.changedAnywhere(subject, data)) {
+      wake.run();
+    }
+  }
+
+  @Override
+  public synchronized Set<Subject> takeDoubtful() {
+    return table.takeDoubtful();
+  }
+
+  @Override
+  public synchronized void away(String reason) {
     if (!reason.equals(awayReason)) {
-      LOG.warn("event=delegations_unknown no server tells, and routes stay: {}", reason);
+      LOG.warn("event=delegations_unknown no server answers; keeping existing routes: {}", reason);
     }
     awayReason = reason;
   }
 
-  /** Why nobody tells; empty if somebody does. */
-  String awayReason() {
+  /** Does the periodic work. Call it about once a second, and after the interfaces changed. */
+  synchronized void maintain(boolean haveInterfacesChanged) {
+    long now = nanos.getAsLong();
+    if (haveInterfacesChanged || now - recomputedNanos >= RECOMPUTE_NANOS) {
+      table.recompute();
+      recomputedNanos = now;
+    }
+    if (recoveries > 0 && now - reportedNanos >= REPORT_NANOS) {
+      reportLeftOut();
+    }
+  }
+
+  @GuardedBy("this") private void reportLeftOut() {
+    List<String> named = table.takeUnreported();
+    if (!named.isEmpty()) {
+      reportedNanos = nanos.getAsLong();
+      LOG.warn(
+          "event=prefixes_without_route {} delegated prefixes have no route: {}",
+          table.leftOut(),
+          String.join("; ", named));
+    }
+  }
+
+  /** Returns how many delegated prefixes get no route. */
+  synchronized int leftOut() {
+    return table.leftOut();
+  }
+
+  /** Returns why no server answers; empty if one does. */
+  synchronized String awayReason() {
     return awayReason;
   }
 
-  /** How often everything was told for the first time since nobody did. */
-  int recoveries() {
+  /** Returns how often a complete answer followed the start or a time without answers. */
+  synchronized int recoveries() {
     return recoveries;
   }
 
-  /** How long ago everything was told last, or this began. */
-  double ageSeconds() {
+  /** Returns the time since all subjects were last queried, or since the start. */
+  synchronized double ageSeconds() {
     return (nanos.getAsLong() - completedNanos) / 1e9;
   }
 }

@@ -1,202 +1,300 @@
 package bindery.routes;
 
-import bindery.client.ClientOptions;
+import bindery.client.ExchangeObserver;
+import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
-import bindery.model.HostPort;
-import bindery.model.Ipv6Address;
-import bindery.routes.ChangeStreams.Subject;
+import bindery.client.Requestor;
+import bindery.client.RetryOptions;
+import bindery.model.LineLimit;
+import bindery.routes.BulkDelegations.Round;
 import bindery.wire.ClientData;
-import bindery.wire.LeaseQuery;
-import bindery.wire.QueryKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delegations of servers that tell of changes by themselves (RFC 7653): everything is asked for
- * once, and each change then comes as it happens. As long as one of the queries is not followed,
- * all are asked again and again, as {@link BulkDelegations} does; so any server will do.
+ * Keeps a {@link DelegationReceiver} up to date. It queries each subject once, and then subscribes
+ * to its changes. It polls the subjects that have no working subscription, so any server of bulk
+ * leasequery works.
+ *
+ * <p>After a poll it pauses for at least three times the poll's duration, so it uses at most a
+ * quarter of a server's time. One thread runs it; any thread may close it.
  */
-final class FollowedDelegations implements DelegationSource {
+final class FollowedDelegations implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedDelegations.class);
-  // What went amiss unseen is put right then.
-  private static final long WHOLE_EVERY_NANOS = TimeUnit.HOURS.toNanos(1);
-  // So often everything is asked for where a part of it was not answered, and links that the
-  // servers did not have.
-  private static final long PART_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
-  // So often no server takes a question while streams are open, before they make room for it.
+  private static final long RESYNC_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long UNANSWERED_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WAKE_MILLIS = 100;
+  private static final int PAUSE_FACTOR = 3;
+  private static final int DOUBLINGS_MAX = 10;
+
+  // How many rounds may fail beside open subscriptions before those are closed.
   private static final int CROWDED_OUT_MAX = 2;
 
-  private final List<HostPort> servers;
-  private final ClientOptions options;
-  private final BulkDelegations bulk;
-  private final RelayScope scope;
-  private final LiveInterfaces interfaces;
-  private final Duration every;
+  private final RouteOptions options;
+  private final Supplier<HostInterfaces> interfaces;
+  private final DelegationReceiver receiver;
   private final LongSupplier nanos;
+  private final BulkDelegations bulk;
+  private final ScopeFilter filter;
+  private final ChangeStreams streams;
+  private final SubjectStates subjects = new SubjectStates();
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile @Nullable ChangeStreams streams;
+  private final LineLimit notices = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
+
+  private boolean hasBaseTime;
+  private boolean canSubscribe;
+  private int failures;
+  private int crowdedOut;
+  private String mode = "";
+  private long resyncNanos;
+  private long retryNanos;
+  private long nextRoundNanos;
+  private long nextPollNanos;
 
   /**
-   * Of these servers.
+   * Creates one that has not connected yet.
    *
-   * @param bulk asks them for everything; is closed with this
-   * @param every how often to look whether all is followed
    * @param nanos a monotonic clock
    */
   FollowedDelegations(
-      List<HostPort> servers,
-      ClientOptions options,
-      BulkDelegations bulk,
-      RelayScope scope,
-      LiveInterfaces interfaces,
-      Duration every,
+      RouteOptions options,
+      Supplier<HostInterfaces> interfaces,
+      DelegationReceiver receiver,
       LongSupplier nanos) {
-    this.servers = servers;
     this.options = options;
-    this.bulk = bulk;
-    this.scope = scope;
     this.interfaces = interfaces;
-    this.every = every;
+    this.receiver = receiver;
     this.nanos = nanos;
+    bulk =
+        new BulkDelegations(
+            new Requestor(
+                options.servers(),
+                // Kea 3.0 loses queries that arrive before it has answered the previous one.
+                options.client().withOutstandingMax(1),
+                RetryOptions.DEFAULTS.withAttempts(1),
+                ExchangeObserver.NONE),
+            options.scope());
+    filter = new ScopeFilter(interfaces);
+    streams =
+        new ChangeStreams(options.servers(), options.client(), options.scope(), filter, receiver);
+    resyncNanos = nanos.getAsLong();
+    retryNanos = resyncNanos;
+    nextRoundNanos = resyncNanos;
+    nextPollNanos = resyncNanos;
   }
 
-  @Override
-  public void tell(Receiver receiver) throws InterruptedException {
-    InTurn inTurn = new InTurn(receiver);
-    try (ChangeStreams changes = new ChangeStreams(servers, options, inTurn)) {
-      streams = changes;
-      Set<Subject> unknown = Set.of();
-      Set<Subject> told = Set.of(); // by the last answer for everything
-      Set<Subject> asked = Set.of();
-      Set<Ipv6Address> askedLinks = Set.of();
-      long askedNanos = nanos.getAsLong() - WHOLE_EVERY_NANOS;
-      long unknownNanos = askedNanos; // when they were asked for last
-      int crowdedOut = 0;
-      Duration wait = Duration.ZERO;
-      while (!closed.await(wait.toMillis(), TimeUnit.MILLISECONDS)) {
-        List<LeaseQuery> wanted = wanted(unknown);
-        changes.keepOnly(wanted);
-        // What was there before an interface came up is in no change.
-        List<Ipv6Address> links = interfaces.links();
-        Set<Subject> subjects = subjects(wanted, links);
-        long now = nanos.getAsLong();
-        long since = now - askedNanos;
-        boolean isWhole =
-            since >= WHOLE_EVERY_NANOS
-                || !askedLinks.containsAll(links)
-                || (!told.containsAll(subjects)
-                    && (!asked.equals(subjects) || since >= PART_EVERY_NANOS));
-        boolean isUnknownDue = !unknown.isEmpty() && now - unknownNanos >= PART_EVERY_NANOS;
-        wait = every;
-        if (isWhole || isUnknownDue || wanted.isEmpty() || !changes.cover(wanted)) {
-          BulkDelegations.Turn turn = inTurn.ask(isWhole);
-          wait = turn.pause();
-          BulkDelegations.Round round = turn.round();
-          if (round.isAnswered()) {
-            crowdedOut = 0;
-            unknown = subjects(round.unknown(), List.of());
-            unknownNanos = nanos.getAsLong();
-            if (isWhole) {
-              askedNanos = unknownNanos;
-              asked = subjects;
-              askedLinks = Set.copyOf(links);
-              told = subjects(round.answered(), links);
-            }
-            round.since().ifPresent(from -> changes.follow(round.answered(), from));
-          } else if (changes.count() > 0 && !isRefused(round) && ++crowdedOut >= CROWDED_OUT_MAX) {
-            LOG.warn(
-                "event=changes_given_up no server takes a question beside the {} connections that"
-                    + " tell of changes: asked again and again instead, for an hour (to have both,"
-                    + " raise max-connections-per-requestor there, above the links of this host)",
-                changes.count());
-            changes.giveWay();
-            crowdedOut = 0;
-          }
-        }
-      }
+  /** Runs until it is closed. */
+  void run() throws InterruptedException {
+    try (streams) {
+      do {
+        step();
+      } while (!closed.await(WAKE_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
-  // It was understood, so there was a connection for it.
-  private static boolean isRefused(BulkDelegations.Round round) {
-    return round.failure().filter(result -> result.outcome() == Outcome.REFUSED).isPresent();
+  /**
+   * Queries all subjects once, without subscribing.
+   *
+   * @return empty if there is no subject
+   */
+  Optional<Round> askOnce() throws InterruptedException {
+    return updateSubjects() ? Optional.of(query(subjects.all(), false)) : Optional.empty();
   }
 
-  // Behind a relay-ID the interfaces say which links there are.
-  private static Set<Subject> subjects(List<LeaseQuery> queries, List<Ipv6Address> links) {
-    Set<Subject> subjects = new HashSet<>();
-    for (LeaseQuery query : queries) {
-      subjects.add(Subject.of(query));
-      if (!(query.key() instanceof QueryKey.ByLink)) {
-        links.forEach(link -> subjects.add(new Subject(query.key(), link)));
-      }
+  private boolean updateSubjects() {
+    if (subjects.replace(options.scope().subjects(interfaces.get(), options.device()))) {
+      receiver.retain(subjects.all());
     }
-    return subjects;
+    if (subjects.all().isEmpty()) {
+      receiver.away(
+          "no interface of this host has an IPv6 address to query (expected one, or --link or"
+              + " --relay)");
+    }
+    return !subjects.all().isEmpty();
   }
 
-  /** What is asked for now, but for links that the servers do not have. */
-  private List<LeaseQuery> wanted(Set<Subject> unknown) {
-    List<LeaseQuery> wanted = new ArrayList<>(scope.queries(interfaces, OptionalLong.empty()));
-    wanted.removeIf(query -> unknown.contains(Subject.of(query)));
-    return wanted;
+  private void step() throws InterruptedException {
+    long now = nanos.getAsLong();
+    if (now - nextRoundNanos < 0) {
+      return;
+    }
+    nextRoundNanos = now + TICK_NANOS;
+    boolean hasSubjects = updateSubjects();
+    streams.select(subjects.toFollow());
+    if (!hasSubjects) {
+      return;
+    }
+    findDue(now);
+    Set<Subject> unfollowed = streams.unfollowed();
+    if (unfollowed.isEmpty()) {
+      nextPollNanos = now + options.every().toNanos();
+      logSubscribed();
+    }
+    boolean isPollDue = !unfollowed.isEmpty() && now - nextPollNanos >= 0 && failures == 0;
+    if (isPollDue) {
+      logPolling(unfollowed.size());
+    }
+    if (!subjects.due().isEmpty()) {
+      if (isPollDue) { // Links that keep appearing must not postpone the poll.
+        subjects.makeDue(unfollowed);
+      }
+      queryAndSubscribe(subjects.due(), false, unfollowed);
+    } else if (isPollDue) {
+      queryAndSubscribe(unfollowed, true, unfollowed);
+    }
   }
 
-  /** How many queries are followed at the moment. */
+  private void findDue(long now) {
+    if (now - resyncNanos >= RESYNC_NANOS) {
+      resyncNanos = now;
+      subjects.makeDue(subjects.all());
+    }
+    if (now - retryNanos >= UNANSWERED_NANOS) {
+      retryNanos = now;
+      subjects.retryUnanswered();
+    }
+    subjects.makeDue(streams.takeIncomplete());
+    Set<Subject> doubtful = receiver.takeDoubtful();
+    // The shared subscription may have assigned the prefix to another subject than the server does.
+    subjects.makeDue(streams.isShared() && !doubtful.isEmpty() ? subjects.known() : doubtful);
+    if (canSubscribe) {
+      subjects.makeDue(streams.startable());
+    }
+  }
+
+  private void queryAndSubscribe(Set<Subject> asked, boolean isPoll, Set<Subject> unfollowed)
+      throws InterruptedException {
+    long begun = nanos.getAsLong();
+    Round round = query(asked, isPoll);
+    long now = nanos.getAsLong();
+    long pause = PAUSE_FACTOR * (now - begun);
+    long every = options.every().toNanos();
+    if (asked.containsAll(unfollowed)) {
+      nextPollNanos = now + Math.max(every, pause);
+    }
+    if (failures > 0) {
+      nextRoundNanos = now + Math.min(every, TICK_NANOS << (failures - 1));
+    } else {
+      nextRoundNanos = now + Math.max(TICK_NANOS, Math.min(pause, every));
+    }
+    streams.select(subjects.toFollow());
+    if (round.answered.isEmpty()) {
+      // Without an answer no subscription can start; the next poll tries again.
+      canSubscribe = false;
+      freeConnections(round);
+      return;
+    }
+    crowdedOut = 0;
+    hasBaseTime = round.baseTime().isPresent();
+    canSubscribe = hasBaseTime;
+    if (hasBaseTime && round.isWhole) {
+      streams.start(asked, round.baseTime().getAsLong());
+    }
+  }
+
+  private Round query(Set<Subject> asked, boolean isPoll) throws InterruptedException {
+    // Changes of a link must pass the filter from before its bulk query on.
+    filter.select(subjects.inUse());
+    streams.mark();
+    receiver.beginRound();
+    Round round = isPoll ? bulk.poll(asked, this::answered) : bulk.askAll(asked, this::answered);
+    Set<Subject> unanswered = new HashSet<>(asked);
+    unanswered.removeAll(round.answered.keySet());
+    boolean isConsistent =
+        receiver.endRound(round.isWhole ? round.answered.keySet() : Set.of(), unanswered);
+    round
+        .baseTime()
+        .ifPresent(time -> streams.rewind(round.answered.keySet(), time, !isConsistent));
+    subjects.record(round);
+    filter.select(subjects.inUse());
+    if (closed.getCount() > 0) {
+      report(round, asked.containsAll(subjects.known()));
+    }
+    return round;
+  }
+
+  private void answered(Subject subject, ClientData data) {
+    filter.learn(subject, data);
+    receiver.answered(subject, data);
+  }
+
+  private void report(Round round, boolean isWholeScope) {
+    if (round.answered.isEmpty() && isWholeScope) {
+      failures = Math.min(failures + 1, DOUBLINGS_MAX);
+      subjects.makeDue(subjects.all());
+      receiver.away(round.failure().map(BulkDelegations::describe).orElse("no answer"));
+      return;
+    }
+    failures = 0;
+    if (!round.failed.isEmpty() && notices.admits()) {
+      Map.Entry<Subject, QueryResult> first = round.failed.entrySet().iterator().next();
+      LOG.warn(
+          "event=delegations_partly {} queries failed, and their routes stay until the leases"
+              + " expire; the first is for {}: {}",
+          round.failed.size(),
+          first.getKey(),
+          BulkDelegations.describe(first.getValue()));
+    }
+    if (round.isWhole && !round.answered.isEmpty()) {
+      receiver.complete(subjects.coverage(interfaces.get(), options.device()), isWholeScope);
+    }
+  }
+
+  // Older nodes count subscriptions against the connections of bulk queries.
+  private void freeConnections(Round round) {
+    boolean isRefused =
+        round.failure().filter(result -> result.outcome() == Outcome.REFUSED).isPresent();
+    if (!isRefused && streams.followed() > 0 && ++crowdedOut >= CROWDED_OUT_MAX) {
+      LOG.warn(
+          "event=changes_given_up no server accepts a query beside the open subscriptions; polling"
+              + " for an hour instead (to have both, raise max-connections-per-requestor at the"
+              + " servers)");
+      streams.suspend();
+      crowdedOut = 0;
+    }
+  }
+
+  private void logSubscribed() {
+    String next = streams.isShared() ? "shared_subscription" : "subscriptions";
+    if (streams.followed() > 0 && !next.equals(mode)) {
+      mode = next;
+      LOG.info(
+          "event=routes_mode mode={} the server sends each change of {} links or relay-IDs",
+          mode,
+          streams.followed());
+    }
+  }
+
+  private void logPolling(int count) {
+    if (!mode.equals("polling")) {
+      mode = "polling";
+      LOG.warn(
+          "event=routes_polling mode=polling querying {} links or relay-IDs every {} s, because"
+              + " they have no subscription: {}",
+          count,
+          options.every().toSeconds(),
+          hasBaseTime ? streams.problem() : "the server sends no base-time");
+    }
+  }
+
+  /** Returns how many subjects have a working subscription. */
   int followed() {
-    ChangeStreams changes = streams;
-    return changes == null ? 0 : changes.count();
+    return streams.followed();
   }
 
   @Override
   public void close() {
     closed.countDown();
     bulk.close();
-  }
-
-  /**
-   * Lets one speak at a time, and changes wait while everything is told: a lease that has ended
-   * meanwhile must not come back by an answer that was made before.
-   */
-  private final class InTurn implements Receiver {
-    private final Receiver receiver;
-
-    InTurn(Receiver receiver) {
-      this.receiver = receiver;
-    }
-
-    synchronized BulkDelegations.Turn ask(boolean isWhole) throws InterruptedException {
-      return bulk.ask(receiver, isWhole);
-    }
-
-    @Override
-    public synchronized void begins() {
-      receiver.begins();
-    }
-
-    @Override
-    public synchronized void told(QueryKey asked, ClientData data) {
-      receiver.told(asked, data);
-    }
-
-    @Override
-    public synchronized void complete(Predicate<String> isTold) {
-      receiver.complete(isTold);
-    }
-
-    @Override
-    public synchronized void away(String reason) {
-      receiver.away(reason);
-    }
   }
 }

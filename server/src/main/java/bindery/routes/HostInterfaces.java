@@ -1,14 +1,12 @@
 package bindery.routes;
 
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import java.io.UncheckedIOException;
-import java.net.Inet6Address;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,105 +14,115 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The interfaces of this host that are up, with the networks of IPv6 on them, as of a moment.
- *
- * <p>A relay such as dhcrelay names a client's link by an address that its own interface has there.
- * So those addresses are what it can ask for, and by which it knows the interface again.
- */
-final class HostInterfaces implements Interfaces {
-  /** The most links that are asked for. */
-  static final int LINKS_MAX = 4_096;
+/** An immutable snapshot of this host's interfaces, indexed by name, index and address. */
+final class HostInterfaces {
+  private final List<Device> devices;
+  private final Map<String, Device> byName = new HashMap<>();
+  private final Map<Integer, Device> byIndex = new HashMap<>();
+  private final Map<Ipv6Address, List<Device>> owners = new HashMap<>();
+  private final PrefixIndex<Device> networks = new PrefixIndex<>();
+  private final Set<Ipv6Address> shared = new HashSet<>();
+  private final Map<Integer, Long> createdAfter = new HashMap<>();
 
-  private final List<Network> networks;
-  private final Map<Ipv6Address, String> owners = new HashMap<>();
-
-  /**
-   * An address on an interface.
-   *
-   * @param prefix the network that it is in
-   */
-  record Network(String device, Ipv6Address address, Ipv6Prefix prefix) {
-    /** An address with the length that its interface has it with. */
-    static Network of(String device, Ipv6Address address, int length) {
-      return new Network(device, address, new Ipv6Prefix(address.masked(length), length));
-    }
-  }
-
-  /** Of these networks. */
-  HostInterfaces(List<Network> networks) {
-    this.networks =
-        networks.stream()
-            .sorted(Comparator.comparing((Network network) -> -network.prefix().length()))
-            .toList();
-    networks.forEach(network -> owners.putIfAbsent(network.address(), network.device()));
-  }
-
-  /**
-   * As they are now.
-   *
-   * @throws UncheckedIOException if the system does not tell
-   */
-  static HostInterfaces read() {
-    List<Network> networks = new ArrayList<>();
-    try {
-      for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
-        if (!isUp(each)) {
-          continue;
+  /** Creates the first snapshot. */
+  HostInterfaces(List<Device> devices) {
+    this.devices = List.copyOf(devices);
+    for (Device device : devices) {
+      byName.put(device.name(), device);
+      byIndex.put(device.index(), device);
+      for (Device.Address address : device.addresses()) {
+        List<Device> others = owners.computeIfAbsent(address.address(), key -> new ArrayList<>(1));
+        if (device.canRoute()) {
+          others.add(device);
+          networks.add(address.network(), device);
         }
-        for (InterfaceAddress on : each.getInterfaceAddresses()) {
-          if (on.getAddress() instanceof Inet6Address address && !address.isLinkLocalAddress()) {
-            networks.add(
-                Network.of(
-                    each.getName(),
-                    Ipv6Address.of(address.getAddress()),
-                    on.getNetworkPrefixLength()));
-          }
+        if (others.size() > 1) {
+          shared.add(address.address());
         }
       }
-    } catch (SocketException e) {
-      throw new UncheckedIOException("the interfaces of this host cannot be read", e);
-    }
-    return new HostInterfaces(networks);
-  }
-
-  private static boolean isUp(NetworkInterface each) {
-    try {
-      return each.isUp() && !each.isLoopback();
-    } catch (SocketException e) {
-      return false; // it has gone since it was listed
     }
   }
 
-  @Override
-  public boolean have(Ipv6Address address) {
+  /**
+   * Creates the snapshot that follows another.
+   *
+   * @param second when the previous snapshot was last known to be current
+   */
+  HostInterfaces(List<Device> devices, HostInterfaces previous, long second) {
+    this(devices);
+    previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
+    for (Device device : devices) {
+      createdAfter.put(
+          device.index(),
+          previous.byIndex.containsKey(device.index()) ? previous.createdAfter(device) : second);
+    }
+  }
+
+  List<Device> devices() {
+    return devices;
+  }
+
+  /** Returns whether any interface has this address. */
+  boolean have(Ipv6Address address) {
     return owners.containsKey(address);
   }
 
-  /** The one with that address, else the one whose network has it, the smallest if several do. */
-  @Override
-  public Optional<String> withLink(Ipv6Address linkAddress) {
-    return Optional.ofNullable(owners.get(linkAddress))
-        .or(
-            () ->
-                networks.stream()
-                    .filter(network -> network.prefix().contains(linkAddress))
-                    .map(Network::device)
-                    .findFirst());
+  /** Returns whether several interfaces have this address, or had it in an earlier snapshot. */
+  boolean isShared(Ipv6Address address) {
+    return shared.contains(address);
+  }
+
+  /** Returns a time at which the interface did not exist yet; {@code Long.MIN_VALUE} if unknown. */
+  long createdAfter(Device device) {
+    return createdAfter.getOrDefault(device.index(), Long.MIN_VALUE);
+  }
+
+  /** Returns the interfaces that have this address, else those on the smallest network with it. */
+  List<Device> onLink(Ipv6Address address) {
+    List<Device> own = owners.get(address);
+    return own == null ? networks.find(address) : own;
+  }
+
+  /** Returns the smallest connected network that contains the address. */
+  Optional<Ipv6Prefix> network(Ipv6Address address) {
+    return networks.longest(address);
+  }
+
+  Optional<Device> named(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** Returns the routing table of an interface; the main table if there is no such interface. */
+  long table(String name) {
+    return named(name).map(Device::table).orElse(Route.MAIN_TABLE);
+  }
+
+  /** Returns the interface whose name is this Interface-ID. */
+  Optional<Device> withName(Bytes interfaceId) {
+    return named(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
+  }
+
+  /** Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay's. */
+  Optional<Device> withIndex(Bytes interfaceId) {
+    if (interfaceId.size() != Integer.BYTES) {
+      return Optional.empty();
+    }
+    int index = ByteBuffer.wrap(interfaceId.toArray()).order(ByteOrder.nativeOrder()).getInt();
+    return Optional.ofNullable(byIndex.get(index));
   }
 
   /**
-   * An address of each network, by which its link can be asked for; at most {@link #LINKS_MAX}.
+   * Returns one address of each connected network, by which its link can be queried.
    *
-   * @param only the name of the one interface whose networks count; empty if all do
+   * @param only the one interface whose networks count; empty for all interfaces
    */
   List<Ipv6Address> links(Optional<String> only) {
     Set<Ipv6Prefix> seen = new HashSet<>();
-    return networks.stream()
-        .filter(network -> only.isEmpty() || only.get().equals(network.device()))
-        .filter(network -> seen.add(network.prefix()))
-        .map(Network::address)
-        .limit(LINKS_MAX)
+    return devices.stream()
+        .filter(device -> device.canRoute() && only.map(device.name()::equals).orElse(true))
+        .flatMap(device -> device.addresses().stream())
+        .filter(address -> seen.add(address.network()))
+        .map(Device.Address::address)
         .toList();
   }
 }

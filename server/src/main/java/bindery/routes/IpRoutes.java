@@ -1,8 +1,7 @@
 package bindery.routes;
 
-import bindery.model.DaemonThreads;
 import bindery.model.Ipv6Prefix;
-import java.io.BufferedReader;
+import bindery.model.LineLimit;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +12,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The kernel's routes by way of {@code ip} of iproute2: one process reads them all, one changes up
@@ -27,98 +26,43 @@ final class IpRoutes implements KernelRoutes {
   static final int LINES_MAX = 50_000;
 
   private static final int CHUNK = 1_024;
-  private static final Duration PROCESS_MAX = Duration.ofMinutes(2);
+  private static final Logger LOG = LoggerFactory.getLogger(IpRoutes.class);
   private static final Path STATISTICS = Path.of("/proc/net/rt6_stats");
   private static final int ROUTES = 3; // which of its numbers, all hexadecimal, counts routes
   private static final String GONE = "No such process"; // of a route that is to be removed
   private static final String FORBIDDEN = "Operation not permitted";
 
-  private final List<String> ip;
+  private final LineLimit skips = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
+  private final IpCommand ip;
   private final int protocol;
 
   /**
-   * By that command.
+   * Creates one.
    *
-   * @param ip its words, {@code ip} as a rule
    * @param protocol the number of this program's routes
    */
-  IpRoutes(List<String> ip, int protocol) {
-    this.ip = List.copyOf(ip);
+  IpRoutes(IpCommand ip, int protocol) {
+    this.ip = ip;
     this.protocol = protocol;
-  }
-
-  private Process start(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(ip);
-    command.addAll(List.of(arguments));
-    try {
-      Process process = new ProcessBuilder(command).start();
-      var unused =
-          process
-              .onExit()
-              .orTimeout(PROCESS_MAX.toSeconds(), TimeUnit.SECONDS)
-              .whenComplete(
-                  (ended, late) -> {
-                    if (late != null) {
-                      process.destroyForcibly();
-                    }
-                  });
-      return process;
-    } catch (IOException e) {
-      throw new IOException(
-          "ip cannot be run: " + e.getMessage() + " (expected iproute2: apt-get install iproute2)",
-          e);
-    }
-  }
-
-  // Beside the caller: a process whose complaints nobody reads stands still.
-  private static CompletableFuture<BatchErrors> errors(Process process) {
-    CompletableFuture<BatchErrors> read = new CompletableFuture<>();
-    new DaemonThreads("ip-errors")
-        .newThread(
-            () -> {
-              BatchErrors errors = new BatchErrors();
-              try (BufferedReader in = process.errorReader(StandardCharsets.UTF_8)) {
-                errors.read(in);
-                read.complete(errors);
-              } catch (IOException e) {
-                read.completeExceptionally(e);
-              }
-            })
-        .start();
-    return read;
-  }
-
-  private static BatchErrors end(Process process, CompletableFuture<BatchErrors> errors)
-      throws IOException {
-    try {
-      process.waitFor();
-      return errors.get();
-    } catch (InterruptedException e) {
-      process.destroyForcibly();
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while ip was running", e);
-    } catch (ExecutionException e) {
-      throw new IOException("what ip says cannot be read: " + e.getCause(), e);
-    }
   }
 
   @Override
   public void read(Consumer<HeldRoute> receiver) throws IOException {
-    Process process = start("-N", "-j", "-6", "route", "show", "table", "main");
-    CompletableFuture<BatchErrors> errors = errors(process);
-    IOException failure = null;
-    try {
-      process.getOutputStream().close();
-      RouteListing.read(process.getInputStream(), receiver); // closes it, which ends ip
-    } catch (IOException e) {
-      failure = e;
-    }
-    String said = end(process, errors).rest();
-    if (failure != null || process.exitValue() != 0) {
-      throw new IOException(
-          "ip could not list the routes: "
-              + (said.isEmpty() && failure != null ? failure.getMessage() : said),
-          failure);
+    ip.list(
+        "routes",
+        in -> RouteListing.read(in, receiver, this::skipped),
+        "-N",
+        "-j",
+        "-6",
+        "route",
+        "show",
+        "table",
+        "all");
+  }
+
+  private void skipped(String reason) {
+    if (skips.admits()) {
+      LOG.warn("event=route_unreadable skipping a kernel route: {}", reason);
     }
   }
 
@@ -128,8 +72,8 @@ final class IpRoutes implements KernelRoutes {
     if (changes.isEmpty()) {
       return List.of();
     }
-    Process process = start("-6", "-force", "-batch", "-");
-    CompletableFuture<BatchErrors> errors = errors(process);
+    Process process = ip.start("-6", "-force", "-batch", "-");
+    CompletableFuture<BatchErrors> errors = IpCommand.errors(process);
     List<Ipv6Prefix> given = new ArrayList<>();
     BitSet removed = new BitSet();
     IOException failure = null;
@@ -146,7 +90,7 @@ final class IpRoutes implements KernelRoutes {
     } catch (IOException e) {
       failure = e;
     }
-    BatchErrors said = end(process, errors);
+    BatchErrors said = IpCommand.end(process, errors);
     if (failure != null || (process.exitValue() != 0 && said.reasons().isEmpty())) {
       throw new IOException("ip could not change routes: " + said.rest(), failure);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** The routes of IPv6 that the kernel has in its main table. One thread. */
+/** Reads and changes the IPv6 routes of the kernel, in all tables. One thread. */
 interface KernelRoutes {
   /** A change that the kernel refused, and its word for why. */
   record Refusal(Ipv6Prefix prefix, String reason) {}

@@ -1,63 +1,104 @@
 package bindery.routes;
 
-import bindery.model.Ipv6Address;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The interfaces of this host as they come and go: what is known of them is {@value
- * #AGE_SECONDS_MAX} s old at most. Any thread.
+ * Keeps a current snapshot of this host's interfaces. One thread refreshes it; any thread may get
+ * it.
+ *
+ * <p>Listing thousands of interfaces is slow. So they are listed when the kernel's table of IPv6
+ * addresses changes, and otherwise only every 10 s or less often.
  */
-final class LiveInterfaces implements Interfaces {
-  private static final long AGE_SECONDS_MAX = 5;
-  private static final long NANOS = 1_000_000_000L;
+final class LiveInterfaces implements Supplier<HostInterfaces> {
+  private static final Path ADDRESSES = Path.of("/proc/net/if_inet6");
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LIST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Optional<String> only;
-  private final Supplier<HostInterfaces> reader;
+  // The pause after a listing, as a multiple of its duration.
+  private static final int CHANGED_PAUSE = 4;
+  private static final int UNCHANGED_PAUSE = 100;
+
+  /** Reads something from the kernel. */
+  interface Reader<T> {
+    T read() throws IOException;
+  }
+
+  private final Reader<List<Device>> devices;
+  private final Reader<Integer> fingerprint;
   private final LongSupplier nanos;
 
-  @GuardedBy("this") private @Nullable HostInterfaces known;
-
-  @GuardedBy("this") private long readNanos;
+  private volatile HostInterfaces current = new HostInterfaces(List.of());
+  private boolean isListed;
+  private int listedFingerprint;
+  private long listedNanos;
+  private long checkedNanos;
+  private long confirmedNanos;
+  private long tookNanos;
 
   /**
-   * Those that the reader tells.
+   * Creates an empty snapshot.
    *
-   * @param only the one that all clients are behind; empty if link-addresses say which it is
+   * @param fingerprint returns another number after most changes, cheaply
    * @param nanos a monotonic clock
    */
-  LiveInterfaces(Optional<String> only, Supplier<HostInterfaces> reader, LongSupplier nanos) {
-    this.only = only;
-    this.reader = reader;
+  LiveInterfaces(Reader<List<Device>> devices, Reader<Integer> fingerprint, LongSupplier nanos) {
+    this.devices = devices;
+    this.fingerprint = fingerprint;
     this.nanos = nanos;
   }
 
-  private synchronized HostInterfaces now() {
-    HostInterfaces read = known;
-    if (read == null || nanos.getAsLong() - readNanos > AGE_SECONDS_MAX * NANOS) {
-      read = reader.get();
-      known = read;
-      readNanos = nanos.getAsLong();
+  /** Returns one that reads this host's kernel. */
+  static LiveInterfaces ofThisHost(IpCommand ip, LongSupplier nanos) {
+    return new LiveInterfaces(
+        () -> InterfaceListing.read(ip),
+        () -> Files.exists(ADDRESSES) ? Arrays.hashCode(Files.readAllBytes(ADDRESSES)) : 0,
+        nanos);
+  }
+
+  @Override
+  public HostInterfaces get() {
+    return current;
+  }
+
+  /**
+   * Lists the interfaces again if that is due, and returns whether they changed.
+   *
+   * @throws IOException if they cannot be listed; the snapshot stays as it is
+   */
+  boolean refresh() throws IOException {
+    long now = nanos.getAsLong();
+    if (isListed
+        && (now - checkedNanos < CHECK_NANOS || now - listedNanos < CHANGED_PAUSE * tookNanos)) {
+      return false;
     }
-    return read;
-  }
-
-  @Override
-  public boolean have(Ipv6Address address) {
-    return now().have(address);
-  }
-
-  @Override
-  public Optional<String> withLink(Ipv6Address linkAddress) {
-    return only.isPresent() ? only : now().withLink(linkAddress);
-  }
-
-  /** An address for each link that this host may have clients on. */
-  List<Ipv6Address> links() {
-    return now().links(only);
+    checkedNanos = now;
+    int seen = fingerprint.read();
+    if (isListed
+        && seen == listedFingerprint
+        && now - listedNanos < Math.max(LIST_NANOS, UNCHANGED_PAUSE * tookNanos)) {
+      confirmedNanos = now;
+      return false;
+    }
+    List<Device> listed = devices.read();
+    boolean isChanged = !listed.equals(current.devices());
+    if (isChanged) {
+      current =
+          isListed
+              ? new HostInterfaces(listed, current, TimeUnit.NANOSECONDS.toSeconds(confirmedNanos))
+              : new HostInterfaces(listed);
+    }
+    isListed = true;
+    listedFingerprint = seen;
+    listedNanos = now;
+    confirmedNanos = now;
+    tookNanos = nanos.getAsLong() - now;
+    return isChanged;
   }
 }

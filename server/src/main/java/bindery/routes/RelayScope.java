@@ -3,20 +3,20 @@ package bindery.routes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
-import bindery.wire.QueryKey;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a relay asks for.
+ * Defines which bindings a relay queries.
  *
- * @param requestor who asks
+ * @param requestor the DUID that it queries with
  * @param relays the relay-IDs that it sends; most relays on Linux send none
- * @param links an address on each link to ask for; if this and the relay-IDs are empty, the links
- *     of this host are asked for as they are at that moment
+ * @param links an address on each link to query; if this and the relay-IDs are empty, the current
+ *     links of this host are queried
  */
 public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> links) {
   private static final Set<Integer> OPTIONS =
@@ -29,20 +29,30 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
   }
 
   /**
-   * The queries that ask for it, each with a number of its own.
+   * Returns the subjects to query, in order.
    *
-   * @param since only what changed then or later, in seconds since 2000; empty for all
+   * @param device the interface of all clients; empty if there are several
    */
-  List<LeaseQuery> queries(LiveInterfaces interfaces, OptionalLong since) {
-    List<LeaseQuery> queries = new ArrayList<>();
-    for (Duid relay : relays) {
-      queries.add(LeaseQuery.of(queries.size(), requestor, new QueryKey.ByRelayId(relay)));
-    }
-    for (Ipv6Address link : relays.isEmpty() && links.isEmpty() ? interfaces.links() : links) {
-      queries.add(LeaseQuery.byLink(queries.size(), requestor, link));
-    }
-    return queries.stream()
-        .map(query -> query.requesting(OPTIONS).changedWithin(since, OptionalLong.empty()))
-        .toList();
+  Set<Subject> subjects(HostInterfaces host, Optional<String> device) {
+    Set<Subject> subjects = new LinkedHashSet<>();
+    relays.forEach(relay -> subjects.add(Subject.ofRelay(relay)));
+    (relays.isEmpty() && links.isEmpty() ? host.links(device) : links)
+        .forEach(link -> subjects.add(Subject.ofLink(link)));
+    return subjects;
+  }
+
+  /** Returns the query for all bindings of a subject. */
+  LeaseQuery query(Subject subject) {
+    return (subject.isLink()
+            ? LeaseQuery.byLink(0, requestor, subject.link())
+            : LeaseQuery.of(0, requestor, subject.key()))
+        .requesting(OPTIONS);
+  }
+
+  /** Returns the subscription to one subject, or to all bindings if there is none. */
+  ActiveQuery subscription(Optional<Subject> subject) {
+    return subject
+        .map(one -> ActiveQuery.of(query(one)))
+        .orElseGet(() -> ActiveQuery.ofAll(0, requestor).requesting(OPTIONS));
   }
 }

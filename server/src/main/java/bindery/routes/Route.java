@@ -4,15 +4,23 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 
 /**
- * Where packets for a prefix go.
+ * A route to a prefix.
  *
- * @param nextHop whom they are handed to
- * @param device the name of the interface that leads there
+ * @param device the name of the outgoing interface
+ * @param table the number of the routing table, 1..4294967295
  */
-public record Route(Ipv6Prefix prefix, Ipv6Address nextHop, String device) {
-  /** In the words of iproute2: {@code 3fff:0:100::/56 via fe80::1 dev eth1}. */
+public record Route(Ipv6Prefix prefix, Ipv6Address nextHop, String device, long table) {
+  /** The number of Linux's main routing table. */
+  public static final long MAIN_TABLE = 254;
+
+  /** Returns the table in the syntax of iproute2, after a space; nothing for the main table. */
+  String tableArgument() {
+    return table == MAIN_TABLE ? "" : " table " + table;
+  }
+
+  /** Returns the syntax of iproute2: {@code 3fff:0:100::/56 via fe80::1 dev eth1 table 10}. */
   @Override
   public String toString() {
-    return prefix + " via " + nextHop + " dev " + device;
+    return prefix + " via " + nextHop + " dev " + device + tableArgument();
   }
 }

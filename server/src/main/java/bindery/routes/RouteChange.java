@@ -40,7 +40,7 @@ record RouteChange(Kind kind, Route route, long expires) {
     return "route "
         + kind.word
         + " "
-        + (kind == Kind.REMOVE ? route.prefix().toString() : route.toString())
+        + (kind == Kind.REMOVE ? route.prefix() + route.tableArgument() : route.toString())
         + " proto "
         + protocol
         + " metric "

@@ -7,11 +7,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads what {@code ip -N -j -6 route show} prints, one route after the other: a router may have
- * hundreds of thousands.
+ * Parses the output of {@code ip -N -j -6 route show table all}, one route at a time: a router may
+ * have hundreds of thousands.
  *
  * <pre>{@code
  * [{"dst":"3fff:0:100::/56","gateway":"fe80::1","dev":"eth1","protocol":"154","metric":2048,"flags":[],"expires":7265,"pref":"medium"}]
@@ -28,17 +29,19 @@ final class RouteListing {
   private RouteListing() {}
 
   /**
-   * Reads all of it.
+   * Reads all routes.
    *
-   * @throws IOException if it is anything else, or breaks off
+   * @param skipped receives the reason for each route that cannot be read
+   * @throws IOException if the input is no list of routes, or is truncated
    */
-  static void read(InputStream in, Consumer<HeldRoute> receiver) throws IOException {
+  static void read(InputStream in, Consumer<HeldRoute> receiver, Consumer<String> skipped)
+      throws IOException {
     try (JsonParser json = JSON.createParser(in)) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
-        throw new IOException("ip does not list routes as JSON (expected iproute2 5.1 or later)");
+        throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
       }
       while (json.nextToken() == JsonToken.START_OBJECT) {
-        receiver.accept(route(json));
+        route(json, skipped).ifPresent(receiver);
       }
       if (json.currentToken() != JsonToken.END_ARRAY) {
         throw new IOException("ip lists something that is no route: " + json.currentToken());
@@ -46,10 +49,14 @@ final class RouteListing {
     }
   }
 
-  private static HeldRoute route(JsonParser json) throws IOException {
-    String prefix = DEFAULT;
-    Ipv6Address nextHop = Ipv6Address.UNSPECIFIED;
+  // Before iproute2 6.3, the fields of an encapsulation are mixed with those of the route. They
+  // come after the route's "dst" and before its "dev", and may be named "dst" or "table" too.
+  private static Optional<HeldRoute> route(JsonParser json, Consumer<String> skipped)
+      throws IOException {
+    String prefix = null;
+    String nextHop = "::";
     String device = "";
+    long table = Route.MAIN_TABLE;
     int protocol = BOOT;
     long metric = 0;
     long expires = HeldRoute.NEVER;
@@ -57,37 +64,38 @@ final class RouteListing {
       String name = json.currentName();
       json.nextToken();
       switch (name) {
-        case "dst" -> prefix = json.getText();
-        case "gateway" -> nextHop = address(json.getText());
-        case "dev" -> device = json.getText();
+        case "dst" -> prefix = prefix == null ? json.getText() : prefix;
+        case "gateway" -> nextHop = json.getText();
+        case "dev" -> {
+          device = json.getText();
+          table = Route.MAIN_TABLE;
+        }
+        case "table" -> table = json.getValueAsLong(Route.MAIN_TABLE);
         case "protocol" -> protocol = json.getValueAsInt(BOOT);
         case "metric" -> metric = json.getValueAsLong();
         case "expires" -> expires = json.getValueAsLong();
-        default -> json.skipChildren();
+        default -> {}
       }
+      json.skipChildren();
     }
-    return new HeldRoute(new Route(prefix(prefix), nextHop, device), protocol, metric, expires);
+    try {
+      Route route =
+          new Route(
+              prefix(prefix == null ? DEFAULT : prefix), Ipv6Address.parse(nextHop), device, table);
+      return Optional.of(new HeldRoute(route, protocol, metric, expires));
+    } catch (IllegalArgumentException e) {
+      skipped.accept(prefix + ": " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   // A host has no length, and the default route no prefix.
-  private static Ipv6Prefix prefix(String text) throws IOException {
+  private static Ipv6Prefix prefix(String text) {
     if (text.equals(DEFAULT)) {
       return new Ipv6Prefix(Ipv6Address.UNSPECIFIED, 0);
     }
-    try {
-      return text.indexOf('/') < 0
-          ? new Ipv6Prefix(Ipv6Address.parse(text), 128)
-          : Ipv6Prefix.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new IOException("ip lists a route to " + e.getMessage(), e);
-    }
-  }
-
-  private static Ipv6Address address(String text) throws IOException {
-    try {
-      return Ipv6Address.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new IOException("ip lists a route by way of " + e.getMessage(), e);
-    }
+    return text.indexOf('/') < 0
+        ? new Ipv6Prefix(Ipv6Address.parse(text), 128)
+        : Ipv6Prefix.parse(text);
   }
 }

@@ -1,112 +1,257 @@
 package bindery.routes;
 
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.routes.ClientLocation.Hop;
+import bindery.routes.ClientLocation.LeasedAddress;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import bindery.wire.QueryKey;
-import bindery.wire.RelayData;
-import bindery.wire.RelayHop;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Makes routes of what a server tells of a client: one for each delegated prefix, as the relay that
- * asks would have it.
+ * Computes the route of a delegated prefix, or the reason why it has none. Any thread.
  *
- * <p>The next hop is whom that relay had the client's message from, its peer-address (RFC 8415 9):
- * of the hop with the relay-ID that was asked for, else of the one whose link-address this host
- * has, else of the innermost that names a link. The interface is the one on the link that the hop
- * names. Addresses have no routes of their own.
- *
- * @param rules what may have a route
+ * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
+ * an address leased to the same client. The interface is the one on the link-address; where that is
+ * ambiguous or absent, the Interface-ID decides. If the interface is not certain, there is no
+ * route.
  */
-public record RouteMaker(RouteRules rules, Interfaces interfaces) {
-  /** Who takes what is made. */
+public final class RouteMaker {
+  // Allows for a DHCPv6 server whose clock is behind that of the leasequery server.
+  private static final long CLOCK_SLACK_SECONDS = 30;
+
+  private final RouteRules rules;
+  private final Optional<String> device;
+  private final OptionalLong table;
+  private final Supplier<HostInterfaces> interfaces;
+
+  /** Receives the result for each live prefix. */
   public interface Receiver {
     /**
-     * A prefix has a route.
+     * Receives a route.
      *
-     * @param client who has the prefix
-     * @param validLifetime for how many more seconds, 1..4294967295, the last being for ever
+     * @param validLifetime remaining seconds, 1..4294967295; the maximum means infinite
      */
-    void route(Duid client, Route route, long validLifetime);
+    void route(Route route, long validLifetime);
 
-    /** A prefix is delegated to that client no more; it may have gone to another. */
-    void ended(Duid client, LeaseKey prefix);
+    /** Receives a prefix that gets no route. */
+    void leftOut(LeaseKey prefix, String reason);
+  }
 
-    /**
-     * A prefix is delegated, and no route can be made, for that reason.
-     *
-     * @param client who has the prefix
-     * @param validLifetime for how many more seconds it is delegated
-     */
-    void leftOut(Duid client, LeaseKey prefix, long validLifetime, String reason);
+  /** The result for one prefix. */
+  sealed interface Result {}
 
-    /** A prefix is delegated, and may have no route by the rules, not even one that it has. */
-    default void forbidden(Duid client, LeaseKey prefix, long validLifetime, String reason) {
-      leftOut(client, prefix, validLifetime, reason);
+  /** A route, and when it expires. */
+  record Routed(Route route, long expiry) implements Result {}
+
+  /**
+   * No route.
+   *
+   * @param isUnlocated whether the binding says nothing about where the client is
+   */
+  record LeftOut(String reason, boolean isUnlocated) implements Result {
+    LeftOut(String reason) {
+      this(reason, false);
     }
   }
 
-  /** Makes all routes of a client. */
+  /**
+   * Creates one.
+   *
+   * @param device the interface of all clients; empty to determine it for each client
+   * @param table the table of all routes; empty to use the table of each interface's VRF
+   */
+  RouteMaker(
+      RouteRules rules,
+      Optional<String> device,
+      OptionalLong table,
+      Supplier<HostInterfaces> interfaces) {
+    this.rules = rules;
+    this.device = device;
+    this.table = table;
+    this.interfaces = interfaces;
+  }
+
+  /** Returns one for clients behind this interface. Reads this host's interfaces once. */
+  public static RouteMaker behind(String device, RouteRules rules) {
+    HostInterfaces host = new HostInterfaces(devicesIfAny());
+    return new RouteMaker(rules, Optional.of(device), OptionalLong.empty(), () -> host);
+  }
+
+  private static List<Device> devicesIfAny() {
+    try {
+      return InterfaceListing.read(IpCommand.DEFAULT);
+    } catch (IOException e) {
+      return List.of(); // A host without iproute2 can only be writing routes for another host.
+    }
+  }
+
+  /** Computes the routes of all live prefixes of a binding that a query found. */
   public void make(QueryKey asked, ClientData data, Receiver receiver) {
-    Optional<RelayHop> hop = data.relayData().flatMap(relay -> ownHop(asked, relay));
+    List<Duid> relayIds = asked instanceof QueryKey.ByRelayId by ? List.of(by.relay()) : List.of();
+    ClientLocation location = ClientLocation.of(data, relayIds, 0);
     for (LeaseOption lease : data.leases()) {
-      if (lease.key().kind() != LeaseKey.Kind.PREFIX) {
-        continue;
+      if (lease.key().kind() == LeaseKey.Kind.PREFIX && lease.validLifetime() > 0) {
+        Result result =
+            make(lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
+        if (result instanceof Routed routed) {
+          receiver.route(routed.route(), Expiry.lifetime(routed.expiry(), 0));
+        } else if (result instanceof LeftOut leftOut) {
+          receiver.leftOut(lease.key(), leftOut.reason());
+        }
       }
-      if (lease.validLifetime() == 0) {
-        receiver.ended(data.client(), lease.key());
-        continue;
-      }
-      Optional<String> rule = rules.obstacle(lease.key().prefix());
-      if (rule.isPresent()) {
-        receiver.forbidden(data.client(), lease.key(), lease.validLifetime(), rule.get());
-        continue;
-      }
-      Optional<String> obstacle = obstacle(hop);
-      if (obstacle.isPresent()) {
-        receiver.leftOut(data.client(), lease.key(), lease.validLifetime(), obstacle.get());
-        continue;
-      }
-      RelayHop by = hop.orElseThrow();
-      interfaces
-          .withLink(by.linkAddress())
-          .ifPresentOrElse(
-              device ->
-                  receiver.route(
-                      data.client(),
-                      new Route(lease.key().prefix(), by.peerAddress(), device),
-                      lease.validLifetime()),
-              () ->
-                  receiver.leftOut(
-                      data.client(),
-                      lease.key(),
-                      lease.validLifetime(),
-                      noInterface(by.linkAddress())));
     }
   }
 
-  private Optional<RelayHop> ownHop(QueryKey asked, RelayData relay) {
-    Optional<RelayHop> named =
-        asked instanceof QueryKey.ByRelayId byRelay
-            ? relay.withRelayId(byRelay.relay())
-            : Optional.empty();
-    return named.or(() -> relay.find(hop -> interfaces.have(hop.linkAddress()))).or(relay::nearest);
+  /** Computes the route of one prefix whose lease ends at {@code expiry}. */
+  Result make(Ipv6Prefix prefix, long expiry, ClientLocation location, long now) {
+    Optional<String> obstacle = rules.obstacle(prefix);
+    if (obstacle.isPresent()) {
+      return new LeftOut(obstacle.get());
+    }
+    Attempt attempt = new Attempt(interfaces.get(), prefix, expiry, location);
+    return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay();
   }
 
-  private static Optional<String> obstacle(Optional<RelayHop> hop) {
-    return hop.isEmpty()
-        ? Optional.of("the server does not tell through which relay its client spoke")
-        : hop.map(RelayHop::peerAddress)
-            .filter(address -> !RouteRules.isNextHop(address))
-            .map(address -> "its next hop would be " + address);
+  /** Returns whether this service is responsible for the table that a kernel route is in. */
+  boolean isInManagedTable(Route route) {
+    return table.isPresent()
+        ? route.table() == table.getAsLong()
+        : route.table() == Route.MAIN_TABLE
+            || route.table() == interfaces.get().table(route.device());
   }
 
-  private static String noInterface(Ipv6Address linkAddress) {
-    return "no interface of this host is on the link of "
-        + linkAddress
-        + ", --interface names the one that is";
+  /** Computes one route against one snapshot of the interfaces. */
+  private final class Attempt {
+    private final HostInterfaces host;
+    private final Ipv6Prefix prefix;
+    private final long expiry;
+    private final ClientLocation location;
+
+    Attempt(HostInterfaces host, Ipv6Prefix prefix, long expiry, ClientLocation location) {
+      this.host = host;
+      this.prefix = prefix;
+      this.expiry = expiry;
+      this.location = location;
+    }
+
+    private Routed routed(Ipv6Address nextHop, String name, long until) {
+      return new Routed(new Route(prefix, nextHop, name, table.orElse(host.table(name))), until);
+    }
+
+    // The route ends with the address: the server may then give that address to another client.
+    Result byAddress(long now) {
+      List<LeasedAddress> usable =
+          location.addresses().stream()
+              .filter(leased -> leased.expiry() > now && RouteRules.isNextHop(leased.address()))
+              .toList();
+      if (usable.isEmpty()) {
+        return new LeftOut(
+            "no next hop: the server has neither relay data nor an address for its client", true);
+      }
+      for (LeasedAddress leased : usable) {
+        List<Device> found = host.onLink(leased.address());
+        Optional<String> name =
+            device.isPresent()
+                ? device.filter(own -> found.stream().anyMatch(on -> on.name().equals(own)))
+                : found.stream().findFirst().filter(on -> found.size() == 1).map(Device::name);
+        if (name.isPresent()) {
+          return routed(leased.address(), name.get(), Math.min(expiry, leased.expiry()));
+        }
+      }
+      LeasedAddress first = usable.get(0);
+      return device.isPresent()
+          ? routed(first.address(), device.get(), Math.min(expiry, first.expiry()))
+          : new LeftOut(
+              "the server has no relay data, and its client's address "
+                  + first.address()
+                  + " is not on exactly one interface's network",
+              true);
+    }
+
+    Result byRelay() {
+      Optional<Hop> own =
+          find(Hop::hasOwnRelayId)
+              .or(() -> find(hop -> host.have(hop.link())))
+              .or(() -> find(hop -> RouteRules.isNextHop(hop.sender()) && host.have(hop.sender())));
+      // Otherwise another relay on the same link forwarded the message.
+      Hop hop = own.orElseGet(location::nearest);
+      if (!RouteRules.isNextHop(hop.peer())) {
+        return new LeftOut("its next hop would be " + hop.peer());
+      }
+      if (device.isPresent()) {
+        return routed(hop.peer(), device.get(), expiry);
+      }
+      List<Device> candidates = hop.link().isUnspecified() ? List.of() : host.onLink(hop.link());
+      if (candidates.isEmpty() && own.isPresent() && !RouteRules.isLinkLocal(hop.peer())) {
+        candidates = host.onLink(hop.peer());
+      }
+      if (candidates.size() == 1 && isCertain(candidates.get(0), hop)) {
+        return routed(hop.peer(), candidates.get(0).name(), expiry);
+      }
+      if (own.isEmpty()) { // The Interface-ID of another relay means nothing on this host.
+        return new LeftOut(
+            (candidates.isEmpty() ? "no interface" : "no single interface")
+                + " of this host is on the link of "
+                + hop.link()
+                + "; see --interface");
+      }
+      return byInterfaceId(hop, candidates);
+    }
+
+    private Optional<Hop> find(Predicate<Hop> wanted) {
+      return location.hops().stream().filter(wanted).findFirst();
+    }
+
+    private Optional<Device> identified(Bytes interfaceId) {
+      return host.withName(interfaceId).or(() -> host.withIndex(interfaceId));
+    }
+
+    // The only interface with an address may just be the last one of several that is still up.
+    private boolean isCertain(Device only, Hop hop) {
+      Bytes id = hop.interfaceId();
+      return id == null
+          || (only.kind() != Device.Kind.PPP
+              && !host.isShared(hop.link())
+              && host.withName(id).filter(named -> !named.isUp()).isEmpty());
+    }
+
+    private Result byInterfaceId(Hop hop, List<Device> candidates) {
+      Bytes id = hop.interfaceId();
+      String problem =
+          "link-address "
+              + hop.link()
+              + (candidates.isEmpty() ? " identifies no interface" : " is ambiguous");
+      if (id == null) {
+        return new LeftOut(problem + ", and the relay sent no Interface-ID");
+      }
+      Device found = identified(id).filter(Device::canRoute).orElse(null);
+      if (found == null || (!candidates.isEmpty() && !isOnLink(found, hop))) {
+        return new LeftOut(
+            problem + ", and Interface-ID " + id + " matches no interface that is up on that link");
+      }
+      if (found.kind() == Device.Kind.PPP
+          && host.withName(id).isPresent()
+          && location.exchanged() + CLOCK_SLACK_SECONDS < host.createdAfter(found)) {
+        return new LeftOut("its lease is from an earlier PPP session on " + found.name());
+      }
+      return routed(hop.peer(), found.name(), expiry);
+    }
+
+    // Checks the interface's own addresses: the candidates may be thousands.
+    private boolean isOnLink(Device found, Hop hop) {
+      return found.addresses().stream()
+          .map(Device.Address::network)
+          .anyMatch(network -> network.contains(hop.link()) || network.contains(hop.peer()));
+    }
   }
 }

@@ -36,8 +36,12 @@ final class RouteMetrics {
         () -> read.apply(RoutePlan.Figures::taken));
     metrics.gauge(
         "left_out",
-        "Delegated prefixes of which no route can be made; the log has why.",
-        () -> read.apply(RoutePlan.Figures::leftOut));
+        "Delegated prefixes that get no route; the log has the reasons.",
+        delegations::leftOut);
+    metrics.gauge(
+        "failing",
+        "Routes that are missing because the kernel refuses them.",
+        () -> read.apply(RoutePlan.Figures::failing));
     metrics.gauge(
         "held_back",
         "Routes that the last whole answer did not have, and that stay since they are too many.",

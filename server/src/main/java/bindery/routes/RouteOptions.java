@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * How a {@link RouteService} behaves.
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param client how connections to them behave
  * @param scope what is asked for
  * @param device the interface that all clients are behind; empty if their link-addresses say which
+ * @param table the routing table of all routes; empty for the table of each interface's VRF
  * @param rules what may have a route
  * @param protocol the number of this program's routes, {@value #PROTOCOL_MIN}..255; nobody else on
  *     this host may use it
@@ -27,6 +29,7 @@ public record RouteOptions(
     ClientOptions client,
     RelayScope scope,
     Optional<String> device,
+    OptionalLong table,
     RouteRules rules,
     int protocol,
     Duration every,
@@ -40,6 +43,8 @@ public record RouteOptions(
   public static final int PROTOCOL_MIN = 5;
 
   private static final int PROTOCOL_MAX = 255;
+  private static final long TABLE_MAX = 0xffff_ffffL;
+  private static final long LOCAL_TABLE = 255;
   private static final int MOST_MAX = 1_000_000;
   private static final Duration EVERY_MIN = Duration.ofSeconds(1);
   private static final Duration EVERY_MAX = Duration.ofDays(1);
@@ -53,6 +58,11 @@ public record RouteOptions(
     servers = List.copyOf(servers);
     check("--proto", protocol, PROTOCOL_MIN, PROTOCOL_MAX);
     check("--routes-max", most, 1, MOST_MAX);
+    long number = table.orElse(Route.MAIN_TABLE);
+    if (number < 1 || number > TABLE_MAX || number == LOCAL_TABLE) {
+      throw new IllegalArgumentException(
+          "--table: " + number + " (expected 1.." + TABLE_MAX + ", except the local table 255)");
+    }
     if (every.compareTo(EVERY_MIN) < 0 || every.compareTo(EVERY_MAX) > 0) {
       throw new IllegalArgumentException("--every: " + every + " (expected 1s to 1d)");
     }

@@ -1,11 +1,12 @@
 package bindery.routes;
 
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
-import bindery.model.LeaseKey;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,30 +14,23 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * The routes that the kernel should have, beside those that it has, and so what is to be changed.
+ * Compares the routes that the kernel should have with those that it has, and yields the changes.
  *
  * <ul>
- *   <li>A route lives until its lease ends, whoever can be asked meanwhile.
- *   <li>Routes of this program that the kernel has are taken up as if they had been told, and go as
- *       others do, once a whole answer does not have them.
- *   <li>What a whole answer does not have goes at once, unless that is more than may go unasked.
- *   <li>Where somebody else has a route for a prefix, none is set beside it.
- *   <li>A prefix whose client was last heard without the relay keeps the route that it has; one
- *       that may have none by the rules loses it.
- *   <li>That a client has a prefix no more says nothing of another that has it since.
+ *   <li>A route stays until its lease ends, even if no server answers.
+ *   <li>Routes from an earlier run are adopted, and removed once complete answers lack them.
+ *   <li>If answers lack too many routes, those stay until their leases expire.
+ *   <li>No route is set beside a foreign route for the same prefix in the same table.
  * </ul>
  *
- * <p>Any thread. Instants are seconds of the clock that it is made with.
+ * <p>Any thread. Times are seconds of the clock that it is created with.
  */
-final class RoutePlan implements RouteMaker.Receiver {
+final class RoutePlan {
   /** As many routes may always go unasked. */
   static final int UNASKED = 20;
 
-  /** The most prefixes without a route, or with somebody else's, that are named. */
+  /** The most prefixes with a foreign route that are named. */
   static final int NAMED_MAX = 10;
-
-  /** The most prefixes without a route that are known; of further ones nothing is said. */
-  static final int LEFT_OUT_MAX = 10_000;
 
   /** Of a route that does not end. */
   private static final int NEVER = Integer.MAX_VALUE;
@@ -48,21 +42,24 @@ final class RoutePlan implements RouteMaker.Receiver {
   private static final int TOLD_MAX = 21_474_000;
 
   // What is known of a row.
-  private static final int TOLD = 1; // since the answer began
+  private static final int CLAIMED = 1; // a server reports the prefix
   private static final int ENDED = 2;
   private static final int SET = 4; // the kernel has it
   private static final int STALE = 8; // but with another next hop, interface or end
   private static final int TAKEN = 16; // somebody else has a route for the prefix
   private static final int REFUSED = 32; // by the kernel, since its routes were read last
+  private static final int ADOPTED = 64; // its next hop comes from an earlier run
 
   private final int protocol;
   private final int most;
   private final int removeLimitPermille;
+  private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
   @GuardedBy("this") private final RouteTable table = new RouteTable();
 
-  @GuardedBy("this") private final Map<Ipv6Prefix, String> leftOut = new LinkedHashMap<>();
+  // Routes of this program that are in the wrong routing table.
+  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
 
   @GuardedBy("this") private final Map<Ipv6Prefix, String> taken = new LinkedHashMap<>();
 
@@ -90,8 +87,7 @@ final class RoutePlan implements RouteMaker.Receiver {
    * @param routes that the kernel has, as far as is known
    * @param wanted that it should have
    * @param taken prefixes for which somebody else has a route that leads elsewhere
-   * @param leftOut prefixes without a route since the last whole answer began, at most {@link
-   *     #LEFT_OUT_MAX}
+   * @param failing routes that are missing because the kernel refused them
    * @param heldBack routes that the last whole answer did not have, and that stay since they are
    *     too many
    * @param added routes set so far
@@ -103,7 +99,7 @@ final class RoutePlan implements RouteMaker.Receiver {
       int routes,
       int wanted,
       int taken,
-      int leftOut,
+      int failing,
       int heldBack,
       long added,
       long replaced,
@@ -116,9 +112,16 @@ final class RoutePlan implements RouteMaker.Receiver {
    * @param protocol the number of this program's routes
    * @param most routes that are kept; further prefixes are left out
    * @param removeLimitPermille the part of all routes that a whole answer may end
+   * @param isManaged whether a kernel route is in a table that this program manages
    * @param seconds a clock that no one sets, from 0 on
    */
-  RoutePlan(int protocol, int most, int removeLimitPermille, IntSupplier seconds) {
+  RoutePlan(
+      int protocol,
+      int most,
+      int removeLimitPermille,
+      Predicate<Route> isManaged,
+      IntSupplier seconds) {
+    this.isManaged = isManaged;
     this.protocol = protocol;
     this.most = most;
     this.removeLimitPermille = removeLimitPermille;
@@ -131,123 +134,128 @@ final class RoutePlan implements RouteMaker.Receiver {
         : (int) Math.min(seconds.getAsInt() + lifetime, NEVER - 1);
   }
 
-  /** A whole answer begins. */
-  synchronized void begin() {
-    table.unmarkAll(TOLD);
-    leftOut.clear();
+  /** Returns the maximum number of routes. */
+  int capacity() {
+    return most;
   }
 
-  @Override
-  public synchronized void route(Duid client, Route route, long validLifetime) {
+  /** Adds or updates a route; returns false if there is no room for it. */
+  synchronized boolean route(Route route, long validLifetime) {
     int row = table.find(route.prefix());
     if (row < 0) {
       if (table.size() >= most) {
-        leaveOut(route.prefix(), "there are " + most + " routes already, see --routes-max");
-        return;
+        return false;
       }
       row = table.add(route.prefix());
       table.lead(row, route);
       table.setEnd(row, end(validLifetime));
-      leftOut.remove(route.prefix());
-      if (others.has(route.prefix())) {
-        table.mark(row, TAKEN);
-        isDoubtful = true;
-      }
+      checkForeign(row, route);
     } else if (!table.leadsAs(row, route)) {
+      if (table.table(row) != route.table()) {
+        if (table.is(row, SET)) {
+          misplaced.add(table.route(row));
+        }
+        table.unmark(row, SET | TAKEN);
+        checkForeign(row, route);
+      }
       table.lead(row, route);
       table.mark(row, STALE);
       table.unmark(row, REFUSED);
     }
-    table.setHolder(row, holder(client));
-    tell(row, validLifetime);
+    table.unmark(row, ADOPTED);
+    claim(row, validLifetime);
+    return true;
   }
 
-  /** A hash for a client, never 0, which is whoever has what was taken up. */
-  private static int holder(Duid client) {
-    int hash = client.hashCode();
-    return hash == 0 ? 1 : hash;
+  @GuardedBy("this") private void checkForeign(int row, Route route) {
+    if (others.has(route)) {
+      table.mark(row, TAKEN);
+      isDoubtful = true;
+    }
   }
 
-  @GuardedBy("this") private boolean isHeldBy(int row, Duid client) {
-    return table.holder(row) == 0 || table.holder(row) == holder(client);
-  }
-
-  @GuardedBy("this") private void tell(int row, long validLifetime) {
+  @GuardedBy("this") private void claim(int row, long validLifetime) {
     int end = end(validLifetime);
     if (Math.abs((long) end - table.end(row)) > SLACK) {
       table.setEnd(row, end);
       table.mark(row, STALE);
     }
     table.unmark(row, ENDED);
-    table.mark(row, TOLD);
+    table.mark(row, CLAIMED);
   }
 
-  @Override
-  public synchronized void ended(Duid client, LeaseKey prefix) {
-    int row = table.find(prefix.prefix());
-    if (row >= 0 && isHeldBy(row, client)) {
+  /**
+   * Keeps the route from an earlier run for a prefix whose next hop the server does not know, and
+   * returns whether there is one. The next hop must be link-local: a leased address may belong to
+   * another client by now.
+   */
+  synchronized boolean keepAdopted(Ipv6Prefix prefix, long validLifetime) {
+    int row = table.find(prefix);
+    if (row < 0
+        || !table.is(row, ADOPTED)
+        || table.is(row, ENDED)
+        || !RouteRules.isLinkLocal(table.route(row).nextHop())) {
+      return false;
+    }
+    claim(row, validLifetime);
+    return true;
+  }
+
+  /** Notes that a prefix went to another client, so its route from an earlier run is wrong. */
+  synchronized void distrust(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.unmark(row, ADOPTED);
+    }
+  }
+
+  /** Removes the route of a prefix, and returns whether there is one. */
+  @CanIgnoreReturnValue
+  synchronized boolean ended(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    if (row >= 0) {
       table.mark(row, ENDED);
     }
+    return row >= 0;
   }
 
-  @Override
-  public synchronized void leftOut(
-      Duid client, LeaseKey prefix, long validLifetime, String reason) {
-    int row = table.find(prefix.prefix());
-    if (row >= 0 && isHeldBy(row, client)) {
-      tell(row, validLifetime);
-      return;
-    }
-    leaveOut(prefix.prefix(), reason);
+  /** Notes that a complete answer lacks a prefix; {@link #complete} decides about its route. */
+  synchronized void missing(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
     if (row >= 0) {
-      table.mark(row, ENDED); // it leads to the client that had the prefix before
-    }
-  }
-
-  @Override
-  public synchronized void forbidden(
-      Duid client, LeaseKey prefix, long validLifetime, String reason) {
-    leaveOut(prefix.prefix(), reason);
-    int row = table.find(prefix.prefix());
-    if (row >= 0) {
-      table.mark(row, ENDED); // set by other rules, before this program was started anew
-    }
-  }
-
-  @GuardedBy("this") private void leaveOut(Ipv6Prefix prefix, String reason) {
-    if (leftOut.size() < LEFT_OUT_MAX) {
-      leftOut.put(prefix, reason);
+      table.unmark(row, CLAIMED);
     }
   }
 
   /**
-   * A whole answer has ended: what it did not have is over, unless that is too much.
+   * Removes the routes that complete answers lack, unless they are too many.
    *
-   * @param isTold whether it told all that is behind the interface of that name
+   * @param isCovered whether the answers cover all clients behind an interface
    * @return how many routes are held back; 0 if none is
    */
-  synchronized int complete(Predicate<String> isTold) {
+  synchronized int complete(Predicate<String> isCovered) {
     int now = seconds.getAsInt();
     long live = 0;
     int missing = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
       if (!table.is(row, ENDED) && table.end(row) > now) {
         live++;
-        missing += isMissing(row, isTold) ? 1 : 0;
+        missing += isMissing(row, isCovered) ? 1 : 0;
       }
     }
     boolean isTooMuch = missing > UNASKED && missing * 1_000L > live * removeLimitPermille;
     heldBack = isTooMuch ? missing : 0;
     for (int row = isTooMuch ? -1 : table.next(-1); row >= 0; row = table.next(row)) {
-      if (isMissing(row, isTold)) {
+      if (isMissing(row, isCovered)) {
         table.mark(row, ENDED);
       }
     }
     return heldBack;
   }
 
-  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isTold) {
-    return !table.is(row, TOLD) && isTold.test(table.device(row));
+  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
+    return !table.is(row, CLAIMED)
+        && (!table.is(row, ADOPTED) || isCovered.test(table.device(row)));
   }
 
   /** Whether somebody else's route was met that has to be read once more, to tell of it. */
@@ -260,6 +268,7 @@ final class RoutePlan implements RouteMaker.Receiver {
     isDoubtful = false;
     othersRead = new OtherRoutes();
     table.unmarkAll(SET | STALE | TAKEN | REFUSED);
+    misplaced.clear();
     taken.clear();
     takenCount = 0;
   }
@@ -269,8 +278,8 @@ final class RoutePlan implements RouteMaker.Receiver {
     Route route = held.route();
     int row = route.prefix().length() == 0 ? -1 : table.find(route.prefix());
     if (held.protocol() != protocol || held.metric() != RouteChange.METRIC) {
-      othersRead.add(route.prefix());
-      if (row >= 0) {
+      othersRead.add(route);
+      if (row >= 0 && table.table(row) == route.table()) {
         table.mark(row, TAKEN);
         if (!table.leadsAs(row, route)) {
           takenCount++;
@@ -281,14 +290,21 @@ final class RoutePlan implements RouteMaker.Receiver {
       }
       return;
     }
+    if (row >= 0 && table.table(row) != route.table()) {
+      if (isManaged.test(route)) {
+        misplaced.add(route);
+      }
+      return;
+    }
     int end = held.expires() == HeldRoute.NEVER ? NEVER : end(Math.max(0, held.expires()));
     if (row < 0) {
-      if (route.prefix().length() == 0 || table.size() >= most) {
+      if (route.prefix().length() == 0 || table.size() >= most || !isManaged.test(route)) {
         return;
       }
       row = table.add(route.prefix());
       table.lead(row, route);
       table.setEnd(row, end);
+      table.mark(row, ADOPTED);
     } else if (!table.leadsAs(row, route) || isElsewhen(end, table.end(row))) {
       table.mark(row, STALE);
     }
@@ -318,6 +334,10 @@ final class RoutePlan implements RouteMaker.Receiver {
   synchronized List<RouteChange> take(int count) {
     int now = seconds.getAsInt();
     List<RouteChange> changes = new ArrayList<>();
+    while (changes.size() < count && !misplaced.isEmpty()) {
+      changes.add(new RouteChange(RouteChange.Kind.REMOVE, misplaced.remove(), 0));
+      removed++;
+    }
     for (int row = table.next(-1); row >= 0 && changes.size() < count; row = table.next(row)) {
       if (table.is(row, ENDED) || table.end(row) <= now) {
         if (table.is(row, SET)) {
@@ -360,14 +380,6 @@ final class RoutePlan implements RouteMaker.Receiver {
     }
   }
 
-  /** Prefixes that have no route, each with the reason; the first of them. */
-  synchronized List<String> leftOut() {
-    return leftOut.entrySet().stream()
-        .limit(NAMED_MAX)
-        .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
-        .toList();
-  }
-
   /** Prefixes that somebody else has a route for, each with where it leads; the first of them. */
   synchronized List<String> taken() {
     return taken.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue()).toList();
@@ -381,10 +393,12 @@ final class RoutePlan implements RouteMaker.Receiver {
   /** What there is now. */
   synchronized Figures figures() {
     int set = 0;
+    int failing = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
       set += table.is(row, SET) ? 1 : 0;
+      failing += table.is(row, REFUSED) ? 1 : 0;
     }
     return new Figures(
-        set, table.size(), takenCount, leftOut.size(), heldBack, added, replaced, removed, refused);
+        set, table.size(), takenCount, failing, heldBack, added, replaced, removed, refused);
   }
 }

@@ -52,6 +52,10 @@ public record RouteRules(int shortest) {
         : Optional.empty();
   }
 
+  static boolean isLinkLocal(Ipv6Address address) {
+    return LINK_LOCAL.contains(address);
+  }
+
   /** Whether packets can be handed to that address. */
   static boolean isNextHop(Ipv6Address address) {
     return LINK_LOCAL.contains(address)

@@ -1,24 +1,23 @@
 package bindery.routes;
 
-import bindery.client.ExchangeObserver;
 import bindery.client.QueryResult;
-import bindery.client.Requestor;
-import bindery.client.RetryOptions;
 import bindery.http.Page;
 import bindery.http.PageServer;
 import bindery.metric.MetricsText;
 import bindery.model.DaemonThreads;
+import bindery.model.LineLimit;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,54 +26,46 @@ import org.slf4j.LoggerFactory;
  * started until it is closed. Whatever ends it leaves the routes in place, and the next one takes
  * them up.
  *
- * <p>Two threads: one is told of delegations, the other has the kernel follow.
+ * <p>One thread queries the servers, each subscription has a thread, and the calling thread watches
+ * the interfaces and updates the kernel.
  */
 public final class RouteService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteService.class);
-  private static final List<String> IP = List.of("ip");
 
   private final RouteOptions options;
+  private final LiveInterfaces interfaces;
   private final RoutePlan plan;
-  private final BulkDelegations bulk;
   private final FollowedDelegations source;
   private final Delegations delegations;
+  private final KernelRoutes kernel;
   private final Semaphore changed = new Semaphore(0);
+  private final LineLimit failures = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private volatile boolean isKernelFailing;
 
-  /** Does nothing yet. */
+  /** Creates one that has not started. */
   public RouteService(RouteOptions options) {
     this.options = options;
     long begun = System.nanoTime();
+    LongSupplier nanos = () -> System.nanoTime() - begun;
+    IntSupplier seconds = () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
+    interfaces = LiveInterfaces.ofThisHost(IpCommand.DEFAULT, nanos);
+    kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol());
+    RouteMaker maker =
+        new RouteMaker(options.rules(), options.device(), options.table(), interfaces);
     plan =
         new RoutePlan(
             options.protocol(),
             options.most(),
             options.removeLimitPermille(),
-            () -> (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun));
-    LiveInterfaces interfaces =
-        new LiveInterfaces(options.device(), HostInterfaces::read, System::nanoTime);
-    bulk =
-        new BulkDelegations(
-            new Requestor(
-                options.servers(),
-                // Kea 3.0 loses queries that come before the one before is answered.
-                options.client().withOutstandingMax(1),
-                RetryOptions.DEFAULTS.withAttempts(1),
-                ExchangeObserver.NONE),
-            options.scope(),
-            interfaces,
-            options.every());
-    source =
-        new FollowedDelegations(
-            options.servers(),
-            options.client(),
-            bulk,
-            options.scope(),
-            interfaces,
-            options.every(),
-            System::nanoTime);
+            maker::isInManagedTable,
+            seconds);
     delegations =
         new Delegations(
-            plan, new RouteMaker(options.rules(), interfaces), this::wake, System::nanoTime);
+            plan,
+            new DelegationTable(plan, maker, options.scope().relays(), seconds),
+            this::wake,
+            nanos);
+    source = new FollowedDelegations(options, interfaces, delegations, nanos);
   }
 
   private void wake() {
@@ -87,15 +78,16 @@ public final class RouteService implements AutoCloseable {
    * Keeps the routes until it is closed.
    *
    * @throws RoutesForbiddenException if this process may not change routes
-   * @throws IOException if metrics cannot be offered
+   * @throws IOException if the interfaces cannot be listed at the start, or the HTTP port is taken
    */
   public void run() throws IOException, InterruptedException {
+    var unused = interfaces.refresh();
     Optional<PageServer> pages =
         options.http().isEmpty() ? Optional.empty() : Optional.of(listen(options.http().get()));
     try {
-      keep(new KernelKeeper(plan, new IpRoutes(IP, options.protocol()), System::nanoTime));
+      keep(new KernelKeeper(plan, kernel, System::nanoTime));
     } catch (CompletionException e) {
-      throw new IllegalStateException("a fault in what tells of delegations", e.getCause());
+      throw new IllegalStateException("the thread that queries the servers failed", e.getCause());
     } finally {
       pages.ifPresent(PageServer::close);
     }
@@ -108,44 +100,58 @@ public final class RouteService implements AutoCloseable {
         "event=routes_begun {} routes of protocol {} were there",
         plan.figures().routes(),
         options.protocol());
-    CompletableFuture<Void> telling = tell();
+    CompletableFuture<Void> running = startSource();
     int recoveries = 0;
-    while (!telling.isDone()) {
+    while (!running.isDone()) {
       int seen = delegations.recoveries();
-      if (keeper.pass() && seen != recoveries) {
+      delegations.maintain(refreshInterfaces());
+      isKernelFailing = !keeper.pass();
+      if (!isKernelFailing && seen != recoveries) {
         recoveries = seen;
         RoutePlan.Figures figures = plan.figures();
         LOG.info(
-            "event=routes_complete routes={} added={} replaced={} removed={}",
+            "event=routes_complete routes={} added={} replaced={} removed={} left_out={}",
             figures.routes(),
             figures.added(),
             figures.replaced(),
-            figures.removed());
+            figures.removed(),
+            delegations.leftOut());
       }
       if (changed.tryAcquire(1, TimeUnit.SECONDS)) {
         changed.drainPermits();
       }
     }
-    telling.join();
+    running.join();
     LOG.info("event=routes_ended {} routes stay", plan.figures().routes());
   }
 
-  private CompletableFuture<Void> tell() {
-    CompletableFuture<Void> telling = new CompletableFuture<>();
+  private boolean refreshInterfaces() {
+    try {
+      return interfaces.refresh();
+    } catch (IOException e) {
+      if (failures.admits()) {
+        LOG.warn("event=interfaces_unreadable using the last known interfaces: {}", e.getMessage());
+      }
+      return false;
+    }
+  }
+
+  private CompletableFuture<Void> startSource() {
+    CompletableFuture<Void> running = new CompletableFuture<>();
     new DaemonThreads("delegations")
         .newThread(
             () -> {
               try {
-                source.tell(delegations);
-                telling.complete(null);
+                source.run();
+                running.complete(null);
               } catch (InterruptedException | RuntimeException | Error e) {
-                telling.completeExceptionally(e); // ends the service, which is started again
+                running.completeExceptionally(e); // ends the service, which is started again
               } finally {
                 wake();
               }
             })
         .start();
-    return telling;
+    return running;
   }
 
   private PageServer listen(InetSocketAddress address) throws IOException {
@@ -156,7 +162,7 @@ public final class RouteService implements AutoCloseable {
           address,
           (path, query) ->
               switch (path) {
-                case "/readyz" -> ready(delegations.awayReason());
+                case "/readyz" -> ready();
                 case "/metrics" ->
                     new Page(Page.OK, MetricsText.TYPE, MetricsText.of(registry.scrape()));
                 default -> Page.MISSING;
@@ -167,10 +173,20 @@ public final class RouteService implements AutoCloseable {
     }
   }
 
-  private static Page ready(String awayReason) {
-    return awayReason.isEmpty()
-        ? Page.text(Page.OK, "ready\n")
-        : Page.text(Page.UNAVAILABLE, "not ready\n" + awayReason + "\n");
+  // Some prefixes without a route are normal, for example those of PPP sessions that are down.
+  private Page ready() {
+    String problem = delegations.awayReason();
+    if (problem.isEmpty() && isKernelFailing) {
+      problem = "the kernel's routes cannot be read or changed; see event=kernel_routes_failed";
+    }
+    RoutePlan.Figures figures = plan.figures();
+    int missing = delegations.leftOut() + figures.failing();
+    String detail =
+        missing == 0 ? "" : missing + " delegated prefixes have no route; see the log\n";
+    return problem.isEmpty() && (missing == 0 || figures.routes() > 0)
+        ? Page.text(Page.OK, "ready\n" + detail)
+        : Page.text(
+            Page.UNAVAILABLE, "not ready\n" + (problem.isEmpty() ? "" : problem + "\n") + detail);
   }
 
   /**
@@ -180,17 +196,14 @@ public final class RouteService implements AutoCloseable {
    * @throws IOException if the kernel's routes cannot be read, or there is nothing to ask for
    */
   public Optional<QueryResult> print(PrintWriter out) throws IOException, InterruptedException {
-    KernelRoutes kernel =
-        new PrintedRoutes(new IpRoutes(IP, options.protocol()), out, options.protocol());
+    var unused = interfaces.refresh();
     plan.beginReading();
     kernel.read(plan::held);
     plan.endReading();
-    BulkDelegations.Round round = bulk.ask(delegations, OptionalLong.empty());
-    if (!round.isAnswered() && round.failure().isEmpty()) {
-      throw new IOException(delegations.awayReason());
-    }
-    var unused = kernel.change(plan::take);
-    return round.isAnswered() ? Optional.empty() : round.failure();
+    BulkDelegations.Round round =
+        source.askOnce().orElseThrow(() -> new IOException(delegations.awayReason()));
+    var unusedRefusals = new PrintedRoutes(kernel, out, options.protocol()).change(plan::take);
+    return round.answered.isEmpty() ? round.failure() : Optional.empty();
   }
 
   /** Has it end soon. Any thread. */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Routes by their prefix, 44 octets each and no objects, since a relay has little memory: as
- * objects they would take five times as much.
+ * Routes by their prefix, 40 bytes each and no objects, since a relay has little memory: as objects
+ * they would take five times as much.
  *
  * <p>Open addressing with linear probing. A row is named by its place, which holds until a row is
  * added. What the marks mean is the owner's. One thread.
@@ -27,13 +27,15 @@ final class RouteTable {
   private static final int MARK_SHIFT = 8;
   private static final int DEVICE_SHIFT = 16;
 
-  private final List<String> devices = new ArrayList<>();
-  private final Map<String, Integer> deviceNumbers = new HashMap<>();
+  /** An interface and a routing table, which many routes share. */
+  private record Exit(String device, long table) {}
+
+  private final List<Exit> exits = new ArrayList<>();
+  private final Map<Exit, Integer> exitNumbers = new HashMap<>();
 
   private long[] prefixes; // two for each row, as those of next hops
   private long[] nextHops;
   private int[] ends;
-  private int[] holders;
   private int[] facts;
   private int size;
   private int used; // with those that were freed
@@ -47,7 +49,6 @@ final class RouteTable {
     prefixes = new long[2 * capacity];
     nextHops = new long[2 * capacity];
     ends = new int[capacity];
-    holders = new int[capacity];
     facts = new int[capacity];
     size = 0;
     used = 0;
@@ -104,7 +105,6 @@ final class RouteTable {
     prefixes[2 * row] = high;
     prefixes[2 * row + 1] = low;
     facts[row] = length;
-    holders[row] = 0;
     return row;
   }
 
@@ -112,7 +112,6 @@ final class RouteTable {
     long[] oldPrefixes = prefixes;
     long[] oldNextHops = nextHops;
     int[] oldEnds = ends;
-    int[] oldHolders = holders;
     int[] oldFacts = facts;
     int capacity = facts.length;
     allocate(2 * (size + 1) > capacity ? 2 * capacity : capacity);
@@ -123,7 +122,6 @@ final class RouteTable {
         nextHops[2 * row] = oldNextHops[2 * old];
         nextHops[2 * row + 1] = oldNextHops[2 * old + 1];
         ends[row] = oldEnds[old];
-        holders[row] = oldHolders[old];
         facts[row] = oldFacts[old];
       }
     }
@@ -151,19 +149,32 @@ final class RouteTable {
 
   /** The name of the interface that a row leads to. */
   String device(int row) {
-    return devices.get(facts[row] >>> DEVICE_SHIFT);
+    return exit(row).device();
+  }
+
+  /** Returns the routing table of a row. */
+  long table(int row) {
+    return exit(row).table();
+  }
+
+  private Exit exit(int row) {
+    return exits.get(facts[row] >>> DEVICE_SHIFT);
   }
 
   Route route(int row) {
     return new Route(
-        prefix(row), new Ipv6Address(nextHops[2 * row], nextHops[2 * row + 1]), device(row));
+        prefix(row),
+        new Ipv6Address(nextHops[2 * row], nextHops[2 * row + 1]),
+        device(row),
+        table(row));
   }
 
   /** Whether the row leads where that route does. */
   boolean leadsAs(int row, Route route) {
     return nextHops[2 * row] == route.nextHop().high()
         && nextHops[2 * row + 1] == route.nextHop().low()
-        && device(row).equals(route.device());
+        && device(row).equals(route.device())
+        && table(row) == route.table();
   }
 
   /**
@@ -175,20 +186,20 @@ final class RouteTable {
     nextHops[2 * row] = route.nextHop().high();
     nextHops[2 * row + 1] = route.nextHop().low();
     int others = facts[row] & ((1 << DEVICE_SHIFT) - 1);
-    facts[row] = others | (number(route.device()) << DEVICE_SHIFT);
+    facts[row] = others | (number(new Exit(route.device(), route.table())) << DEVICE_SHIFT);
   }
 
-  private int number(String device) {
-    Integer known = deviceNumbers.get(device);
+  private int number(Exit exit) {
+    Integer known = exitNumbers.get(exit);
     if (known != null) {
       return known;
     }
-    int number = devices.size();
+    int number = exits.size();
     if (number > DEVICES_MAX) {
       throw new IllegalStateException("routes to more than " + DEVICES_MAX + " interfaces");
     }
-    devices.add(device);
-    deviceNumbers.put(device, number);
+    exits.add(exit);
+    exitNumbers.put(exit, number);
     return number;
   }
 
@@ -198,15 +209,6 @@ final class RouteTable {
 
   void setEnd(int row, int end) {
     ends[row] = end;
-  }
-
-  /** A number that stands for who has the prefix; 0 in a new row. */
-  int holder(int row) {
-    return holders[row];
-  }
-
-  void setHolder(int row, int holder) {
-    holders[row] = holder;
   }
 
   /** Whether the row has one of these marks, 1..255. */

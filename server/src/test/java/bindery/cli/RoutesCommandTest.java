@@ -111,6 +111,8 @@ final class RoutesCommandTest {
   @CsvSource({
     "--proto, 4, expected 5..255",
     "--proto, 256, expected 5..255",
+    "--table, 0, expected 1..4294967295",
+    "--table, 255, local table",
     "--every, 500ms, --every",
     "--routes-max, 0, expected 1..1000000",
     "--remove-limit, 101%, --remove-limit",

@@ -3,7 +3,6 @@ package bindery.routes;
 import static bindery.wire.MessageBuilder.message;
 import static bindery.wire.MessageBuilder.options;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import bindery.cli.LastingServer;
 import bindery.client.ClientOptions;
@@ -12,24 +11,18 @@ import bindery.client.Requestor;
 import bindery.client.RetryOptions;
 import bindery.model.Duid;
 import bindery.model.HostPort;
-import bindery.model.Ipv6Address;
-import bindery.routes.HostInterfaces.Network;
 import bindery.tls.LogLines;
-import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageBuilder;
 import bindery.wire.QueryKey;
 import bindery.wire.Vectors;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** What a relay asks for, and what it makes of answers and refusals. */
@@ -37,45 +30,13 @@ final class BulkDelegationsTest {
   private static final Duid ME = Duid.parse("000300010a0b");
   private static final Duid CLIENT = Duid.parse("0003000102005e20000b");
   private static final int BASE_TIME = 850_000_000;
-  private static final LiveInterfaces HOST =
-      new LiveInterfaces(
-          Optional.empty(),
-          () ->
-              new HostInterfaces(
-                  List.of(
-                      Network.of("eth0", Ipv6Address.parse("2001:db8:ff::9"), 64),
-                      Network.of("eth1", Ipv6Address.parse("2001:db8:a::1"), 64),
-                      Network.of("eth2", Ipv6Address.parse("2001:db8:b::1"), 64))),
-          System::nanoTime);
+  private static final HostInterfaces HOST =
+      Samples.host(
+          Samples.port("eth0", 1, "2001:db8:ff::9/64"),
+          Samples.port("eth1", 2, "2001:db8:a::1/64"),
+          Samples.port("eth2", 3, "2001:db8:b::1/64"));
 
-  /** What was told, in words. */
-  private static final class Told implements DelegationSource.Receiver {
-    private final List<String> said = new CopyOnWriteArrayList<>();
-
-    @Override
-    public void begins() {
-      said.add("begins");
-    }
-
-    @Override
-    public void told(QueryKey asked, ClientData data) {
-      said.add(asked.word() + " " + data.leases().get(0).key());
-    }
-
-    @Override
-    public void complete(Predicate<String> isTold) {
-      List<String> devices = new ArrayList<>(List.of("eth0", "eth1", "eth2"));
-      devices.removeIf(isTold.negate());
-      said.add("complete " + String.join(",", devices));
-    }
-
-    @Override
-    public void away(String reason) {
-      said.add("away " + reason);
-    }
-  }
-
-  private final Told told = new Told();
+  private final RecordingReceiver told = new RecordingReceiver();
 
   private static MessageBuilder reply(LeaseQuery query) {
     return message(15, query.transactionId()).serverId(Vectors.SERVER).clientId(query.requestor());
@@ -100,25 +61,20 @@ final class BulkDelegationsTest {
         message(16, query.transactionId()));
   }
 
-  private static BulkDelegations source(
-      LastingServer server, List<Duid> relays, List<Ipv6Address> links) {
-    return new BulkDelegations(
-        new Requestor(
-            List.of(HostPort.parse(server.address())),
-            ClientOptions.DEFAULTS.withOutstandingMax(1),
-            RetryOptions.DEFAULTS.withAttempts(1),
-            ExchangeObserver.NONE),
-        new RelayScope(ME, relays, links),
-        HOST,
-        Duration.ofMillis(1));
+  private FollowedDelegations source(LastingServer server, List<Duid> relays, HostInterfaces host) {
+    return new FollowedDelegations(
+        Samples.options(List.of(server.address()), new RelayScope(ME, relays, List.of())),
+        () -> host,
+        told,
+        System::nanoTime);
   }
 
   private BulkDelegations.Round ask(
       Function<LeaseQuery, List<MessageBuilder>> answer, List<Duid> relays)
       throws IOException, InterruptedException {
     try (LastingServer server = LastingServer.start(answer);
-        BulkDelegations source = source(server, relays, List.of())) {
-      return source.ask(told, OptionalLong.empty());
+        FollowedDelegations source = source(server, relays, HOST)) {
+      return source.askOnce().orElseThrow();
     }
   }
 
@@ -126,14 +82,14 @@ final class BulkDelegationsTest {
   void links_ofThisHost_areAskedForAndTold() throws IOException, InterruptedException {
     BulkDelegations.Round round = ask(BulkDelegationsTest::onePrefix, List.of());
 
-    assertThat(told.said)
+    assertThat(told.lines)
         .containsExactly(
             "begins",
-            "link 3fff:f::/56",
-            "link 3fff:a::/56",
-            "link 3fff:b::/56",
+            "3fff:f::/56 20",
+            "3fff:a::/56 20",
+            "3fff:b::/56 20",
             "complete eth0,eth1,eth2");
-    assertThat(round.since()).hasValue(BASE_TIME - 60);
+    assertThat(round.baseTime()).hasValue(BASE_TIME);
   }
 
   @Test
@@ -146,13 +102,13 @@ final class BulkDelegationsTest {
                 : onePrefix(query),
         List.of());
 
-    assertThat(told.said).endsWith("complete eth1,eth2");
+    assertThat(told.lines).endsWith("complete eth1,eth2");
   }
 
   @Test
   void link_thatIsTerminated_keepsItsRoutes_andIsReported()
       throws IOException, InterruptedException {
-    try (LogLines log = LogLines.of("bindery.routes.BulkDelegations")) {
+    try (LogLines log = LogLines.of("bindery.routes.FollowedDelegations")) {
       ask(
           query ->
               query.linkAddress().toString().contains(":b:")
@@ -160,7 +116,7 @@ final class BulkDelegationsTest {
                   : onePrefix(query),
           List.of());
 
-      assertThat(told.said).endsWith("complete eth0,eth1");
+      assertThat(told.lines).endsWith("complete eth0,eth1");
       assertThat(log.lines())
           .singleElement()
           .asString()
@@ -179,26 +135,26 @@ final class BulkDelegationsTest {
                     query.linkAddress().toString().contains(":ff:")
                         ? List.of(refusal(query, 11))
                         : onePrefix(query));
-        BulkDelegations source = source(server, List.of(), List.of())) {
-      source.ask(told, OptionalLong.empty());
+        FollowedDelegations source = source(server, List.of(), HOST)) {
+      assertThat(source.askOnce()).isPresent();
     }
-    assertThat(told.said)
-        .containsExactly("begins", "link 3fff:a::/56", "link 3fff:b::/56", "complete eth1,eth2");
+    assertThat(told.lines)
+        .containsExactly("begins", "3fff:a::/56 20", "3fff:b::/56 20", "complete eth1,eth2");
   }
 
   @Test
   void server_thatRefusesAll_isAway() throws IOException, InterruptedException {
     BulkDelegations.Round round = ask(query -> List.of(refusal(query, 11)), List.of());
 
-    assertThat(told.said).hasSize(2).last().asString().startsWith("away refused: QueryTerminated");
-    assertThat(round.isAnswered()).isFalse();
+    assertThat(told.lines).hasSize(2).last().asString().startsWith("away refused: QueryTerminated");
+    assertThat(round.answered).isEmpty();
   }
 
   @Test
   void server_thatKnowsNoLink_isAway() throws IOException, InterruptedException {
     ask(query -> List.of(refusal(query, 9)), List.of());
 
-    assertThat(told.said).hasSize(2).last().asString().startsWith("away refused: NotConfigured");
+    assertThat(told.lines).hasSize(2).last().asString().startsWith("away refused: NotConfigured");
   }
 
   @Test
@@ -214,62 +170,66 @@ final class BulkDelegationsTest {
                 : List.of(refusal(query, 7)),
         List.of(one, other));
 
-    assertThat(told.said)
+    assertThat(told.lines)
         .containsExactly("begins", "complete eth0,eth1,eth2", "begins", "complete ");
   }
 
-  @Test
-  void asking_goesOnWithWhatChangedAndEveryTenthTimeWithAll()
-      throws IOException, InterruptedException {
-    Semaphore answers = new Semaphore(12); // no more, however late the source is closed
-    try (LastingServer server =
-        LastingServer.start(
-            query -> {
-              answers.acquireUninterruptibly();
-              return onePrefix(query);
-            })) {
-      BulkDelegations source =
-          source(server, List.of(), List.of(Ipv6Address.parse("2001:db8:a::1")));
-      Thread telling =
-          new Thread(
-              () -> {
-                try {
-                  source.tell(told);
-                } catch (InterruptedException e) {
-                  Thread.currentThread().interrupt();
-                }
-              });
-      telling.start();
-      await().until(() -> server.asked().size() > 11);
-      source.close();
-      answers.release();
-      telling.join();
-
-      List<LeaseQuery> asked = server.asked().subList(0, 12);
-      assertThat(asked.stream().map(LeaseQuery::startTime).map(OptionalLong::isEmpty))
-          .containsExactly(
-              true, false, false, false, false, false, false, false, false, false, true, false);
-      assertThat(asked.get(1).startTime()).hasValue(BASE_TIME - 60);
-      assertThat(told.said.stream().filter(said -> said.startsWith("complete"))).hasSize(2);
-    }
-  }
-
-  @Test
-  void host_withoutAnyLink_saysWhatIsMissing() throws IOException, InterruptedException {
-    try (LastingServer server = LastingServer.start(BulkDelegationsTest::onePrefix);
-        BulkDelegations source =
+  /** Polls twelve times, and returns the queries. */
+  private static List<LeaseQuery> poll(int bindings) throws IOException, InterruptedException {
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> {
+          List<MessageBuilder> messages = new ArrayList<>(onePrefix(query));
+          MessageBuilder more =
+              message(17, query.transactionId())
+                  .option(
+                      45,
+                      options()
+                          .clientId(CLIENT)
+                          .option(46, options().uint32(120))
+                          .iaPrefix("3fff::", 56, 10, 20));
+          messages.addAll(
+              1, Collections.nCopies(query.startTime().isEmpty() ? bindings - 1 : 0, more));
+          return messages;
+        };
+    try (LastingServer server = LastingServer.start(answer);
+        BulkDelegations bulk =
             new BulkDelegations(
                 new Requestor(
                     List.of(HostPort.parse(server.address())),
                     ClientOptions.DEFAULTS,
                     RetryOptions.DEFAULTS,
                     ExchangeObserver.NONE),
-                new RelayScope(ME, List.of(), List.of()),
-                new LiveInterfaces(
-                    Optional.empty(), () -> new HostInterfaces(List.of()), System::nanoTime),
-                Duration.ofSeconds(1))) {
-      source.ask(told, OptionalLong.empty());
+                new RelayScope(ME, List.of(), List.of()))) {
+      for (int i = 0; i < 12; i++) {
+        assertThat(bulk.poll(Set.of(Samples.link("2001:db8:a::1")), (subject, data) -> {}).answered)
+            .hasSize(1);
+      }
+      return server.asked();
     }
-    assertThat(told.said).singleElement().asString().contains("--link");
+  }
+
+  @Test
+  void polling_ofALargeAnswer_requestsChangesAndEveryTenthTimeAll()
+      throws IOException, InterruptedException {
+    List<LeaseQuery> asked = poll(BulkDelegations.SMALL_ANSWER_MAX + 1);
+
+    assertThat(asked.stream().map(LeaseQuery::startTime).map(OptionalLong::isEmpty))
+        .containsExactly(
+            true, false, false, false, false, false, false, false, false, false, true, false);
+    assertThat(asked.get(1).startTime()).hasValue(BASE_TIME - 60);
+  }
+
+  @Test
+  void polling_ofASmallAnswer_requestsAllEachTime() throws IOException, InterruptedException {
+    assertThat(poll(2)).hasSize(12).allMatch(query -> query.startTime().isEmpty());
+  }
+
+  @Test
+  void host_withoutAnyLink_saysWhatIsMissing() throws IOException, InterruptedException {
+    try (LastingServer server = LastingServer.start(BulkDelegationsTest::onePrefix);
+        FollowedDelegations source = source(server, List.of(), Samples.host())) {
+      assertThat(source.askOnce()).isEmpty();
+    }
+    assertThat(told.lines).singleElement().asString().contains("--link");
   }
 }

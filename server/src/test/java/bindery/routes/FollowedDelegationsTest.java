@@ -7,29 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.cli.LastingServer;
-import bindery.client.ClientOptions;
-import bindery.client.ExchangeObserver;
-import bindery.client.Requestor;
-import bindery.client.RetryOptions;
 import bindery.leasequery.ActiveFronts;
 import bindery.log.v1.Lease;
 import bindery.model.Duid;
-import bindery.model.HostPort;
-import bindery.model.Ipv6Address;
 import bindery.query.FedStore;
-import bindery.routes.HostInterfaces.Network;
-import bindery.wire.ClientData;
+import bindery.tls.LogLines;
 import bindery.wire.MessageBuilder;
-import bindery.wire.QueryKey;
 import bindery.wire.Vectors;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,42 +28,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real fronts that tell of changes by themselves, and a server that does not. */
 final class FollowedDelegationsTest {
   private static final Duid ME = Duid.parse("000300010a0b");
-  private static final ClientOptions OPTIONS = ClientOptions.DEFAULTS;
+  private static final Device UPLINK = Samples.port("eth0", 1, "2001:db8:ff::9/64");
+  private static final Device PORT = Samples.port("eth1", 2, "2001:db8:a::1/64");
 
-  private final List<String> said = new CopyOnWriteArrayList<>();
-  private RelayScope scope = new RelayScope(ME, List.of(), List.of());
-  private LongSupplier nanos = System::nanoTime;
-  private final LiveInterfaces interfaces =
-      new LiveInterfaces(
-          Optional.empty(),
-          () ->
-              new HostInterfaces(
-                  List.of(
-                      Network.of("eth0", Ipv6Address.parse("2001:db8:ff::9"), 64),
-                      Network.of("eth1", Ipv6Address.parse("2001:db8:a::1"), 64))),
-          System::nanoTime);
-  private final DelegationSource.Receiver told =
-      new DelegationSource.Receiver() {
-        @Override
-        public void begins() {
-          said.add("begins");
-        }
-
-        @Override
-        public void told(QueryKey asked, ClientData data) {
-          data.leases().forEach(lease -> said.add(lease.key() + " " + lease.validLifetime()));
-        }
-
-        @Override
-        public void complete(Predicate<String> isTold) {
-          said.add("complete");
-        }
-
-        @Override
-        public void away(String reason) {
-          said.add("away");
-        }
-      };
+  private final RecordingReceiver told = new RecordingReceiver();
+  private final List<String> said = told.lines;
+  private final RelayScope scope = new RelayScope(ME, List.of(), List.of());
+  private LongSupplier nanos = () -> System.nanoTime() * 10;
+  private volatile HostInterfaces host = Samples.host(UPLINK, PORT);
 
   /** One that tells, until it is closed. */
   private record Telling(FollowedDelegations source, Thread thread) implements AutoCloseable {
@@ -85,26 +47,13 @@ final class FollowedDelegationsTest {
   }
 
   private Telling tell(List<String> addresses) {
-    return tell(addresses, interfaces);
-  }
-
-  private Telling tell(List<String> addresses, LiveInterfaces interfaces) {
-    List<HostPort> servers = addresses.stream().map(HostPort::parse).toList();
-    Duration every = Duration.ofMillis(50);
-    BulkDelegations bulk =
-        new BulkDelegations(
-            new Requestor(
-                servers, OPTIONS, RetryOptions.DEFAULTS.withAttempts(1), ExchangeObserver.NONE),
-            scope,
-            interfaces,
-            every);
     FollowedDelegations source =
-        new FollowedDelegations(servers, OPTIONS, bulk, scope, interfaces, every, nanos);
+        new FollowedDelegations(Samples.options(addresses, scope), () -> host, told, nanos);
     Thread thread =
         new Thread(
             () -> {
               try {
-                source.tell(told);
+                source.run();
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
@@ -135,7 +84,7 @@ final class FollowedDelegationsTest {
         Telling telling = tell(fronts.addresses())) {
       // The link to the servers is none of theirs.
       await().until(() -> telling.source().followed() == 1);
-      await().until(() -> said.contains("complete"));
+      await().until(() -> wholeAnswers() > 0);
 
       store.at(NOW + 10).feed(exchange(2, "a").addLeases(delegated("3fff:0:200::/56", 60, 120)));
       await().untilAsserted(() -> assertThat(said).anyMatch(isLive("3fff:0:200::/56")));
@@ -151,13 +100,7 @@ final class FollowedDelegationsTest {
   @Test
   void interface_thatComesUpLater_hasWhatWasDelegatedBefore(@TempDir Path folder)
       throws IOException {
-    List<Network> up = new CopyOnWriteArrayList<>();
-    up.add(Network.of("eth1", Ipv6Address.parse("2001:db8:a::1"), 64));
-    LiveInterfaces growing =
-        new LiveInterfaces(
-            Optional.empty(),
-            () -> new HostInterfaces(List.copyOf(up)),
-            () -> System.nanoTime() * 1_000); // read again and again
+    host = Samples.host(PORT);
     try (FedStore store =
             FedStore.open(folder)
                 .level(3)
@@ -171,15 +114,15 @@ final class FollowedDelegationsTest {
                         .setCltt(NOW + 600)
                         .addLeases(delegated("3fff::/56", 3_600, 7_200)));
         ActiveFronts fronts = new ActiveFronts(store, 1);
-        Telling telling = tell(fronts.addresses(), growing)) {
+        Telling telling = tell(fronts.addresses())) {
       await().until(() -> telling.source().followed() == 1);
       assertThat(said).anyMatch(isLive("3fff::/56")).noneMatch(isLive("3fff:0:1::/56"));
 
-      up.add(Network.of("eth2", Ipv6Address.parse("2001:db8:b::1"), 64));
+      host = Samples.host(PORT, Samples.port("eth2", 3, "2001:db8:b::1/64"));
 
       await().untilAsserted(() -> assertThat(said).anyMatch(isLive("3fff:0:1::/56")));
-      // At once, not when it is time to ask for everything anyway, which is each tenth round.
-      assertThat(said.stream().filter(isLive("3fff::/56"))).hasSizeLessThan(8);
+      // Only the new link is queried: the other came in its answer and in its catch-up.
+      assertThat(said.stream().filter(isLive("3fff::/56"))).hasSizeLessThan(3);
     }
   }
 
@@ -208,32 +151,62 @@ final class FollowedDelegationsTest {
     }
   }
 
-  // What is told of a link that was named can be led nowhere before its interface is there.
   @Test
-  void interface_thatComesUpLater_hasAllToldAnew_alsoWhereTheLinkIsNamed(@TempDir Path folder)
+  void manyLinks_shareOneSubscription_thatDropsTheChangesOfOthers(@TempDir Path folder)
       throws IOException {
-    scope = new RelayScope(ME, List.of(), List.of(Ipv6Address.parse("2001:db8:a::1")));
-    List<Network> up = new CopyOnWriteArrayList<>();
-    up.add(Network.of("eth0", Ipv6Address.parse("2001:db8:ff::9"), 64));
-    LiveInterfaces growing =
-        new LiveInterfaces(
-            Optional.empty(),
-            () -> new HostInterfaces(List.copyOf(up)),
-            () -> System.nanoTime() * 1_000); // read again and again
+    int count = ChangeStreams.SEPARATE_MAX + 1;
+    host =
+        new HostInterfaces(
+            IntStream.rangeClosed(1, count)
+                .mapToObj(i -> Samples.port("v" + i, i, "2001:db8:1:" + i + "::1/64"))
+                .toList());
+    try (FedStore store = oneLink(folder)) {
+      for (int i = 1; i <= count; i++) {
+        store.link("v" + i, List.of("2001:db8:1:" + i + "::/64"), List.of());
+      }
+      try (ActiveFronts fronts = new ActiveFronts(store, 1);
+          Telling telling = tell(fronts.addresses())) {
+        await().until(() -> telling.source().followed() == count);
+        assertThat(fronts.activeQueries()).isEqualTo(1);
+
+        store
+            .at(NOW + 10)
+            .feed(exchange(2, "a").addLeases(delegated("3fff:0:0:100::/56", 60, 120)))
+            .feed(
+                exchange(3, "v7")
+                    .addLeases(FedStore.address("2001:db8:1:7::5", 60, 120))
+                    .addLeases(delegated("3fff:7::/56", 60, 120)));
+
+        await().untilAsserted(() -> assertThat(said).anyMatch(isLive("3fff:7::/56")));
+        assertThat(said).noneMatch(isLive("3fff:0:0:100::/56"));
+      }
+    }
+  }
+
+  // The second server's clock is ahead by more than retain-ended.
+  @Test
+  void dataMissing_isFollowedByABulkQuery(@TempDir Path folder) throws IOException {
+    nanos = System::nanoTime; // No poll or retry is due during this test.
     try (FedStore store = oneLink(folder);
-        ActiveFronts fronts = new ActiveFronts(store, 1);
-        Telling telling = tell(fronts.addresses(), growing)) {
+        FedStore later = oneLink(folder.resolve("later"));
+        ActiveFronts first = new ActiveFronts(store, 1);
+        ActiveFronts second = new ActiveFronts(later, 1);
+        LogLines log = LogLines.of("bindery.routes.ChangeStreams");
+        Telling telling = tell(List.of(first.addresses().get(0), second.addresses().get(0)))) {
       await().until(() -> telling.source().followed() == 1);
       long answers = wholeAnswers();
 
-      up.add(Network.of("eth1", Ipv6Address.parse("2001:db8:a::1"), 64));
+      later.at(NOW + 2 * 86_400).alive();
+      first.closeFirst();
 
       await().until(() -> wholeAnswers() > answers);
+      assertThat(log.lines()).anyMatch(line -> line.contains("event=changes_missing"));
+      assertThat(second.activeQueries()).isEqualTo(1);
     }
   }
 
   private long wholeAnswers() {
-    return said.stream().filter(word -> word.equals("complete")).count();
+    return said.stream().filter(word -> word.startsWith("complete")).count();
   }
 
   // Older nodes count a subscription against the connections of bulk queries.
@@ -271,9 +244,11 @@ final class FollowedDelegationsTest {
                         MessageBuilder.message(15, query.transactionId())
                             .serverId(Vectors.SERVER)
                             .clientId(query.requestor())));
+        LogLines log = LogLines.of("bindery.routes.FollowedDelegations");
         Telling telling = tell(List.of(server.address()))) {
-      await().until(() -> said.stream().filter(word -> word.equals("complete")).count() > 3);
+      await().until(() -> said.stream().filter(word -> word.startsWith("complete")).count() > 3);
       assertThat(telling.source().followed()).isZero();
+      assertThat(log.lines()).singleElement().asString().contains("event=routes_polling");
     }
   }
 }

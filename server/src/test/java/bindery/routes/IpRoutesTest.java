@@ -4,7 +4,6 @@ import static bindery.routes.ModelKernel.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import bindery.model.Duid;
 import bindery.routes.KernelRoutes.Refusal;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 final class IpRoutesTest {
   private static final String ONE = "3fff:0:100::/56 via fe80::1 dev eth1";
   private static final String TWO = "3fff:0:200::/56 via fe80::2 dev eth1";
-  private static final Duid CLIENT = Duid.parse("0003000102005e20000b");
 
   private static final String LISTING =
       """
@@ -32,10 +30,14 @@ final class IpRoutesTest {
       {"dst":"default","gateway":"fe80::1","dev":"p1","protocol":"9","metric":1024,"flags":[],"pref":"medium"}]
       """;
 
-  private static List<HeldRoute> read(String listing) throws IOException {
+  private final List<String> skipped = new ArrayList<>();
+
+  private List<HeldRoute> read(String listing) throws IOException {
     List<HeldRoute> held = new ArrayList<>();
     RouteListing.read(
-        new ByteArrayInputStream(listing.getBytes(StandardCharsets.UTF_8)), held::add);
+        new ByteArrayInputStream(listing.getBytes(StandardCharsets.UTF_8)),
+        held::add,
+        skipped::add);
     return held;
   }
 
@@ -56,10 +58,35 @@ final class IpRoutesTest {
   }
 
   @Test
+  void route_thatCannotBeRead_isReportedAndSkipped() throws IOException {
+    assertThat(read("[{\"dst\":\"elsewhere\"},{\"dst\":\"3fff::/56\"}]")).hasSize(1);
+    assertThat(skipped).singleElement().asString().contains("elsewhere");
+  }
+
+  @Test
+  void encapsulation_doesNotReplaceThePrefixOrTheTable() throws IOException {
+    List<HeldRoute> held =
+        read(
+            """
+            [{"dst":"3fff:1::/48","encap":"mpls","dst":"100/200","gateway":"fe80::1","dev":"e0"},
+             {"dst":"3fff:2::/48","encap":"ip6","src":"::","dst":"2001:db8::5","dev":"e0","table":"7"},
+             {"dst":"3fff:3::/48","encap":"seg6local","action":"End.DT6","table":"9","dev":"e0"},
+             {"dst":"3fff:4::/48","encap":{"encap_type":"ip","dst":"192.0.2.9"},"dev":"e0"}]
+            """);
+
+    assertThat(held)
+        .extracting(one -> one.route().toString())
+        .containsExactly(
+            "3fff:1::/48 via fe80::1 dev e0",
+            "3fff:2::/48 via :: dev e0 table 7",
+            "3fff:3::/48 via :: dev e0",
+            "3fff:4::/48 via :: dev e0");
+  }
+
+  @Test
   void listing_thatIsNone_isAnError() {
     assertThatThrownBy(() -> read("")).hasMessageContaining("expected iproute2");
     assertThatThrownBy(() -> read("[7]")).hasMessageContaining("no route");
-    assertThatThrownBy(() -> read("[{\"dst\":\"elsewhere\"}]")).hasMessageContaining("elsewhere");
     assertThatThrownBy(() -> read(LISTING.substring(0, 300))).isInstanceOf(IOException.class);
   }
 
@@ -91,13 +118,13 @@ final class IpRoutesTest {
 
   /** In place of ip, with {@code $lines} the file of what it was given. */
   private static IpRoutes shell(String script) {
-    return new IpRoutes(List.of("sh", "-c", script, "ip"), 154);
+    return new IpRoutes(new IpCommand(List.of("sh", "-c", script, "ip")), 154);
   }
 
   private static RoutePlan plan(String... routes) {
-    RoutePlan plan = new RoutePlan(154, 100_000, 100, () -> 0);
+    RoutePlan plan = new RoutePlan(154, 100_000, 100, route -> true, () -> 0);
     for (String route : routes) {
-      plan.route(CLIENT, route(route), 7_200);
+      plan.route(route(route), 7_200);
     }
     return plan;
   }
@@ -147,23 +174,22 @@ final class IpRoutesTest {
                 shell("cat >/dev/null; echo 'Cannot open netlink socket' >&2; exit 1")
                     .change(plan(ONE)::take))
         .hasMessageContaining("Cannot open netlink socket");
-    assertThatThrownBy(() -> new IpRoutes(List.of("/no/such/ip"), 154).change(plan(ONE)::take))
+    assertThatThrownBy(
+            () -> new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154).change(plan(ONE)::take))
         .hasMessageContaining("apt-get install iproute2");
   }
 
   @Test
   void change_ofNothing_startsNoProcess() throws IOException {
-    assertThat(new IpRoutes(List.of("/no/such/ip"), 154).change(plan()::take)).isEmpty();
+    assertThat(new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154).change(plan()::take))
+        .isEmpty();
   }
 
   @Test
   void change_ofMany_isOneProcessThatComplainsMeanwhile() throws IOException {
     RoutePlan plan = plan();
     for (int i = 0; i < 20_000; i++) {
-      plan.route(
-          CLIENT,
-          route("3fff:%x:%x00::/56 via fe80::1 dev eth1".formatted(i >> 8, i & 255)),
-          7_200);
+      plan.route(route("3fff:%x:%x00::/56 via fe80::1 dev eth1".formatted(i >> 8, i & 255)), 7_200);
     }
     // More than a pipe holds in both directions.
     IpRoutes ip =
@@ -178,13 +204,13 @@ final class IpRoutesTest {
   void read_thatFails_saysWhatIpSaid() {
     assertThatThrownBy(
             () -> shell("echo 'Option \"-N\" is unknown' >&2; exit 255").read(route -> {}))
-        .hasMessageContaining("Option \"-N\" is unknown");
+        .hasMessageContaining("Option \"-N\" is unknown (expected iproute2 5.3");
     assertThatThrownBy(() -> shell("echo '[]'; exit 2").read(route -> {}))
         .isInstanceOf(IOException.class);
   }
 
   @Test
   void count_ofThisHost_isThere() throws IOException {
-    assertThat(new IpRoutes(List.of("ip"), 154).count()).isNotNegative();
+    assertThat(new IpRoutes(IpCommand.DEFAULT, 154).count()).isNotNegative();
   }
 }

@@ -4,7 +4,6 @@ import static bindery.routes.ModelKernel.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import bindery.model.Duid;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +15,16 @@ import org.junit.jupiter.api.Test;
 final class KernelKeeperTest {
   private static final String ONE = "3fff:0:100::/56 via fe80::1 dev eth1";
   private static final String TWO = "3fff:0:200::/56 via fe80::2 dev eth1";
-  private static final Duid CLIENT = Duid.parse("0003000102005e20000b");
 
   private final ModelKernel kernel = new ModelKernel();
   private long nanos;
   private final RoutePlan plan =
       new RoutePlan(
-          ModelKernel.PROTOCOL, 100, 100, () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos));
+          ModelKernel.PROTOCOL,
+          100,
+          100,
+          route -> true,
+          () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos));
   private final KernelKeeper keeper = new KernelKeeper(plan, kernel, () -> nanos);
 
   private boolean passAfter(long seconds) throws IOException {
@@ -41,7 +43,7 @@ final class KernelKeeperTest {
   @Test
   void pass_afterOwnChanges_readsNothing() throws IOException {
     keeper.pass();
-    plan.route(CLIENT, route(ONE), 7_200);
+    plan.route(route(ONE), 7_200);
     passAfter(10);
     passAfter(10);
 
@@ -51,7 +53,7 @@ final class KernelKeeperTest {
 
   @Test
   void routes_thatTheKernelLost_areBackWithinSeconds() throws IOException {
-    plan.route(CLIENT, route(ONE), 7_200);
+    plan.route(route(ONE), 7_200);
     keeper.pass();
     kernel.clear();
 
@@ -65,7 +67,7 @@ final class KernelKeeperTest {
   void route_ofSomebodyElse_isToldOfWithinSeconds() throws IOException {
     kernel.put("3fff:0:100::/56 via fe80::7 dev eth9", ModelKernel.BOOT, 1_024, HeldRoute.NEVER);
     keeper.pass();
-    plan.route(CLIENT, route(ONE), 7_200);
+    plan.route(route(ONE), 7_200);
     keeper.pass();
     assertThat(plan.figures().taken()).isZero();
 
@@ -78,7 +80,7 @@ final class KernelKeeperTest {
   @Test
   void change_thatWasRefused_isTriedAgainAfterAWhile() throws IOException {
     kernel.refusing.put(route(ONE).prefix(), "Nexthop device is not up.");
-    plan.route(CLIENT, route(ONE), 7_200);
+    plan.route(route(ONE), 7_200);
     keeper.pass();
     passAfter(9);
     assertThat(kernel.lines).hasSize(1);
@@ -92,8 +94,8 @@ final class KernelKeeperTest {
   void kernel_thatCannotBeRead_isChangedByNothingUntilItCan() throws IOException {
     kernel.put(ONE, ModelKernel.PROTOCOL, RouteChange.METRIC, 7_190);
     kernel.isBroken = true;
-    plan.route(CLIENT, route(ONE), 7_200);
-    plan.route(CLIENT, route(TWO), 7_200);
+    plan.route(route(ONE), 7_200);
+    plan.route(route(TWO), 7_200);
     assertThat(keeper.pass()).isFalse();
     kernel.isBroken = false;
     assertThat(passAfter(9)).isFalse();
@@ -106,7 +108,7 @@ final class KernelKeeperTest {
   @Test
   void right_thatIsMissing_endsIt() {
     KernelKeeper forbidden = new KernelKeeper(plan, new ForbiddenKernel(kernel), () -> nanos);
-    plan.route(CLIENT, route(ONE), 7_200);
+    plan.route(route(ONE), 7_200);
 
     assertThatThrownBy(forbidden::pass)
         .isInstanceOf(RoutesForbiddenException.class)

@@ -18,7 +18,7 @@ final class ModelKernel implements KernelRoutes {
 
   static final int PROTOCOL = 154;
 
-  private record Key(Ipv6Prefix prefix, long metric) {}
+  private record Key(Ipv6Prefix prefix, long metric, long table) {}
 
   private final Map<Key, HeldRoute> routes = new HashMap<>();
 
@@ -33,13 +33,14 @@ final class ModelKernel implements KernelRoutes {
 
   static Route route(String text) {
     String[] words = text.split(" ", -1);
-    return new Route(Ipv6Prefix.parse(words[0]), Ipv6Address.parse(words[2]), words[4]);
+    long table = words.length > 6 ? Long.parseLong(words[6]) : Route.MAIN_TABLE;
+    return new Route(Ipv6Prefix.parse(words[0]), Ipv6Address.parse(words[2]), words[4], table);
   }
 
   /** Somebody sets a route. */
   void put(String route, int protocol, long metric, long expires) {
     HeldRoute held = new HeldRoute(route(route), protocol, metric, expires);
-    routes.put(new Key(held.route().prefix(), metric), held);
+    routes.put(new Key(held.route().prefix(), metric, held.route().table()), held);
   }
 
   /** What a host that starts anew has. */
@@ -72,7 +73,7 @@ final class ModelKernel implements KernelRoutes {
       for (RouteChange change : changes) {
         lines.add(change.line(PROTOCOL));
         Ipv6Prefix prefix = change.route().prefix();
-        Key key = new Key(prefix, RouteChange.METRIC);
+        Key key = new Key(prefix, RouteChange.METRIC, change.route().table());
         if (refusing.containsKey(prefix)) {
           refusals.add(new Refusal(prefix, refusing.get(prefix)));
         } else if (change.kind() == RouteChange.Kind.REMOVE) {

@@ -3,10 +3,9 @@ package bindery.routes;
 import static bindery.routes.ModelKernel.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
-import bindery.model.LeaseKey;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,19 +15,20 @@ final class RoutePlanTest {
   private static final String TWO = "3fff:0:200::/56 via fe80::2 dev eth1";
   private static final String OTHER = "3fff:0:300::/56 via fe80::3 dev eth2";
   private static final long FOREVER = 0xffff_ffffL;
-  private static final Duid CLIENT = Duid.parse("0003000102005e20000b");
-  private static final Duid NEXT = Duid.parse("0003000102005e20000c");
 
   private final ModelKernel kernel = new ModelKernel();
+  private final List<Ipv6Prefix> reported = new ArrayList<>();
   private int now;
   private RoutePlan plan = plan(100, 100);
 
   private RoutePlan plan(int most, int removeLimitPermille) {
-    return new RoutePlan(ModelKernel.PROTOCOL, most, removeLimitPermille, () -> now);
+    return new RoutePlan(
+        ModelKernel.PROTOCOL, most, removeLimitPermille, route -> route.table() != 77, () -> now);
   }
 
-  private static LeaseKey key(String route) {
-    return LeaseKey.ofPrefix(route(route).prefix());
+  /** Starts an answer: every prefix so far is missing from it until it is reported again. */
+  private void begin() {
+    reported.forEach(plan::missing);
   }
 
   private void read() throws IOException {
@@ -46,12 +46,13 @@ final class RoutePlanTest {
 
   private void tell(long lifetime, String... routes) {
     for (String route : routes) {
-      plan.route(CLIENT, route(route), lifetime);
+      reported.add(route(route).prefix());
+      assertThat(plan.route(route(route), lifetime)).isTrue();
     }
   }
 
   private void tellAll(long lifetime, String... routes) {
-    plan.begin();
+    begin();
     tell(lifetime, routes);
     assertThat(plan.complete(device -> true)).isZero();
   }
@@ -102,7 +103,7 @@ final class RoutePlanTest {
 
     now = 100;
     assertThat(changes()).containsExactly("route del 3fff:0:100::/56 proto 154 metric 2048");
-    plan.ended(CLIENT, key(TWO));
+    plan.ended(route(TWO).prefix());
     assertThat(changes()).containsExactly("route del 3fff:0:200::/56 proto 154 metric 2048");
     assertThat(plan.figures().wanted()).isZero();
   }
@@ -119,10 +120,10 @@ final class RoutePlanTest {
 
   @Test
   void answer_aboutOneInterface_endsNothingBehindAnother() throws IOException {
-    tellAll(7_200, ONE, OTHER);
-    changes();
+    kernel.put(ONE, ModelKernel.PROTOCOL, RouteChange.METRIC, 500);
+    kernel.put(OTHER, ModelKernel.PROTOCOL, RouteChange.METRIC, 500);
+    read();
 
-    plan.begin();
     plan.complete("eth1"::equals);
 
     assertThat(changes()).containsExactly("route del 3fff:0:100::/56 proto 154 metric 2048");
@@ -133,7 +134,7 @@ final class RoutePlanTest {
     tellAll(7_200, ONE, TWO);
     changes();
 
-    plan.begin();
+    begin();
     tell(7_200, TWO);
 
     assertThat(changes()).isEmpty();
@@ -144,7 +145,7 @@ final class RoutePlanTest {
   }
 
   private void tellMany(int from, int to) {
-    plan.begin();
+    begin();
     for (int i = from; i < to; i++) {
       tell(7_200, many(i));
     }
@@ -177,7 +178,7 @@ final class RoutePlanTest {
     plan.complete(device -> true);
     changes();
 
-    plan.begin();
+    begin();
     assertThat(plan.complete(device -> true)).isZero();
     assertThat(changes()).hasSize(20);
   }
@@ -189,7 +190,7 @@ final class RoutePlanTest {
     plan.complete(device -> true);
     changes();
 
-    plan.begin();
+    begin();
     assertThat(plan.complete(device -> true)).isZero();
     assertThat(changes()).hasSize(50);
   }
@@ -299,74 +300,41 @@ final class RoutePlanTest {
   }
 
   @Test
-  void prefix_whoseClientWasLastHeardWithoutTheRelay_keepsItsRoute() throws IOException {
-    tellAll(7_200, ONE);
-    changes();
-    now = 3_600;
+  void route_inTheWrongTable_isMoved() throws IOException {
+    kernel.put(ONE, ModelKernel.PROTOCOL, RouteChange.METRIC, 500);
+    read();
 
-    plan.begin();
-    plan.leftOut(CLIENT, key(ONE), 7_200, "no relay");
-    plan.leftOut(CLIENT, key(TWO), 7_200, "no relay");
-    plan.complete(device -> true);
+    tellAll(500, ONE + " table 10");
 
     assertThat(changes())
-        .containsExactly("route replace " + ONE + " proto 154 metric 2048 expires 7200");
-    assertThat(plan.leftOut()).containsExactly("3fff:0:200::/56 (no relay)");
-    tell(7_200, TWO);
-    assertThat(plan.figures().leftOut()).isZero();
-  }
-
-  // As after a start with another --shortest.
-  @Test
-  void prefix_thatMayHaveNoRouteByTheRules_losesTheOneOfTheRunBefore() throws IOException {
-    tellAll(7_200, ONE, TWO);
-    changes();
-
-    plan.begin();
-    plan.forbidden(CLIENT, key(ONE), 7_200, "shorter than /60");
-
-    assertThat(changes()).hasSize(1).first().asString().startsWith("route del");
-    assertThat(plan.leftOut()).containsExactly("3fff:0:100::/56 (shorter than /60)");
+        .containsExactly(
+            "route del 3fff:0:100::/56 proto 154 metric 2048",
+            "route add " + ONE + " table 10 proto 154 metric 2048 expires 500");
+    tellAll(500);
+    assertThat(changes())
+        .containsExactly("route del 3fff:0:100::/56 table 10 proto 154 metric 2048");
   }
 
   @Test
-  void prefix_thatWentToAnotherClient_isNotEndedByTheOneBefore() throws IOException {
-    tellAll(7_200, ONE);
-    changes();
-    plan.route(NEXT, route("3fff:0:100::/56 via fe80::9 dev eth1"), 7_200);
+  void routes_inOtherTables_areNeitherInTheWayNorAdopted() throws IOException {
+    kernel.put(ONE, ModelKernel.BOOT, 1_024, HeldRoute.NEVER);
+    kernel.put(TWO + " table 77", ModelKernel.PROTOCOL, RouteChange.METRIC, 500);
+    read();
 
-    plan.ended(CLIENT, key(ONE));
+    tellAll(500, ONE + " table 10");
 
-    assertThat(changes()).hasSize(1).allMatch(line -> line.startsWith("route replace "));
-    plan.ended(NEXT, key(ONE));
-    assertThat(changes()).hasSize(1).allMatch(line -> line.startsWith("route del "));
+    assertThat(changes()).singleElement().asString().startsWith("route add " + ONE + " table 10 ");
   }
 
   @Test
-  void prefix_thatWentToAClientHeardWithoutTheRelay_losesTheRouteToTheOneBefore()
-      throws IOException {
-    tellAll(7_200, ONE);
-    changes();
-
-    plan.leftOut(NEXT, key(ONE), 7_200, "no relay");
-
-    assertThat(changes()).hasSize(1).allMatch(line -> line.startsWith("route del "));
-    assertThat(plan.leftOut()).hasSize(1);
-  }
-
-  @Test
-  void routes_beyondTheMost_areLeftOutByName() throws IOException {
+  void routes_beyondTheMost_areNeitherSetNorAdopted() throws IOException {
     plan = plan(1, 100);
     kernel.put(OTHER, ModelKernel.PROTOCOL, RouteChange.METRIC, 500);
-    tell(7_200, ONE, TWO);
+    tell(7_200, ONE);
+    assertThat(plan.route(route(TWO), 7_200)).isFalse();
     read();
 
     assertThat(changes()).hasSize(1);
-    assertThat(plan.leftOut())
-        .singleElement()
-        .asString()
-        .startsWith("3fff:0:200::/56 (")
-        .contains("--routes-max");
   }
 
   @Test
@@ -384,7 +352,7 @@ final class RoutePlanTest {
   void defaultRoute_ofWhomever_isPassedOver() throws IOException {
     HeldRoute held =
         new HeldRoute(
-            new Route(Ipv6Prefix.parse("::/0"), route(ONE).nextHop(), "eth0"),
+            new Route(Ipv6Prefix.parse("::/0"), route(ONE).nextHop(), "eth0", Route.MAIN_TABLE),
             ModelKernel.PROTOCOL,
             RouteChange.METRIC,
             HeldRoute.NEVER);

@@ -20,7 +20,7 @@ final class RouteTableTest {
   }
 
   private static Route route(Ipv6Prefix prefix, int hop) {
-    return new Route(prefix, new Ipv6Address(0xfe80L << 48, hop), "eth" + hop % 7);
+    return new Route(prefix, new Ipv6Address(0xfe80L << 48, hop), "eth" + hop % 7, 1 + hop % 3);
   }
 
   private static Map<Ipv6Prefix, Route> content(RouteTable table) {
@@ -29,7 +29,6 @@ final class RouteTableTest {
       assertThat(content.put(table.prefix(row), table.route(row))).isNull();
       assertThat(table.find(table.prefix(row))).isEqualTo(row);
       assertThat(table.end(row)).isEqualTo((int) table.route(row).nextHop().low());
-      assertThat(table.holder(row)).isEqualTo(-table.end(row));
       assertThat(table.is(row, MARK)).isEqualTo(table.end(row) % 2 == 1);
     }
     return content;
@@ -52,7 +51,6 @@ final class RouteTableTest {
         int at = row >= 0 ? row : table.add(prefix);
         table.lead(at, route);
         table.setEnd(at, (int) route.nextHop().low());
-        table.setHolder(at, -table.end(at));
         table.unmark(at, MARK);
         table.mark(at, table.end(at) % 2 == 1 ? MARK : 0);
         assertThat(table.leadsAs(at, route)).isTrue();
@@ -93,10 +91,10 @@ final class RouteTableTest {
     int row = table.add(prefix(1, 56));
     Ipv6Address hop = Ipv6Address.parse("fe80::1");
     for (int i = 0; i <= RouteTable.DEVICES_MAX; i++) {
-      table.lead(row, new Route(prefix(1, 56), hop, "v" + i));
+      table.lead(row, new Route(prefix(1, 56), hop, "v" + i, 1));
     }
     assertThat(table.device(row)).isEqualTo("v" + RouteTable.DEVICES_MAX);
-    assertThatThrownBy(() -> table.lead(row, new Route(prefix(1, 56), hop, "more")))
+    assertThatThrownBy(() -> table.lead(row, new Route(prefix(1, 56), hop, "more", 1)))
         .hasMessageContaining("65535 interfaces");
   }
 }
