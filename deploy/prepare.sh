@@ -65,6 +65,12 @@ need_machines() {
   done
 }
 
+# need_guest_kernel: a Linux kernel with VRF, VLAN and MPLS that runs as a process, and modprobe for its modules.
+need_guest_kernel() {
+  need_program linux.uml user-mode-linux
+  need_program modprobe kmod
+}
+
 # need_python_grpc: Debian's own Python can be a gRPC client, and protoc makes its messages.
 need_python_grpc() {
   need_program /usr/bin/python3 python3

@@ -70,7 +70,7 @@ final class RelaySite implements AutoCloseable {
   }
 
   // The package for relays where there is one: it must not need what it does not bring.
-  private static List<String> keeper(Path folder, String program) throws IOException {
+  static List<String> keeper(Path folder, String program) throws IOException {
     Path tar = Installation.builtTar();
     String version = tar.getFileName().toString().replace("bindery-", "").replace(".tar.gz", "");
     Path deb = tar.resolveSibling("bindery-routes_" + version + "_all.deb");

@@ -1,0 +1,21 @@
+package bindery.deploy.relay;
+
+import bindery.deploy.PackagedProgram;
+import bindery.deploy.fault.Namespaces;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the routes of relays with tunnels, shared addresses, other relays, dhcpd, and clients that
+ * move between links.
+ */
+final class RelayKindsIT {
+  private static final long MINUTES_MAX = 8;
+
+  @Test
+  void routes_onEveryKindOfRelay_leadToTheRightClient(@TempDir Path directory) throws Exception {
+    PackagedProgram.unpack(directory);
+    Namespaces.run(RelayKindsRun.class, MINUTES_MAX, directory.toString());
+  }
+}

@@ -1,0 +1,65 @@
+package bindery.deploy.relay;
+
+import static bindery.deploy.relay.LoneRelay.hop;
+import static bindery.deploy.relay.LoneRelay.port;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.kea.Daemon;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Runs {@link VrfLong} inside the guest: {@code VrfRun UNPACKED SCRATCH}. */
+final class VrfRun {
+  private static final String RED = "3fff:1:100::/56 via fe80::1 dev port1";
+  private static final String BLUE = "3fff:2:100::/56 via fe80::2 dev trunk.7 table 100000";
+  private static final String PLAIN = "3fff:3:100::/56 via fe80::3 dev trunk";
+
+  private VrfRun() {}
+
+  /** Runs it. */
+  public static void main(String[] arguments) throws Exception {
+    LoneRelay.run(Path.of(arguments[0]), Path.of(arguments[1]), "any", VrfRun::run);
+  }
+
+  private static void run(LoneRelay relay) throws Exception {
+    relay.ip(
+        port("port1", 11, "2001:db8:1::1/64")
+            + port("trunk", 12, "2001:db8:3::1/64")
+            + """
+            link add red up type vrf table 10
+            link add blue up type vrf table 100000
+            link set port1 master red
+            address replace 2001:db8:1::1/64 dev port1 nodad
+            link add link trunk name trunk.7 master blue up type vlan id 7
+            address add 2001:db8:2::1/64 dev trunk.7 nodad
+            route add 2001:db8:900::/48 encap mpls 100/200 via fe80::9 dev trunk proto bgp
+            route add 3fff:2:100::/56 encap mpls 300 via fe80::9 dev trunk proto bgp
+            route add 3fff:1:100::/56 via fe80::1 dev port1 proto 154 metric 2048
+            """);
+    relay.links(List.of("2001:db8:1::/64", "2001:db8:2::/64", "2001:db8:3::/64"));
+    relay.feed(
+        List.of(
+            relay.put(1, "3fff:1:100::/56", hop(0, "2001:db8:1::1", "fe80::1", "")),
+            relay.put(2, "3fff:2:100::/56", hop(0, "2001:db8:2::1", "fe80::2", "")),
+            relay.put(3, "3fff:3:100::/56", hop(0, "2001:db8:3::1", "fe80::3", ""))));
+
+    // An earlier version left the first route in the main table. The second has a foreign route,
+    // but in another table.
+    Daemon service = relay.startRoutes("");
+    relay.awaitRoutes(List.of(RED + " table 10", BLUE, PLAIN));
+    assertThat(relay.output("ip -6 route get 3fff:1:100::1 vrf red"))
+        .contains("via fe80::1 dev port1");
+    assertThat(relay.query("link 2001:db8:1::1 -o routes --interface port1"))
+        .contains(RED + " table 10 ");
+
+    relay.ip("link set port1 master blue\naddress replace 2001:db8:1::1/64 dev port1 nodad\n");
+    relay.awaitRoutes(List.of(RED + " table 100000", BLUE, PLAIN));
+
+    service.kill();
+    relay.tick();
+    relay.feed(List.of(relay.end(2, "3fff:2:100::/56")));
+    var unused = relay.startRoutes("");
+    relay.awaitRoutes(List.of(RED + " table 100000", PLAIN));
+    assertThat(relay.output("ip -6 route show proto bgp").lines()).hasSize(2);
+  }
+}
