@@ -235,3 +235,30 @@ groups:
         annotations:
           summary: "the Java heap of {{ $labels.instance }} is almost full"
           runbook: docs/monitor.md#binderyheapfull
+  # For relays that run bindery routes with --http. Scrape them as the job "bindery-routes".
+  - name: bindery-routes
+    rules:
+      - alert: BinderyRoutesMissing
+        expr: bindery_routes_kept == 0 and bindery_routes_left_out + bindery_routes_failing > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "relay {{ $labels.instance }} has no route to any delegated prefix"
+          runbook: docs/monitor.md#binderyroutesmissing
+      - alert: BinderyPrefixesWithoutRoute
+        expr: bindery_routes_left_out + bindery_routes_failing > 0 and bindery_routes_kept > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "relay {{ $labels.instance }} has no route to {{ $value }} delegated prefixes"
+          runbook: docs/monitor.md#binderyprefixeswithoutroute
+      - alert: BinderyRoutesNotUpdated
+        expr: bindery_routes_answered == 0 or up{job="bindery-routes"} == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the routes of relay {{ $labels.instance }} are not being updated"
+          runbook: docs/monitor.md#binderyroutesnotupdated

@@ -75,3 +75,33 @@ tests:
             exp_annotations:
               summary: one in a hundred commits asked for by n1 takes 0.99 s or more
               runbook: docs/monitor.md#binderycommitslow
+  - name: relays without any route, without some routes, healthy, and without a server
+    interval: 30s
+    input_series:
+      - { series: 'bindery_routes_kept{job="bindery-routes", instance="r1"}', values: '0x30' }
+      - { series: 'bindery_routes_left_out{job="bindery-routes", instance="r1"}', values: '40x30' }
+      - { series: 'bindery_routes_failing{job="bindery-routes", instance="r1"}', values: '0x30' }
+      - { series: 'bindery_routes_kept{job="bindery-routes", instance="r2"}', values: '90x30' }
+      - { series: 'bindery_routes_left_out{job="bindery-routes", instance="r2"}', values: '2x30' }
+      - { series: 'bindery_routes_failing{job="bindery-routes", instance="r2"}', values: '1x30' }
+      - { series: 'bindery_routes_kept{job="bindery-routes", instance="r3"}', values: '0x30' }
+      - { series: 'bindery_routes_left_out{job="bindery-routes", instance="r3"}', values: '0x30' }
+      - { series: 'bindery_routes_failing{job="bindery-routes", instance="r3"}', values: '0x30' }
+      - { series: 'bindery_routes_answered{job="bindery-routes", instance="r3"}', values: '1x30' }
+      - { series: 'bindery_routes_answered{job="bindery-routes", instance="r4"}', values: '1x2 0x28' }
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: BinderyRoutesMissing
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: r1, severity: critical }
+            exp_annotations: { summary: relay r1 has no route to any delegated prefix, runbook: docs/monitor.md#binderyroutesmissing }
+      - eval_time: 12m
+        alertname: BinderyPrefixesWithoutRoute
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: r2, severity: warning }
+            exp_annotations: { summary: relay r2 has no route to 3 delegated prefixes, runbook: docs/monitor.md#binderyprefixeswithoutroute }
+      - eval_time: 12m
+        alertname: BinderyRoutesNotUpdated
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: r4, severity: critical }
+            exp_annotations: { summary: the routes of relay r4 are not being updated, runbook: docs/monitor.md#binderyroutesnotupdated }

@@ -56,7 +56,12 @@ final class MonitoringFilesTest {
 
   @Test
   void metrics_ofAlertsAndDashboard_areToldByANode() throws Exception {
-    List<String> alerts = rules().stream().map(rule -> rule.get("expr").asText()).toList();
+    // RouteMetricsTest checks the rules for relays.
+    List<String> alerts =
+        rules().stream()
+            .map(rule -> rule.get("expr").asText())
+            .filter(expression -> !expression.contains("bindery_routes_"))
+            .toList();
     List<String> panels = new ArrayList<>();
     for (JsonNode panel : new ObjectMapper().readTree(DASHBOARD.toFile()).get("panels")) {
       panel.get("targets").forEach(target -> panels.add(target.get("expr").asText()));
