@@ -1,13 +1,17 @@
 package bindery.routes;
 
 import bindery.client.AnswerReceiver;
+import bindery.client.ClientOptions;
+import bindery.client.ExchangeObserver;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.client.Requestor;
+import bindery.client.RetryOptions;
 import bindery.model.HostPort;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.StatusCode;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs rounds of bulk queries (RFC 5460), one query for each subject. One thread queries; any
@@ -31,20 +37,26 @@ final class BulkDelegations implements AutoCloseable {
   // Clocks of two servers with one view may differ, and a repeated binding does no harm.
   private static final long OVERLAP_SECONDS = 60;
 
-  private final Requestor requestor;
+  // Pipelined queries share read barriers at a node. A few are not worth a second connection.
+  private static final int PIPELINE_MIN = 16;
+  private static final int PIPELINE_BATCH = 64;
+
+  // The caller schedules retries.
+  private static final RetryOptions NO_RETRY =
+      new RetryOptions(1, Duration.ofMillis(1), Duration.ofMillis(1));
+
+  private final Requestor sequential;
+  private final Requestor pipelined;
   private final RelayScope scope;
 
   // The last poll, if the next one may request only the changes since then.
   private Optional<Round> previous = Optional.empty();
   private int partialPolls;
 
-  /**
-   * Creates one.
-   *
-   * @param requestor makes one attempt for each query; is closed with this
-   */
-  BulkDelegations(Requestor requestor, RelayScope scope) {
-    this.requestor = requestor;
+  BulkDelegations(List<HostPort> servers, ClientOptions options, RelayScope scope) {
+    sequential =
+        new Requestor(servers, options.withOutstandingMax(1), NO_RETRY, ExchangeObserver.NONE);
+    pipelined = new Requestor(servers, options, NO_RETRY, ExchangeObserver.NONE);
     this.scope = scope;
   }
 
@@ -117,41 +129,77 @@ final class BulkDelegations implements AutoCloseable {
       Set<Subject> subjects, OptionalLong since, BiConsumer<Subject, ClientData> receiver)
       throws InterruptedException {
     Round round = new Round(since.isEmpty());
-    QueryResult unreachable = null;
-    // One by one: a server closes the connection after a query that it terminates.
-    for (Subject subject : subjects) {
-      if (unreachable != null) {
-        round.failed.put(subject, unreachable);
-        continue;
+    List<Subject> all = List.copyOf(subjects);
+    Answers answers = new Answers(round, all, receiver);
+    int next = 0;
+    // Kea 3.0 loses pipelined queries. So pipeline only if the server sends base-time, as nodes do.
+    while (next < all.size() && round.answered.isEmpty()) {
+      askOne(next++, since, answers);
+    }
+    if (round.baseTime().isPresent() && all.size() - next > PIPELINE_MIN) {
+      sequential.hangUp();
+      int failures = round.failed.size();
+      while (next < all.size() && round.failed.size() == failures) {
+        int end = Math.min(all.size(), next + PIPELINE_BATCH);
+        pipelined.ask(
+            IntStream.range(next, end).mapToObj(i -> query(all, i, since)).iterator(), answers);
+        // A server closes the connection after a query that it terminates, and the others fail too.
+        next = round.failed.size() == failures ? end : next;
       }
-      LeaseQuery query = scope.query(subject).changedWithin(since, OptionalLong.empty());
-      requestor.ask(List.of(query).iterator(), new Answer(round, subject, receiver));
-      QueryResult failure = round.failed.get(subject);
-      if (failure != null && failure.outcome() == Outcome.UNREACHABLE) {
-        unreachable = failure; // Each further query would wait for the same timeouts.
+      pipelined.hangUp();
+    }
+    for (; next < all.size(); next++) {
+      if (!round.answered.containsKey(all.get(next)) && !round.unknown.containsKey(all.get(next))) {
+        askOne(next, since, answers);
       }
     }
-    requestor.hangUp();
+    sequential.hangUp();
     return round;
   }
 
-  /** Receives the answer to one query. */
-  private record Answer(Round round, Subject subject, BiConsumer<Subject, ClientData> receiver)
-      implements AnswerReceiver {
+  private LeaseQuery query(List<Subject> all, int index, OptionalLong since) {
+    return scope.query(all.get(index)).numbered(index).changedWithin(since, OptionalLong.empty());
+  }
+
+  private void askOne(int index, OptionalLong since, Answers answers) throws InterruptedException {
+    LeaseQuery query = query(answers.subjects, index, since);
+    QueryResult unreachable = answers.unreachable;
+    if (unreachable == null) {
+      sequential.ask(List.of(query).iterator(), answers);
+    } else { // Each further query would wait for the same timeouts.
+      answers.ended(query, unreachable, Optional.empty());
+    }
+  }
+
+  /** Receives the answers of one round. The number of a query is the index of its subject. */
+  private static final class Answers implements AnswerReceiver {
+    private final Round round;
+    private final List<Subject> subjects;
+    private final BiConsumer<Subject, ClientData> receiver;
+    private @Nullable QueryResult unreachable;
+
+    Answers(Round round, List<Subject> subjects, BiConsumer<Subject, ClientData> receiver) {
+      this.round = round;
+      this.subjects = subjects;
+      this.receiver = receiver;
+    }
+
     @Override
     public void clientData(LeaseQuery query, OptionalLong time, ClientData data) {
       round.bindings++;
-      receiver.accept(subject, data);
+      receiver.accept(subjects.get(query.transactionId()), data);
     }
 
     @Override
     public boolean restarts(LeaseQuery query) {
-      round.restarted.add(subject);
+      round.restarted.add(subjects.get(query.transactionId()));
       return true;
     }
 
     @Override
     public void ended(LeaseQuery query, QueryResult result, Optional<HostPort> server) {
+      Subject subject = subjects.get(query.transactionId());
+      round.failed.remove(subject);
       if (result.outcome() == Outcome.COMPLETE || result.outcome() == Outcome.NOTHING_FOUND) {
         round.answered.put(subject, result.baseTime());
         server.ifPresent(round.servers::add);
@@ -161,6 +209,7 @@ final class BulkDelegations implements AutoCloseable {
         round.unknown.put(subject, result);
       } else {
         round.failed.put(subject, result);
+        unreachable = result.outcome() == Outcome.UNREACHABLE ? result : null;
       }
     }
   }
@@ -174,6 +223,7 @@ final class BulkDelegations implements AutoCloseable {
 
   @Override
   public void close() {
-    requestor.close();
+    sequential.close();
+    pipelined.close();
   }
 }

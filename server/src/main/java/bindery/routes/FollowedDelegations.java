@@ -1,10 +1,7 @@
 package bindery.routes;
 
-import bindery.client.ExchangeObserver;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
-import bindery.client.Requestor;
-import bindery.client.RetryOptions;
 import bindery.model.LineLimit;
 import bindery.routes.BulkDelegations.Round;
 import bindery.wire.ClientData;
@@ -75,15 +72,7 @@ final class FollowedDelegations implements AutoCloseable {
     this.interfaces = interfaces;
     this.receiver = receiver;
     this.nanos = nanos;
-    bulk =
-        new BulkDelegations(
-            new Requestor(
-                options.servers(),
-                // Kea 3.0 loses queries that arrive before it has answered the previous one.
-                options.client().withOutstandingMax(1),
-                RetryOptions.DEFAULTS.withAttempts(1),
-                ExchangeObserver.NONE),
-            options.scope());
+    bulk = new BulkDelegations(options.servers(), options.client(), options.scope());
     filter = new ScopeFilter(interfaces);
     streams =
         new ChangeStreams(options.servers(), options.client(), options.scope(), filter, receiver);
@@ -180,7 +169,7 @@ final class FollowedDelegations implements AutoCloseable {
     long pause = PAUSE_FACTOR * (now - begun);
     long every = options.every().toNanos();
     if (asked.containsAll(unfollowed)) {
-      nextPollNanos = now + Math.max(every, pause);
+      nextPollNanos = now + Math.max(every - (now - begun), pause);
     }
     if (failures > 0) {
       nextRoundNanos = now + Math.min(every, TICK_NANOS << (failures - 1));

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.LastingServer;
 import bindery.client.ClientOptions;
-import bindery.client.ExchangeObserver;
-import bindery.client.Requestor;
-import bindery.client.RetryOptions;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.tls.LogLines;
@@ -20,9 +17,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a relay asks for, and what it makes of answers and refusals. */
@@ -174,6 +173,30 @@ final class BulkDelegationsTest {
         .containsExactly("begins", "complete eth0,eth1,eth2", "begins", "complete ");
   }
 
+  @Test
+  void manyLinks_ofWhichSomeFail_areAllAnsweredOnce() throws IOException, InterruptedException {
+    HostInterfaces many =
+        new HostInterfaces(
+            IntStream.range(100, 300)
+                .mapToObj(i -> Samples.port("v" + i, i, "2001:db8:" + i + "::1/64"))
+                .toList());
+    Map<String, Integer> refusals = Map.of("2001:db8:120::1", 9, "2001:db8:200::1", 11);
+    try (LastingServer server =
+            LastingServer.start(
+                query -> {
+                  Integer status = refusals.get(query.linkAddress().toString());
+                  return status == null ? onePrefix(query) : List.of(refusal(query, status));
+                });
+        FollowedDelegations source = source(server, List.of(), many)) {
+      BulkDelegations.Round round = source.askOnce().orElseThrow();
+
+      assertThat(round.answered).hasSize(198);
+      assertThat(round.unknown).containsOnlyKeys(Samples.link("2001:db8:120::1"));
+      assertThat(round.failed).containsOnlyKeys(Samples.link("2001:db8:200::1"));
+      assertThat(told.lines).filteredOn(line -> line.startsWith("3fff:")).hasSize(198);
+    }
+  }
+
   /** Polls twelve times, and returns the queries. */
   private static List<LeaseQuery> poll(int bindings) throws IOException, InterruptedException {
     Function<LeaseQuery, List<MessageBuilder>> answer =
@@ -194,11 +217,8 @@ final class BulkDelegationsTest {
     try (LastingServer server = LastingServer.start(answer);
         BulkDelegations bulk =
             new BulkDelegations(
-                new Requestor(
-                    List.of(HostPort.parse(server.address())),
-                    ClientOptions.DEFAULTS,
-                    RetryOptions.DEFAULTS,
-                    ExchangeObserver.NONE),
+                List.of(HostPort.parse(server.address())),
+                ClientOptions.DEFAULTS,
                 new RelayScope(ME, List.of(), List.of()))) {
       for (int i = 0; i < 12; i++) {
         assertThat(bulk.poll(Set.of(Samples.link("2001:db8:a::1")), (subject, data) -> {}).answered)
