@@ -88,6 +88,18 @@ need_kea() {
   need_program kea-dhcp6 kea-dhcp6-server
 }
 
+# need_dhcpd: unpacks Debian's ISC dhcpd for the tests. It is not installed, because the package would start a service.
+need_dhcpd() {
+  local root=${DHCPD_ROOT:-/var/cache/bindery/dhcpd}
+  [ -x "$root/usr/sbin/dhcpd" ] && return
+  mkdir -p "$root"
+  if ! { update_packages && (cd "$root" && apt-get download isc-dhcp-server && dpkg-deb -x isc-dhcp-server_*.deb .); } >"$root.log" 2>&1; then
+    tail -5 "$root.log" >&2
+    echo "Error: no ISC dhcpd (the lines above say why; expected: Debian's isc-dhcp-server, or $root/usr/sbin/dhcpd)" >&2
+    exit 1
+  fi
+}
+
 # need_kea_of VERSION SUITE: Kea of that version is there afterwards, in a folder to chroot to: this machine's own, or that of
 # a suite of Debian's, unpacked with its libraries (24 MB at most and 11 MB of the suite's index, kept for the next run).
 need_kea_of() {
