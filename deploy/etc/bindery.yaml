@@ -212,8 +212,9 @@ leasequery:
   #sensitive-options: [ 39 ]
 
 feed:
-  # How long an ended lease is remembered, so that a late copy of it cannot bring it back. Seeds the
-  # cluster at its first start; afterwards `bindery settings set` changes it.
+  # How long the cluster keeps ended and moved leases: for active leasequery, and so that a late
+  # copy cannot bring a lease back. Seeds the cluster at its first start; afterwards `bindery
+  # settings set` changes it.
   #retain-ended: 24h
 
   # How long a source may say nothing before it counts as silent. Seeds the cluster at its first

@@ -176,9 +176,8 @@ final class DelegationTable {
         remember(null, data, lease, isLive);
         apply(owner, data, lease, claim -> true);
         isRelevant = true;
-      } else if (isLive && !isRelayed && known == null) {
-        continue; // Only a bulk answer can show which link this prefix is on.
-      } else {
+      } else if (!isLive || isRelayed || known != null) {
+        // For any other prefix, only a bulk answer can show which link it is on.
         remember(null, data, lease, isLive);
         if (known != null && !isRelayed) {
           doubtful.add(known.subject());
