@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The removal of what ended longer ago than ends are kept for: leases that ran out, tombstones and
- * history records. What a silent source held is kept, since nobody told how it went on.
+ * Removes expired leases, tombstones and history records that are older than {@code retain-ended}.
+ * The leases of a silent source are kept, because its server may have renewed them.
  *
  * <p>Goes by the rows of {@code expiry} that are due, some in each step: each is deleted, or comes
  * back for a later instant, so that a step needs no cursor. It begins where the rows do, see {@link
