@@ -39,15 +39,15 @@ public enum Withheld {
       StatusCode.QUERY_TERMINATED,
       "links were changed, and the bindings of this one are still being moved; ask again shortly",
       "wait for the job, see bindery status"),
-  /** A query by relay-ID, and no binding ever carried one. */
+  /** The query is by relay-ID, and no source supplies relay-IDs. */
   RELAY_ID_NEVER_FED(
       StatusCode.UNKNOWN_QUERY_TYPE,
-      "no binding held here ever carried a relay-ID",
+      "no binding of a current source has carried a relay-ID",
       "a Kea server keeps it only with store-extended-info: true"),
-  /** A query by remote-ID, and no binding ever carried one. */
+  /** The query is by remote-ID, and no source supplies remote-IDs. */
   REMOTE_ID_NEVER_FED(
       StatusCode.UNKNOWN_QUERY_TYPE,
-      "no binding held here ever carried a remote-ID",
+      "no binding of a current source has carried a remote-ID",
       "a Kea server keeps it only with store-extended-info: true");
 
   // A record of a number, so immutable, which cannot be seen from its type.
