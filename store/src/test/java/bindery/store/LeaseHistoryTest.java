@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which history records each change writes, and for which times the history is complete. */
-final class HistoryTest {
+final class LeaseHistoryTest {
   private static final LeaseKey P = Samples.prefix("3fff:0:100::/56");
   private static final LeaseKey Q = Samples.prefix("3fff:0:200::/56");
   private static final Duid X = Samples.client(1);
@@ -51,7 +51,7 @@ final class HistoryTest {
   private final Path directory;
   private final ApplyFixture cluster;
 
-  HistoryTest(@TempDir Path directory) {
+  LeaseHistoryTest(@TempDir Path directory) {
     this.directory = directory;
     cluster = new ApplyFixture(directory);
   }
