@@ -41,10 +41,10 @@ final class LargestIT {
   }
 
   /** A client behind a relay with that many relay-IDs, and as many remote-IDs of 1,024 octets. */
-  private static String line(int feeder, int client, int relayIds, int remoteIds) {
+  private static String line(int feeder, int client, int firstRelay, int relayIds, int remoteIds) {
     StringBuilder options = new StringBuilder();
     for (int i = 0; i < relayIds; i++) {
-      options.append("0035000a%s".formatted(relay(i)));
+      options.append("0035000a%s".formatted(relay(firstRelay + i)));
     }
     for (int i = 0; i < remoteIds; i++) {
       options.append("00250400%08x%s".formatted(32_473, "%04x".formatted(i).repeat(510)));
@@ -76,11 +76,35 @@ final class LargestIT {
   }
 
   @Test
-  void feed_aClientWithThousandsOfRelayIds_isRejectedByNameAndEndsNobody() throws Exception {
-    PackagedProgram.Outcome fed = feed(1, "poison", line(9, 1, 4_200, 0));
+  void feed_aClientWithThousandsOfRelayIds_isKeptWithAWarningAndStopsNoNode() throws Exception {
+    PackagedProgram.Outcome fed = feed(1, "poison", line(9, 1, IDS, 4_200, 0));
 
-    assertThat(fed.exit()).as(fed.err()).isNotZero();
+    assertThat(fed.exit()).as(fed.err()).isZero();
     assertThat(fed.err()).contains("more than 32 distinct relay-IDs in one exchange");
+    assertThat(
+            program
+                .ok(
+                    "query",
+                    "relay",
+                    relay(2 * IDS - 1),
+                    "-o",
+                    "json",
+                    "--server",
+                    cluster.leasequery(2))
+                .lines())
+        .hasSize(1);
+    assertThat(
+            program
+                .run(
+                    "query",
+                    "relay",
+                    relay(2 * IDS),
+                    "-o",
+                    "json",
+                    "--server",
+                    cluster.leasequery(2))
+                .out())
+        .isEmpty();
     assertAllWell();
   }
 
@@ -93,7 +117,7 @@ final class LargestIT {
         int feeder = node;
         StringBuilder lines = new StringBuilder();
         for (int client = 0; client < CLIENTS; client++) {
-          lines.append(line(feeder, client, IDS, IDS));
+          lines.append(line(feeder, client, 0, IDS, IDS));
         }
         feeds.add(threads.submit(() -> feed(feeder, "largest-" + feeder, lines.toString())));
       }
