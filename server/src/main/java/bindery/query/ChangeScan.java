@@ -32,7 +32,7 @@ final class ChangeScan implements AutoCloseable {
   private final long sinceMillis;
   private final BindingCursor rows;
   // By address, the answer has all leases of the owner, also those that ended before the owner lost
-  // the address. So a first pass over the history finds the owners, and a second their leases.
+  // the address. So the history is read twice: first for the owners, then for their leases.
   private final Set<BindingKey> owners = new HashSet<>();
   private boolean isFindingOwners;
   private @Nullable HistoryCursor history;

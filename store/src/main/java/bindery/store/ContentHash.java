@@ -14,8 +14,8 @@ import java.util.List;
 /**
  * SHA-256 over what rows say, not over how they say it: rows of two formats with the same content
  * hash alike. Bindings in key order, then tombstones in key order, links by id, sources by name,
- * history by time, and what the whole cluster goes by. When a binding is armed for the purge is no
- * content, nor is the instant that the log has reached.
+ * history by time, and the cluster-wide state. When a binding is armed for the purge is no content,
+ * nor is the instant that the log has reached.
  */
 final class ContentHash {
   private static final int BINDING = 'B';

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 /**
  * What a store holds at one revision, as counts and one hash. The hash is over decoded content:
  * bindings, tombstones, links, sources, history, level, settings and jobs. Two nodes that hold the
- * same have the same hash, whatever the formats of their rows; it tells nothing of indexes, which
+ * same have the same hash, whatever the formats of their rows; it does not cover indexes, which
  * {@link StoreVerifier} compares with the bindings.
  *
  * @param revision the Raft index that it is of
