@@ -1,7 +1,7 @@
 package bindery.pages;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
-import bindery.node.Main;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ public final class CommandPages {
     PrintedTexts.write(folder.resolve("texts"));
     PackagedPages.write(Path.of(arguments[1]), folder.resolve("markdown"));
     CommandLine root =
-        Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
     Path completion = Files.createDirectories(folder.resolve("completion"));
     Files.writeString(completion.resolve("bindery"), AutoComplete.bash("bindery", root));
     addHeadings(root);

@@ -1,7 +1,7 @@
 package bindery.pages;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
-import bindery.node.Main;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -27,7 +27,7 @@ final class PrintedTexts {
   private final String ending;
 
   private PrintedTexts(Ansi colours, String ending) {
-    root = Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+    root = Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
     root.setColorScheme(CommandLine.Help.defaultColorScheme(colours));
     this.ending = ending;
   }

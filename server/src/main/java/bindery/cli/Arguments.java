@@ -15,10 +15,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** How the values of options and parameters are written. */
-final class Arguments {
+public final class Arguments {
   // Nobody waits for a hundred years, and a clock's nanoseconds end at 292.
   private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
@@ -26,6 +27,9 @@ final class Arguments {
   private static final int VPN_NAME = 0;
   private static final int VPN_ID = 1;
   private static final int VPN_GLOBAL = 255;
+
+  // What Linux takes for the name of an interface, less what a shell would take for its own.
+  static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9_.:@-]{1,15}");
 
   private Arguments() {}
 
@@ -46,7 +50,7 @@ final class Arguments {
   record RaftEndpoint(String text) {}
 
   /** Lets all commands below that one take such values. */
-  static void register(CommandLine root) {
+  public static void register(CommandLine root) {
     register(root, Duid.class, Arguments::duid);
     register(root, Ipv6Address.class, Ipv6Address::parse);
     register(root, Ipv6Prefix.class, Ipv6Prefix::parse);

@@ -1,162 +1,77 @@
 package bindery.cli;
 
+import bindery.api.ApiException;
+import bindery.bench.BenchCommand;
 import bindery.cli.cert.CertCommands;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStreamWriter;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import bindery.node.DevCommand;
+import bindery.node.Main;
+import bindery.node.NodeCommand;
+import bindery.node.RecoverCommand;
+import bindery.node.Settings;
+import bindery.node.SkipEntryCommand;
+import bindery.node.SnapshotRestoreCommand;
+import bindery.node.SnapshotVerifyCommand;
 import java.util.List;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The tree of commands that talk to nodes over the network. */
+/** Builds the tree of subcommands of the {@code bindery} program. */
 public final class Commands {
   private Commands() {}
 
-  /** What the program has beside the commands of this package. */
-  public interface Others {
-    /** Makes the process ready, once a command is to run: help needs nothing of it. */
-    void prepare();
-
-    /** The variables of the environment that it takes. */
-    Set<String> variables();
-
-    /** The commands about snapshots that work on data folders, which these here never touch. */
-    List<Callable<Integer>> ofFolders();
+  /** Builds the whole tree, for documentation and tests. */
+  public static CommandLine root(Invocation invocation) {
+    return root(invocation, name -> true, () -> {});
   }
 
   /**
-   * The {@code bindery} command for this process. The caller may add subcommands of its own, then
-   * executes it once and exits with what that returns.
+   * Builds only the named subcommand, since building all takes longer than most of them run. Help
+   * and unknown names get the whole tree, so that picocli can list or suggest commands.
    *
-   * @param wanted which of the commands right beneath it are made: to make them all takes longer
-   *     than most of them run
+   * @param preparation runs before the command does
    */
-  public static CommandLine root(Others others, Predicate<String> wanted) {
-    StandardOutput output = new StandardOutput();
-    return writingTo(output, root(Invocation.ofProcess(output), others, wanted));
+  public static CommandLine forName(Invocation invocation, String name, Runnable preparation) {
+    CommandLine root = root(invocation, name::equals, preparation);
+    return root.getSubcommands().isEmpty() && !name.equals("--version")
+        ? root(invocation, any -> true, preparation)
+        : root;
   }
 
-  /** Has commands write there, and fail if what they wrote did not get there. */
-  static CommandLine writingTo(StandardOutput output, CommandLine root) {
-    root.setOut(new PrintWriter(new OutputStreamWriter(output, StandardCharsets.UTF_8), true));
-    CommandLine.IExecutionStrategy runs = root.getExecutionStrategy();
-    root.setExecutionStrategy(
-        parsed -> {
-          int exitCode = runs.execute(parsed);
-          root.getOut().flush();
-          Optional<IOException> failure = output.failure();
-          if (failure.isEmpty()) {
-            return exitCode;
-          }
-          if (output.isReaderGone()) {
-            return exitCode == ExitCode.OK.number() ? ExitCode.READER_GONE.number() : exitCode;
-          }
-          root.getErr()
-              .println("Error: cannot write to standard output: " + failure.get().getMessage());
-          root.getErr().flush();
-          return ExitCode.ERROR.number();
-        });
+  private static CommandLine root(
+      Invocation invocation, Predicate<String> wanted, Runnable preparation) {
+    EnvironmentTwins defaults = new EnvironmentTwins(invocation.environment());
+    CommandLine root = tree(invocation, defaults, wanted);
+    CommandRunner.install(
+        root,
+        () -> unknownVariables(root, invocation, defaults),
+        preparation,
+        e -> e instanceof ApiException api ? ApiErrors.of(api) : e);
+    // Added last, because their options take no defaults from the environment.
+    Subcommands commands = new Subcommands(root, wanted);
+    commands.add("recover", () -> new CommandLine(new RecoverCommand()));
+    commands.add("skip-entry", () -> new CommandLine(new SkipEntryCommand()));
+    commands.add("node", NodeCommand::create);
+    commands.add("dev", () -> new CommandLine(new DevCommand(Main.class)));
+    commands.add("bench", BenchCommand::create);
     return root;
   }
 
-  /** The whole of it, for another environment and standard input. */
-  public static CommandLine root(
-      Invocation invocation, Set<String> variables, List<Callable<Integer>> ofFolders) {
-    return root(invocation, new Given(variables, ofFolders), name -> true);
-  }
-
-  /** What the program has beside them, for a process that needs no preparation. */
-  record Given(Set<String> variables, List<Callable<Integer>> ofFolders) implements Others {
-    @Override
-    public void prepare() {}
-  }
-
-  /** The commands that are wanted, for another environment and standard input. */
-  static CommandLine root(Invocation invocation, Others others, Predicate<String> wanted) {
-    EnvironmentTwins twins = new EnvironmentTwins(invocation.environment());
-    return running(
-        tree(invocation, twins, others, wanted),
-        () -> tree(invocation, twins, others, name -> true),
-        twins,
-        others);
-  }
-
-  /**
-   * {@code bindery routes} as a program of its own, for hosts that have nothing else of this one.
-   *
-   * @param preparation makes the process ready, once the command is to run
-   */
-  public static CommandLine routes(Runnable preparation) {
-    StandardOutput output = new StandardOutput();
-    Invocation invocation = Invocation.ofProcess(output);
-    EnvironmentTwins twins = new EnvironmentTwins(invocation.environment());
-    CommandLine root = new CommandLine(new RoutesCommand(invocation));
-    root.setCommandName("bindery-routes");
-    root.getCommandSpec().versionProvider(new Version());
-    Arguments.register(root);
-    twins.install(root);
-    Others none =
-        new Others() {
-          @Override
-          public void prepare() {
-            preparation.run();
-          }
-
-          @Override
-          public Set<String> variables() {
-            return Set.of();
-          }
-
-          @Override
-          public List<Callable<Integer>> ofFolders() {
-            return List.of();
-          }
-        };
-    return writingTo(output, running(root, () -> root, twins, none));
-  }
-
-  private static CommandLine running(
-      CommandLine root, Supplier<CommandLine> whole, EnvironmentTwins twins, Others others) {
-    CommandLine.IExecutionStrategy runs = new CommandLine.RunLast();
-    root.setExecutionStrategy(
-        parsed -> {
-          PrintWriter err = VisibleWriter.to(root.getErr());
-          // Each look knows more names than the one before, and takes longer.
-          if (!twins.unknown(root, Set.of()).isEmpty()
-              && !twins.unknown(root, others.variables()).isEmpty()) {
-            twins
-                .unknown(whole.get(), others.variables())
-                .forEach(warning -> err.println("Warning: " + warning));
-          }
-          Integer helped = CommandLine.executeHelpRequest(parsed); // has codes of its own
-          if (helped != null) {
-            return helped;
-          }
-          others.prepare();
-          VisibleWriter.install(root);
-          return runs.execute(parsed);
-        });
-    root.setCaseInsensitiveEnumValuesAllowed(true);
-    root.setParameterExceptionHandler(ErrorLines::ofUsage);
-    root.setExecutionExceptionHandler(ErrorLines::ofFailure);
-    return root;
+  private static List<String> unknownVariables(
+      CommandLine root, Invocation invocation, EnvironmentTwins defaults) {
+    // Each step knows more names than the one before, and loads more classes.
+    return defaults.unknown(root, Set.of()).isEmpty()
+            || defaults.unknown(root, Settings.environmentNames()).isEmpty()
+        ? List.of()
+        : defaults.unknown(tree(invocation, defaults, name -> true), Settings.environmentNames());
   }
 
   private static CommandLine tree(
-      Invocation invocation, EnvironmentTwins twins, Others others, Predicate<String> wanted) {
+      Invocation invocation, EnvironmentTwins twins, Predicate<String> wanted) {
     Subcommands commands = new Subcommands(new CommandLine(new Root()), wanted);
     commands.add(
         "feed",
@@ -193,7 +108,13 @@ public final class Commands {
                 .addSubcommand(new MemberCommands.Remove())
                 .addSubcommand(new MemberCommands.Replace()));
     commands.add("move-leader", () -> new CommandLine(new MemberCommands.MoveLeader()));
-    commands.add("snapshot", () -> snapshots(others.ofFolders()));
+    commands.add(
+        "snapshot",
+        () ->
+            new CommandLine(new SnapshotGroup())
+                .addSubcommand(new SnapshotSaveCommand())
+                .addSubcommand(new SnapshotVerifyCommand())
+                .addSubcommand(new SnapshotRestoreCommand()));
     commands.add(
         "settings",
         () -> new CommandLine(new SettingsGroup()).addSubcommand(new SettingsSetCommand()));
@@ -210,32 +131,6 @@ public final class Commands {
     return commands.root();
   }
 
-  private static CommandLine snapshots(List<Callable<Integer>> ofFolders) {
-    CommandLine group =
-        new CommandLine(new SnapshotGroup()).addSubcommand(new SnapshotSaveCommand());
-    ofFolders.forEach(group::addSubcommand);
-    return group;
-  }
-
-  /**
-   * This program's version; {@code unpackaged} where it does not run from its package.
-   *
-   * @throws UncheckedIOException if the package's own note of it cannot be read
-   */
-  public static String version() {
-    try (InputStream in =
-        Commands.class.getResourceAsStream("/META-INF/maven/bindery/server/pom.properties")) {
-      if (in == null) {
-        return "unpackaged";
-      }
-      Properties properties = new Properties();
-      properties.load(in);
-      return properties.getProperty("version", "unpackaged");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   @Command(
       name = "bindery",
       description = "A replicated store of DHCPv6 bindings that answers bulk leasequery.",
@@ -250,7 +145,7 @@ public final class Commands {
         "141 whoever read the output went away."
       },
       mixinStandardHelpOptions = true,
-      versionProvider = Version.class,
+      versionProvider = CommandRunner.Version.class,
       synopsisSubcommandLabel = "COMMAND")
   private static final class Root implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -259,14 +154,6 @@ public final class Commands {
     public void run() {
       throw new ParameterException(
           spec.commandLine(), "no command given (for example: bindery status)");
-    }
-  }
-
-  /** Tells picocli the version. */
-  static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      return new String[] {"bindery " + version()};
     }
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * its twin is {@code BINDERY_QUERY_SERVER}. Values of an option that may be repeated are separated
  * by commas.
  */
-final class EnvironmentTwins implements IDefaultValueProvider {
+public final class EnvironmentTwins implements IDefaultValueProvider {
   private static final String PREFIX = "BINDERY_";
   // The commands that ask leasequery servers, as parts of the program or as one of their own.
   private static final Pattern ASKING = Pattern.compile("[ -](query|routes)\\b");
@@ -31,12 +31,12 @@ final class EnvironmentTwins implements IDefaultValueProvider {
 
   private final Map<String, String> environment;
 
-  EnvironmentTwins(Map<String, String> environment) {
+  public EnvironmentTwins(Map<String, String> environment) {
     this.environment = environment;
   }
 
   /** Gives every option below {@code root} its twin, and names it in the option's help. */
-  void install(CommandLine root) {
+  public void install(CommandLine root) {
     root.setDefaultValueProvider(this);
     describe(root.getCommandSpec());
   }
@@ -86,7 +86,7 @@ final class EnvironmentTwins implements IDefaultValueProvider {
    *
    * @param others variables that are taken by other means
    */
-  List<String> unknown(CommandLine root, Set<String> others) {
+  public List<String> unknown(CommandLine root, Set<String> others) {
     Set<String> known = new TreeSet<>(OF_SCRIPTS);
     known.addAll(others);
     addNames(root, known);

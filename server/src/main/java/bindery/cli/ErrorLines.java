@@ -1,8 +1,6 @@
 package bindery.cli;
 
-import bindery.api.ApiException;
 import bindery.argument.ProblemsException;
-import bindery.model.FutureFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** What a command writes to standard error when it cannot do its work, and what it exits with. */
@@ -49,11 +46,9 @@ final class ErrorLines {
   }
 
   /** Of a command that failed while it ran. */
-  static int ofFailure(Exception thrown, CommandLine at, ParseResult parsed) {
+  static int ofFailure(Throwable e, CommandLine at) {
     PrintWriter err = VisibleWriter.to(at.getErr());
     ExitCode exitCode = ExitCode.ERROR;
-    Throwable cause = FutureFailure.cause(thrown);
-    Throwable e = cause instanceof ApiException api ? CommandException.of(api) : cause;
     if (e instanceof CommandException failure) {
       failure.problems().forEach(problem -> err.println("Error: " + problem));
       exitCode = failure.exitCode();

@@ -122,7 +122,7 @@ final class FeedKeaHaCommand implements Callable<Integer> {
       return ExitCode.OK.number();
     }
     throw new CommandException(
-        CommandException.of(end.get()).exitCode(),
+        ApiErrors.of(end.get()).exitCode(),
         end.get().getMessage()
             + (end.get().kind() == ApiException.Kind.FENCED
                 ? " (another connector feeds as source "

@@ -164,7 +164,7 @@ final class FeedRun {
                       + " safe)";
           case REFUSED, NOT_FOUND, FAULT -> "";
         };
-    return new CommandException(CommandException.of(e).exitCode(), e.getMessage() + advice, e);
+    return new CommandException(ApiErrors.of(e).exitCode(), e.getMessage() + advice, e);
   }
 
   private void tell() {

@@ -72,6 +72,6 @@ final class FollowRun {
                 + options.feeder()
                 + ", or this clock is behind: end one of them, or name another --feeder)"
             : "";
-    return new CommandException(CommandException.of(e).exitCode(), e.getMessage() + advice, e);
+    return new CommandException(ApiErrors.of(e).exitCode(), e.getMessage() + advice, e);
   }
 }

@@ -50,7 +50,7 @@ final class HashCommand implements Callable<Integer> {
     try (ServerList servers = api.servers()) {
       begun = new AdminClient(servers, api.timeout()).beginHash();
     } catch (ApiException e) {
-      throw CommandException.of(e);
+      throw ApiErrors.of(e);
     }
     // All at once: a node keeps its snapshot for a minute only until it is asked for it.
     List<Reply<HashResponse>> nodes = EachServer.ask(api, node -> node.hash(begun));
@@ -140,7 +140,7 @@ final class HashCommand implements Callable<Integer> {
   private static ExitCode exitCode(ApiException failure) {
     return failure.kind() == ApiException.Kind.NOT_FOUND
         ? ExitCode.INCOMPLETE
-        : CommandException.of(failure).exitCode();
+        : ApiErrors.of(failure).exitCode();
   }
 
   private static ExitCode worse(ExitCode one, ExitCode other) {

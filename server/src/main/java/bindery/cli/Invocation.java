@@ -1,5 +1,6 @@
 package bindery.cli;
 
+import bindery.file.StateDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -97,19 +98,6 @@ public record Invocation(
 
   /** Where the user's programs keep state: {@code $XDG_STATE_HOME}, else {@code ~/.local/state}. */
   Path stateFolder() {
-    return stateFolder(environment);
-  }
-
-  /** The same for any environment. */
-  public static Path stateFolder(Map<String, String> environment) {
-    String state = environment.getOrDefault("XDG_STATE_HOME", "");
-    Path base =
-        state.isEmpty()
-            ? Path.of(
-                environment.getOrDefault("HOME", System.getProperty("user.home", ".")),
-                ".local",
-                "state")
-            : Path.of(state);
-    return base.resolve("bindery").toAbsolutePath();
+    return StateDirectory.of(environment);
   }
 }

@@ -46,7 +46,7 @@ final class LinkDeleteCommand implements Callable<Integer> {
     try (ServerList servers = api.servers()) {
       response = new LinkClient(servers, api.timeout()).delete(name, expected);
     } catch (ApiException e) {
-      throw CommandException.ofChange(e, "bindery link list");
+      throw ApiErrors.ofChange(e, "bindery link list");
     }
     PrintWriter err = spec.commandLine().getErr();
     err.println(

@@ -77,7 +77,7 @@ final class LinkImportKeaCommand implements Callable<Integer> {
       LinkClient client = new LinkClient(servers, api.timeout());
       outcome = LinkImport.whole(client, err::println).apply(links.links(), source.text());
     } catch (ApiException e) {
-      throw CommandException.ofChange(e, "bindery link list");
+      throw ApiErrors.ofChange(e, "bindery link list");
     } finally {
       err.flush();
     }

@@ -104,7 +104,7 @@ final class LinkPutCommand implements Callable<Integer> {
     try (ServerList servers = api.servers()) {
       response = new LinkClient(servers, api.timeout()).put(link.build(), expected);
     } catch (ApiException e) {
-      throw CommandException.ofChange(e, "bindery link list");
+      throw ApiErrors.ofChange(e, "bindery link list");
     }
     PrintWriter err = spec.commandLine().getErr();
     err.println(

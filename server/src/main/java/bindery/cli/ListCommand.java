@@ -37,7 +37,7 @@ abstract class ListCommand<T> implements Callable<Integer> {
     try (ServerList servers = api.servers()) {
       answer = ask(servers, api.timeout());
     } catch (ApiException e) {
-      throw CommandException.of(e);
+      throw ApiErrors.of(e);
     }
     PrintWriter out = spec.commandLine().getOut();
     switch (output.format()) {

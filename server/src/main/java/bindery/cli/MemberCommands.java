@@ -47,7 +47,7 @@ abstract sealed class MemberCommands implements Callable<Integer> {
       var unused = node.changeMembers(request());
       err.println(done(node));
     } catch (ApiException e) {
-      throw CommandException.ofChange(e, "bindery member list");
+      throw ApiErrors.ofChange(e, "bindery member list");
     }
     err.flush();
     return ExitCode.OK.number();

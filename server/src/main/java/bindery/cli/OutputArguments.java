@@ -3,14 +3,11 @@ package bindery.cli;
 import bindery.model.OptionCode;
 import bindery.routes.RouteRules;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how answers are written. */
 final class OutputArguments {
-  // What Linux takes for the name of an interface, less what a shell would take for its own.
-  static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9_.:@-]{1,15}");
 
   @Option(
       names = {"-o", "--output"},
@@ -80,7 +77,7 @@ final class OutputArguments {
             "-o routes without --interface (expected the interface that the clients are behind, for"
                 + " example: -o routes --interface eth1)");
       }
-      if (!INTERFACE.matcher(interfaceName).matches()) {
+      if (!Arguments.INTERFACE.matcher(interfaceName).matches()) {
         throw new IllegalArgumentException(
             "--interface: \""
                 + interfaceName

@@ -57,7 +57,7 @@ import picocli.CommandLine.Spec;
       "6:With --dry-run: the answer is not complete.",
       "7:With --dry-run: no server was reached."
     })
-final class RoutesCommand implements Callable<Integer> {
+public final class RoutesCommand implements Callable<Integer> {
   /** What its end may take: an ip that has begun is waited for. */
   private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
@@ -197,7 +197,7 @@ final class RoutesCommand implements Callable<Integer> {
 
   @Mixin private TlsArguments tls = new TlsArguments();
 
-  RoutesCommand(Invocation invocation) {
+  public RoutesCommand(Invocation invocation) {
     this.invocation = invocation;
   }
 
@@ -240,7 +240,7 @@ final class RoutesCommand implements Callable<Integer> {
     if (servers.size() > Requestor.SERVERS_MAX) {
       problems.add(servers.size() + " servers (expected at most " + Requestor.SERVERS_MAX + ")");
     }
-    if (device != null && !OutputArguments.INTERFACE.matcher(device).matches()) {
+    if (device != null && !Arguments.INTERFACE.matcher(device).matches()) {
       problems.add(
           "--interface: \""
               + device

@@ -58,7 +58,7 @@ final class SettingsSetCommand implements Callable<Integer> {
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
       err.println("set from revision " + revision + " on");
     } catch (ApiException e) {
-      throw CommandException.ofChange(e, "bindery status");
+      throw ApiErrors.ofChange(e, "bindery status");
     }
     err.flush();
     return ExitCode.OK.number();

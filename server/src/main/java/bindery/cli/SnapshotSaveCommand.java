@@ -79,7 +79,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
           new AdminClient(servers, api.timeout())
               .saveSnapshot(isLocal, octets -> write(octets, out));
     } catch (ApiException e) {
-      throw CommandException.of(e);
+      throw ApiErrors.of(e);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

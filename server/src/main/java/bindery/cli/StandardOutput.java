@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Standard output, which remembers why it could not be written: the writers around it only tell
  * that something went wrong. One thread.
  */
-final class StandardOutput extends FilterOutputStream {
+public final class StandardOutput extends FilterOutputStream {
   private @Nullable IOException failure;
 
   /** This process's. */
-  StandardOutput() {
+  public StandardOutput() {
     this(new FileOutputStream(FileDescriptor.out));
   }
 

@@ -27,8 +27,8 @@ final class ConfigRules {
 
   static void check(ConfigReader values, Problems problems) {
     checkMembers(values, problems);
-    NodeTls.check(values, problems);
-    boolean isSecure = NodeTls.isWanted(values);
+    TlsConfig.check(values, problems);
+    boolean isSecure = TlsConfig.isWanted(values);
     checkInsecure(values, isSecure, problems);
     if (!isSecure && values.find(LeasequerySettings.TLS_LISTEN) != null) {
       problems.add(

@@ -37,6 +37,7 @@ final class DevCluster implements AutoCloseable {
   private static final long READY_POLL_MILLIS = 200;
   private static final int LOOK_MILLIS_MAX = 2_000;
 
+  private final Class<?> mainClass;
   private final DevLayout layout;
   private final PrintWriter err;
   private final FileChannel lock;
@@ -47,7 +48,8 @@ final class DevCluster implements AutoCloseable {
 
   @GuardedBy("this") private boolean stopping;
 
-  private DevCluster(DevLayout layout, PrintWriter err, FileChannel lock) {
+  private DevCluster(Class<?> mainClass, DevLayout layout, PrintWriter err, FileChannel lock) {
+    this.mainClass = mainClass;
     this.layout = layout;
     this.err = err;
     this.lock = lock;
@@ -59,9 +61,10 @@ final class DevCluster implements AutoCloseable {
    * @throws IOException if the folder is in use or was made for other nodes or ports, or a process
    *     cannot be started
    */
-  static DevCluster start(DevLayout layout, PrintWriter err) throws IOException {
+  static DevCluster start(Class<?> mainClass, DevLayout layout, PrintWriter err)
+      throws IOException {
     Files.createDirectories(layout.folder());
-    DevCluster cluster = new DevCluster(layout, err, lock(layout.folder()));
+    DevCluster cluster = new DevCluster(mainClass, layout, err, lock(layout.folder()));
     try {
       for (int node = 1; node <= layout.nodes(); node++) {
         cluster.writeConfig(node);
@@ -156,7 +159,7 @@ final class DevCluster implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass.getName()));
     command.addAll(List.of("node", "--config", layout.config(node).toString()));
     long logStart = Files.exists(layout.log(node)) ? Files.size(layout.log(node)) : 0;
     ProcessBuilder builder =

@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.cli.Invocation;
+import bindery.file.StateDirectory;
 import bindery.model.DevPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
       "A node that was killed is started again with: bindery node --config DIR/nI/bindery.yaml"
     },
     mixinStandardHelpOptions = true)
-final class DevCommand implements Callable<Integer> {
+public final class DevCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -51,6 +51,12 @@ final class DevCommand implements Callable<Integer> {
       description = "The base of the ports. Default: ${DEFAULT-VALUE}.")
   private int basePort;
 
+  private final Class<?> mainClass;
+
+  public DevCommand(Class<?> mainClass) {
+    this.mainClass = mainClass;
+  }
+
   @Override
   public Integer call() throws InterruptedException {
     if (nodes < 1 || nodes > DevPorts.NODES_MAX) {
@@ -59,7 +65,7 @@ final class DevCommand implements Callable<Integer> {
           "--nodes " + nodes + " (expected 1.." + DevPorts.NODES_MAX + ", such as --nodes 3)");
     }
     Path folder =
-        dir == null ? Invocation.stateFolder(System.getenv()).resolve("dev") : dir.toAbsolutePath();
+        dir == null ? StateDirectory.of(System.getenv()).resolve("dev") : dir.toAbsolutePath();
     DevLayout layout = new DevLayout(folder.normalize(), nodes, basePort);
     if (basePort < 1 || layout.portMax() > 65_535) {
       throw new ParameterException(
@@ -67,7 +73,7 @@ final class DevCommand implements Callable<Integer> {
           "--base-port " + basePort + " (expected one whose ports lie within 1..65535)");
     }
     PrintWriter err = spec.commandLine().getErr();
-    try (DevCluster cluster = DevCluster.start(layout, err)) {
+    try (DevCluster cluster = DevCluster.start(mainClass, layout, err)) {
       cluster.awaitReady();
       return cluster.awaitEnd();
     } catch (IOException e) {

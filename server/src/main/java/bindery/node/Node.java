@@ -11,8 +11,8 @@ import bindery.admin.SourceWatch;
 import bindery.admin.StatusJson;
 import bindery.admin.StatusPage;
 import bindery.admin.StoreMetrics;
-import bindery.cli.Commands;
 import bindery.feed.FeedService;
+import bindery.file.ProgramVersion;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
 import bindery.kea.ha.HaConnector;
@@ -131,7 +131,7 @@ final class Node implements AutoCloseable {
   private void startParts() throws IOException {
     LOG.info(
         "event=starting version={} cluster={} node={} data={}",
-        Commands.version(),
+        ProgramVersion.get(),
         config.seat().cluster(),
         config.seat().node(),
         config.seat().data());
@@ -143,7 +143,7 @@ final class Node implements AutoCloseable {
         .ifPresent(text -> LOG.warn("event=answer_memory_tight {}", text));
     add(MemoryWatch.start(this::fail));
     Optional<NodeTls> secured = startTls();
-    HealthMetrics.register(metrics, config.seat().node(), Commands.version(), health);
+    HealthMetrics.register(metrics, config.seat().node(), ProgramVersion.get(), health);
     add(HttpEndpoint.start(config.http(), health, metrics, page));
     LeasequeryOptions options = PartOptions.leasequery(config, secured);
     LeasequeryPorts ports = add(LeasequeryPorts.take(options));
@@ -211,7 +211,7 @@ final class Node implements AutoCloseable {
     NodeFacts facts =
         new NodeFacts(
             config.seat().node(),
-            Commands.version(),
+            ProgramVersion.get(),
             leasequery.stats()::connections,
             leasequery.stats()::answersInProgress,
             health,

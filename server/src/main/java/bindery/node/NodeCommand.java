@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -61,7 +61,7 @@ final class NodeCommand implements Callable<Integer> {
   private NodeCommand() {}
 
   /** The command with a flag for every declared option. */
-  static CommandLine create() {
+  public static CommandLine create() {
     CommandLine line = new CommandLine(new NodeCommand());
     CommandSpec spec = line.getCommandSpec();
     for (Setting<?> setting : Settings.ALL) {

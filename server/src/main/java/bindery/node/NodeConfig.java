@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.cli.Invocation;
+import bindery.file.StateDirectory;
 import bindery.leasequery.ActiveOptions;
 import bindery.leasequery.DatagramOptions;
 import bindery.leasequery.LeasequeryLimits;
@@ -144,7 +144,7 @@ record NodeConfig(
     return new ReplicaOptions.Seat(
         values.get(Settings.CLUSTER),
         node,
-        data == null ? Invocation.stateFolder(environment).resolve(node) : data,
+        data == null ? StateDirectory.of(environment).resolve(node) : data,
         listen,
         members,
         values.get(Settings.JOIN));
@@ -155,7 +155,7 @@ record NodeConfig(
     List<Integer> sensitive = values.find(LeasequerySettings.SENSITIVE_OPTIONS);
     return new NodeConfig(
         seat(values, environment),
-        NodeTls.files(values),
+        TlsConfig.files(values),
         new Raft(
             values.get(Settings.RAFT_ELECTION_TIMEOUT),
             new ReplicaOptions.Snapshots(
@@ -207,7 +207,7 @@ record NodeConfig(
    */
   List<String> fileProblems() {
     List<String> problems = new ArrayList<>();
-    tls.ifPresent(files -> problems.addAll(NodeTls.problems(files, seat.cluster(), seat.node())));
+    tls.ifPresent(files -> problems.addAll(TlsConfig.problems(files, seat.cluster(), seat.node())));
     var unused = keaHa.map(endpoint -> endpoint.options(seat.node(), seat.data(), problems));
     return problems;
   }

@@ -11,19 +11,15 @@ import bindery.raft.PeerTls;
 import bindery.tls.Authenticator;
 import bindery.tls.Holder;
 import bindery.tls.LiveTls;
-import bindery.tls.PeerNames;
 import bindery.tls.RefusalLog;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
-import bindery.tls.UnnamedException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,14 +30,12 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's part in TLS: its own certificate, which must name it, read again every two seconds if it
  * has changed. Any thread.
  */
 final class NodeTls implements AutoCloseable {
-  private static final String SECTION = "tls.";
   private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
   private final String cluster;
@@ -76,94 +70,17 @@ final class NodeTls implements AutoCloseable {
     }
   }
 
-  /** Whether any of the section is given, so that TLS is wanted. */
-  static boolean isWanted(ConfigReader values) {
-    return TlsSettings.ALL.stream().anyMatch(values::isGiven);
-  }
-
-  /** Tells of half a section; what cannot be read has been told of. */
-  static void check(ConfigReader values, Problems problems) {
-    if (TlsSettings.ALL.stream()
-        .noneMatch(setting -> values.isGiven(setting) && values.find(setting) == null)) {
-      List<String> found = new ArrayList<>();
-      var unused = read(values, found);
-      found.forEach(problems::add);
-    }
-  }
-
-  /** The files, if there are to be any. */
-  static Optional<TlsFiles> files(ConfigReader values) {
-    return Optional.ofNullable(read(values, new ArrayList<>()));
-  }
-
-  private static @Nullable TlsFiles read(ConfigReader values, List<String> problems) {
-    TlsFiles files =
-        TlsFiles.of(
-            values.find(TlsSettings.CA),
-            values.find(TlsSettings.CERT),
-            values.find(TlsSettings.KEY),
-            name -> SECTION + name,
-            problems);
-    Optional<Path> crl = Optional.ofNullable(values.find(TlsSettings.CRL));
-    if (files == null && crl.isPresent() && problems.isEmpty()) {
-      problems.add(
-          TlsSettings.CRL.key()
-              + ": without tls.ca, tls.cert and tls.key (expected them too: there is no TLS to"
-              + " refuse anybody by)");
-    }
-    return files == null ? null : files.withCrl(crl);
-  }
-
-  /** Everything that is wrong with the files of that node, a sentence each. */
-  static List<String> problems(TlsFiles files, String cluster, String node) {
-    List<String> problems = files.problems(name -> SECTION + name);
-    if (problems.isEmpty()) {
-      try {
-        var unused = LiveTls.open(files, named(cluster, node));
-      } catch (IOException e) {
-        problems.add(SECTION + TlsFiles.CERT + ": " + e.getMessage());
-      }
-    }
-    return problems;
-  }
-
-  /** What the certificate of a node must name. */
-  private static PeerNames named(String cluster, String node) {
-    return (certificate, end) -> {
-      Holder holder = holder(certificate, cluster);
-      if (holder.role() != Role.NODE || !holder.name().equals(node)) {
-        throw new CertificateException(
-            "it names "
-                + holder
-                + " (expected node "
-                + node
-                + ": bindery cert node "
-                + node
-                + " makes one)");
-      }
-    };
-  }
-
-  private static Holder holder(X509Certificate certificate, String cluster)
-      throws CertificateException {
-    try {
-      return Holder.of(certificate, cluster);
-    } catch (UnnamedException e) {
-      throw new CertificateException(e.getMessage(), e);
-    }
-  }
-
   /**
    * Reads the files and begins to look after them.
    *
-   * @throws IOException as of {@link #problems}
+   * @throws IOException as of {@link TlsConfig#problems}
    */
   static NodeTls start(TlsFiles files, String cluster, String node) throws IOException {
-    List<String> problems = problems(files, cluster, node);
+    List<String> problems = TlsConfig.problems(files, cluster, node);
     if (!problems.isEmpty()) {
       throw new IOException(String.join("; ", problems));
     }
-    NodeTls tls = new NodeTls(cluster, node, LiveTls.open(files, named(cluster, node)));
+    NodeTls tls = new NodeTls(cluster, node, LiveTls.open(files, TlsConfig.named(cluster, node)));
     var unused =
         tls.thread.scheduleWithFixedDelay(
             tls.live::look, LOOK_EVERY.toMillis(), LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
@@ -193,7 +110,7 @@ final class NodeTls implements AutoCloseable {
 
   /** To this node's own API, which is known by its name, whatever its address. */
   ApiSecurity ownApi() {
-    return ApiSecurity.of(live, named(cluster, node));
+    return ApiSecurity.of(live, TlsConfig.named(cluster, node));
   }
 
   /** Leasequery over TLS at that address. */
@@ -248,7 +165,7 @@ final class NodeTls implements AutoCloseable {
     @Override
     public String nodeIn(X509Certificate certificate) throws CertificateException {
       live.checkRevoked(certificate);
-      Holder holder = holder(certificate, cluster);
+      Holder holder = TlsConfig.holder(certificate, cluster);
       if (holder.role() != Role.NODE) {
         throw new CertificateException(
             holder + " is no node of cluster " + cluster + " (expected the certificate of one)");

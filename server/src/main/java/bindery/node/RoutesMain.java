@@ -1,6 +1,13 @@
 package bindery.node;
 
-import bindery.cli.Commands;
+import bindery.cli.Arguments;
+import bindery.cli.CommandRunner;
+import bindery.cli.EnvironmentTwins;
+import bindery.cli.Invocation;
+import bindery.cli.RoutesCommand;
+import bindery.cli.StandardOutput;
+import java.util.Set;
+import picocli.CommandLine;
 
 /**
  * The {@code bindery-routes} program: {@code bindery routes} alone, for relays. It needs neither
@@ -12,6 +19,16 @@ public final class RoutesMain {
   /** Runs the command, and ends the process with its exit code. */
   public static void main(String[] arguments) {
     LogProvider.install();
-    System.exit(Commands.routes(HostLookups::forgetSoon).execute(arguments));
+    StandardOutput output = new StandardOutput();
+    Invocation invocation = Invocation.ofProcess(output);
+    EnvironmentTwins defaults = new EnvironmentTwins(invocation.environment());
+    CommandLine root = new CommandLine(new RoutesCommand(invocation));
+    root.setCommandName("bindery-routes");
+    root.getCommandSpec().versionProvider(new CommandRunner.Version());
+    Arguments.register(root);
+    defaults.install(root);
+    CommandRunner.install(
+        root, () -> defaults.unknown(root, Set.of()), HostLookups::forgetSoon, e -> e);
+    System.exit(CommandRunner.writingTo(output, root).execute(arguments));
   }
 }

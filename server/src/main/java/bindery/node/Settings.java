@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Every option of a node, declared once, in the order of the sample file; those of three sections
  * in classes of their own.
  */
-final class Settings {
+public final class Settings {
   static final Setting<String> CLUSTER =
       Setting.of(
           "cluster",
@@ -200,7 +200,7 @@ final class Settings {
   private Settings() {}
 
   /** The environment variables of all of them. */
-  static Set<String> environmentNames() {
+  public static Set<String> environmentNames() {
     return ALL.stream().map(Setting::environment).collect(Collectors.toSet());
   }
 }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "         bindery skip-entry /var/lib/bindery 4711"
     },
     mixinStandardHelpOptions = true)
-final class SkipEntryCommand implements Callable<Integer> {
+public final class SkipEntryCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(index = "0", paramLabel = "DATA", description = "The data folder of the node.")

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "Example: bindery snapshot restore bindery.snapshot --data /var/lib/bindery --node n1"
     },
     mixinStandardHelpOptions = true)
-final class SnapshotRestoreCommand implements Callable<Integer> {
+public final class SnapshotRestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The snapshot.")

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "         bindery snapshot verify /var/lib/bindery"
     },
     mixinStandardHelpOptions = true)
-final class SnapshotVerifyCommand implements Callable<Integer> {
+public final class SnapshotVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(index = "0", paramLabel = "FILE|DATA", description = "The snapshot, or the folder.")

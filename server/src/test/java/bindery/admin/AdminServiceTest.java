@@ -54,7 +54,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -278,8 +277,7 @@ final class AdminServiceTest {
   }
 
   private String run(String... arguments) {
-    CommandLine root =
-        Commands.root(Invocation.ofProcess(OutputStream.nullOutputStream()), Set.of(), List.of());
+    CommandLine root = Commands.root(Invocation.ofProcess(OutputStream.nullOutputStream()));
     StringWriter out = new StringWriter();
     root.setOut(new PrintWriter(out));
     root.setErr(new PrintWriter(out));

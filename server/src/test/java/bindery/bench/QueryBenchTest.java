@@ -2,8 +2,8 @@ package bindery.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
-import bindery.node.Main;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,7 +17,7 @@ final class QueryBenchTest {
   void relays_serverNotThere_tellsWhatFailed() {
     StringWriter err = new StringWriter();
     CommandLine root =
-        Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
     root.setErr(new PrintWriter(err));
 
     int exit =

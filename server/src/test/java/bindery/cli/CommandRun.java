@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine;
 
 /** What one run of the command did. */
@@ -45,10 +44,7 @@ record CommandRun(int exit, String out, String err) {
 
   // The named command alone, as in the program: to make them all takes longer than most tests.
   private static CommandLine root(Invocation invocation, String... arguments) {
-    Commands.Others none = new Commands.Given(Set.of(), List.of());
-    CommandLine named =
-        Commands.root(invocation, none, name -> arguments.length > 0 && arguments[0].equals(name));
-    return named.getSubcommands().isEmpty() ? Commands.root(invocation, none, name -> true) : named;
+    return Commands.forName(invocation, arguments.length == 0 ? "" : arguments[0], () -> {});
   }
 
   /** The lines of standard output. */

@@ -311,10 +311,7 @@ final class QueryCommandTest {
     StringWriter err = new StringWriter();
     try (AnsweringServer server = AnsweringServer.start(many)) {
       CommandLine root =
-          Commands.root(
-              new Invocation(Map.of(), java.io.InputStream.nullInputStream(), false),
-              java.util.Set.of(),
-              java.util.List.of());
+          Commands.root(new Invocation(Map.of(), java.io.InputStream.nullInputStream(), false));
       root.setOut(new PrintWriter(new ClosedPipe()));
       root.setErr(new PrintWriter(err));
 

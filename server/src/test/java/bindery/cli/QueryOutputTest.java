@@ -24,7 +24,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -180,9 +179,7 @@ final class QueryOutputTest {
     OptionalInt width = columns == 0 ? OptionalInt.empty() : OptionalInt.of(columns);
     CommandLine root =
         Commands.root(
-            new Invocation(Map.of(), InputStream.nullInputStream(), octets, false, width),
-            Set.of(),
-            List.of());
+            new Invocation(Map.of(), InputStream.nullInputStream(), octets, false, width));
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(octets, true, StandardCharsets.UTF_8));
     root.setErr(new PrintWriter(err));

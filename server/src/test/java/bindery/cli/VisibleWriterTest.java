@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -46,8 +45,7 @@ final class VisibleWriterTest {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int exit =
-        Commands.root(
-                new Invocation(Map.of(), InputStream.nullInputStream(), false), Set.of(), List.of())
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false))
             .addSubcommand(new Tell(body))
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))

@@ -2,6 +2,7 @@ package bindery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
 import bindery.wire.QueryType;
 import bindery.wire.QueryType.Assigned;
@@ -86,7 +87,7 @@ final class CommandsPageTest {
   @Test
   void page_commands_areAsTheProgramHasThem() throws IOException {
     CommandLine root =
-        Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
     StringBuilder commands = new StringBuilder(BEGIN);
     write(root, commands);
     String page = Files.readString(PAGE);
@@ -102,7 +103,7 @@ final class CommandsPageTest {
   @Test
   void query_everyType_hasItsCommand() {
     CommandLine root =
-        Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
 
     assertThat(Objects.requireNonNull(root.getSubcommands().get("query")).getSubcommands().keySet())
         .containsAll(Arrays.stream(QueryType.Assigned.values()).map(Assigned::word).toList());

@@ -2,6 +2,7 @@ package bindery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
 import java.io.InputStream;
 import java.util.Map;
@@ -12,7 +13,7 @@ import picocli.CommandLine;
 /** What help begins with: what one is looking for. */
 final class HelpTest {
   private final CommandLine root =
-      Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+      Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
 
   private String of(String command) {
     return Objects.requireNonNull(root.getSubcommands().get(command)).getUsageMessage();

@@ -2,6 +2,7 @@ package bindery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
 import java.io.InputStream;
 import java.util.Map;
@@ -11,12 +12,15 @@ import org.junit.jupiter.api.Test;
 /** Which commands are made for a run of the program. */
 final class MainTest {
   private static final Set<String> ALL =
-      Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false))
+      Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false))
           .getSubcommands()
           .keySet();
 
   private static Set<String> made(String named) {
-    return Main.root(named, () -> {}).getSubcommands().keySet();
+    return Commands.forName(
+            new Invocation(Map.of(), InputStream.nullInputStream(), false), named, () -> {})
+        .getSubcommands()
+        .keySet();
   }
 
   @Test

@@ -239,16 +239,16 @@ final class MemberTlsTest {
 
   @Test
   void problems_ofTheNodesOwnFiles_areToldByName() throws Exception {
-    assertThat(NodeTls.problems(edge.node("n2", "127.0.0.1"), "edge", "n1"))
+    assertThat(TlsConfig.problems(edge.node("n2", "127.0.0.1"), "edge", "n1"))
         .singleElement()
         .asString()
         .contains("tls.cert: " + edge.files("n2").certificate())
         .contains("it names node n2 (expected node n1: bindery cert node n1 makes one)");
-    assertThat(NodeTls.problems(edge.client("n1", Role.OPERATOR), "edge", "n1"))
+    assertThat(TlsConfig.problems(edge.client("n1", Role.OPERATOR), "edge", "n1"))
         .singleElement()
         .asString()
         .contains("it names operator n1 (expected node n1");
-    assertThat(NodeTls.problems(edge.node("n1", "127.0.0.1"), "core", "n1"))
+    assertThat(TlsConfig.problems(edge.node("n1", "127.0.0.1"), "core", "n1"))
         .singleElement()
         .asString()
         .contains("names nobody in cluster core but bindery:edge/node/n1");

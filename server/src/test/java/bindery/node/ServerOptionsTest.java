@@ -3,6 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class ServerOptionsTest {
   @Test
   void server_thatIsNone_isAUsageError() {
     CommandLine root =
-        Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false));
     List<OptionSpec> options = servers(root);
 
     assertThat(options).hasSizeGreaterThan(20);

@@ -1,8 +1,8 @@
 package bindery.released;
 
+import bindery.cli.Commands;
 import bindery.cli.ExitCode;
 import bindery.cli.Invocation;
-import bindery.node.Main;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ public final class CommandFacts {
     for (ExitCode code : ExitCode.values()) {
       all.facts.add("exit " + code.number() + " " + code);
     }
-    all.add(Main.commands(new Invocation(Map.of(), InputStream.nullInputStream(), false)));
+    all.add(Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), false)));
     return all.facts;
   }
 

@@ -1,7 +1,7 @@
 package bindery.released;
 
+import bindery.cli.Commands;
 import bindery.cli.Invocation;
-import bindery.node.Main;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +19,7 @@ public record CommandOutput(int exit, String out, String err) {
   public static CommandOutput of(Path state, String... arguments) {
     Map<String, String> environment = Map.of("XDG_STATE_HOME", state.toString());
     CommandLine root =
-        Main.commands(new Invocation(environment, InputStream.nullInputStream(), false));
+        Commands.root(new Invocation(environment, InputStream.nullInputStream(), false));
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(out));

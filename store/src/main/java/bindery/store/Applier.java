@@ -59,7 +59,8 @@ final class Applier {
     Result.Builder result =
         Result.newBuilder().setRevision(at.index()).setClusterTimeMillis(time.unixMillis());
     HistoryCoverage.closeGap(rows, batch, time);
-    rows.generation().historyBuffer().start(() -> HistoryCoverage.firstWholeSecond(rows, time));
+    HistoryBuffer.attachedTo(rows.generation())
+        .start(() -> HistoryCoverage.firstWholeSecond(rows, time));
     switch (command.getKindCase()) {
       case OPEN_SESSION -> open(rows, batch, at, command, time, result);
       case APPLY ->

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -35,10 +37,9 @@ final class Generation {
   private final AtomicInteger references = new AtomicInteger(1);
   private final CountDownLatch closed = new CountDownLatch(1);
   private final TopologyCache topologies = new TopologyCache();
-  private final Observations observations = new Observations();
   private final RowBounds bounds = new RowBounds();
   private final ChangeNotes changes = new ChangeNotes();
-  private final HistoryBuffer historyBuffer = new HistoryBuffer();
+  private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
   private volatile Runnable onClosed = () -> {};
 
   /**
@@ -91,19 +92,17 @@ final class Generation {
     return topologies;
   }
 
-  /** What was seen of the sources while entries were applied to it. */
-  Observations observations() {
-    return observations;
-  }
-
   /** What the entry that is being applied to it changes. */
   ChangeNotes changes() {
     return changes;
   }
 
-  /** Returns the history that is kept in memory until the level stores it. */
-  HistoryBuffer historyBuffer() {
-    return historyBuffer;
+  /**
+   * Returns the in-memory state of this type, creating it on first use. Higher layers attach state
+   * here that must be discarded when a checkpoint replaces the database.
+   */
+  <T> T attachment(Class<T> type, Supplier<T> factory) {
+    return type.cast(attachments.computeIfAbsent(type, unused -> factory.get()));
   }
 
   /** Where it has rows. */

@@ -68,4 +68,8 @@ final class HistoryBuffer {
     bytes = 0;
     completeFrom = NOT_STARTED - 1;
   }
+
+  static HistoryBuffer attachedTo(Generation database) {
+    return database.attachment(HistoryBuffer.class, HistoryBuffer::new);
+  }
 }

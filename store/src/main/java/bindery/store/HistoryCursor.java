@@ -27,8 +27,7 @@ public final class HistoryCursor implements AutoCloseable {
   static Optional<HistoryCursor> open(PinnedSnapshot pinned, long since) {
     RowReader rows = pinned.reader();
     if (MetaRow.readNumber(rows, MetaKey.LEVEL) < Schema.LEVEL_OF_HISTORY) {
-      return rows.generation()
-          .historyBuffer()
+      return HistoryBuffer.attachedTo(rows.generation())
           .since(since)
           .map(records -> new HistoryCursor(pinned, null, records));
     }

@@ -149,7 +149,7 @@ final class HistoryWriter {
 
   /** Adds all records to the batch. Call it once, and for one writer per batch. */
   void writeTo(RowBatch batch) {
-    HistoryBuffer buffer = rows.generation().historyBuffer();
+    HistoryBuffer buffer = HistoryBuffer.attachedTo(rows.generation());
     if (isStored) {
       buffer.close();
       store(batch);

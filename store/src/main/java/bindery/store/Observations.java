@@ -123,4 +123,8 @@ final class Observations {
   synchronized List<LeaseFight> fights(long now) {
     return takeovers.fights(now);
   }
+
+  static Observations attachedTo(Generation database) {
+    return database.attachment(Observations.class, Observations::new);
+  }
 }

@@ -13,7 +13,7 @@ public record StoreOptions(long cacheBytes, long memtableBytes, int levelSupport
 
   /** Of this program, which knows {@link BindingStore#LEVEL_SUPPORTED}. */
   public StoreOptions(long cacheBytes, long memtableBytes) {
-    this(cacheBytes, memtableBytes, BindingStore.LEVEL_SUPPORTED);
+    this(cacheBytes, memtableBytes, Schema.LEVEL_SUPPORTED);
   }
 
   /**

@@ -167,14 +167,13 @@ public final class StoreView implements AutoCloseable {
     LinkDecider links =
         new LinkDecider(open().generation().topologies().of(rows), List::of, EntryLimits.RULES);
     links.name(source.getId(), source.getName());
-    return rows.generation()
-        .observations()
+    return Observations.attachedTo(rows.generation())
         .of(source.getId(), links, time.second(), settingsInForce().getSourceSilentAfterSeconds());
   }
 
   /** The leases that sources fight over, as this node saw it: up to now, as {@link #observed}. */
   public synchronized List<LeaseFight> fights() {
-    return open().generation().observations().fights(time.second());
+    return Observations.attachedTo(open().generation()).fights(time.second());
   }
 
   /** RocksDB's estimate of the number of bindings. */

@@ -53,7 +53,7 @@ final class UpdateEntry {
     jobs = new JobRows(rows);
     links =
         new LinkDecider(rows.generation().topologies().of(rows), () -> Sessions.all(rows), limits);
-    observations = rows.generation().observations();
+    observations = Observations.attachedTo(rows.generation());
     part = begin();
   }
 

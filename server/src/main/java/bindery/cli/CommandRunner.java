@@ -1,0 +1,86 @@
+package bindery.cli;
+
+import bindery.file.ProgramVersion;
+import bindery.model.FutureFailure;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine;
+import picocli.CommandLine.IVersionProvider;
+
+/**
+ * Gives a picocli command tree the behaviour that all Bindery programs share: error messages, exit
+ * codes, warnings about unknown environment variables, and checked standard output.
+ */
+public final class CommandRunner {
+  private CommandRunner() {}
+
+  /** Supplies the text of {@code --version}. */
+  public static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"bindery " + ProgramVersion.get()};
+    }
+  }
+
+  /**
+   * Installs the execution strategy and the error handlers.
+   *
+   * @param warnings returns the warnings to print before a command runs
+   * @param preparation runs before a command, but not before help is printed
+   * @param translation may replace a command's failure by a {@link CommandException}
+   */
+  public static CommandLine install(
+      CommandLine root,
+      Supplier<List<String>> warnings,
+      Runnable preparation,
+      UnaryOperator<Throwable> translation) {
+    CommandLine.IExecutionStrategy runs = new CommandLine.RunLast();
+    root.setExecutionStrategy(
+        parsed -> {
+          PrintWriter err = VisibleWriter.to(root.getErr());
+          warnings.get().forEach(warning -> err.println("Warning: " + warning));
+          Integer helped = CommandLine.executeHelpRequest(parsed); // has codes of its own
+          if (helped != null) {
+            return helped;
+          }
+          preparation.run();
+          VisibleWriter.install(root);
+          return runs.execute(parsed);
+        });
+    root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.setParameterExceptionHandler(ErrorLines::ofUsage);
+    root.setExecutionExceptionHandler(
+        (thrown, command, parsed) ->
+            ErrorLines.ofFailure(translation.apply(FutureFailure.cause(thrown)), command));
+    return root;
+  }
+
+  /** Has commands write there, and fail if what they wrote did not get there. */
+  public static CommandLine writingTo(StandardOutput output, CommandLine root) {
+    root.setOut(new PrintWriter(new OutputStreamWriter(output, StandardCharsets.UTF_8), true));
+    CommandLine.IExecutionStrategy runs = root.getExecutionStrategy();
+    root.setExecutionStrategy(
+        parsed -> {
+          int exitCode = runs.execute(parsed);
+          root.getOut().flush();
+          Optional<IOException> failure = output.failure();
+          if (failure.isEmpty()) {
+            return exitCode;
+          }
+          if (output.isReaderGone()) {
+            return exitCode == ExitCode.OK.number() ? ExitCode.READER_GONE.number() : exitCode;
+          }
+          root.getErr()
+              .println("Error: cannot write to standard output: " + failure.get().getMessage());
+          root.getErr().flush();
+          return ExitCode.ERROR.number();
+        });
+    return root;
+  }
+}
