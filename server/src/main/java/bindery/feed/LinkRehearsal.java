@@ -6,6 +6,8 @@ import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.SourceSubnet;
 import bindery.store.EntryLimits;
+import bindery.store.LinkRules;
+import bindery.store.LinkRules.RefusedException;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRehearsal {
   private final Map<String, Link> links = new HashMap<>();
-  private final Map<SourceSubnet, String> places = new HashMap<>();
-  private final long partsMax;
+  private final Map<SourceSubnet, Link> places = new HashMap<>();
+  private final EntryLimits limits;
   private long parts;
 
   /**
@@ -29,58 +31,48 @@ final class LinkRehearsal {
    * @param limits of the cluster's level
    */
   LinkRehearsal(List<Link> links, EntryLimits limits) {
-    partsMax = limits.linkParts();
+    this.limits = limits;
     links.forEach(link -> replace(link.getName(), link));
   }
 
   /** Why the next change would be refused; empty if it would not, and it is made on paper then. */
   Optional<Status> refusal(Command change) {
-    return change.hasPutLink() ? put(change.getPutLink()) : delete(change.getDeleteLink());
+    try {
+      if (change.hasPutLink()) {
+        return put(change.getPutLink());
+      }
+      DeleteLink delete = change.getDeleteLink();
+      replace(LinkRules.checkDelete(delete, links.get(delete.getName())).getName(), null);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return switch (e.refusal().getCode()) {
+        case NOT_FOUND -> Optional.of(Status.NOT_FOUND.withDescription(e.refusal().getMessage()));
+        case CONFLICT ->
+            refusal(
+                "link "
+                    + change.getPutLink().getLink().getName()
+                    + ": "
+                    + e.refusal().getMessage());
+        default -> refusal(e.refusal().getMessage());
+      };
+    }
   }
 
-  private Optional<Status> put(PutLink put) {
+  private Optional<Status> put(PutLink put) throws RefusedException {
     Link link = put.getLink();
     Link held = links.get(link.getName());
-    if (put.hasExpectedVersion() && put.getExpectedVersion() != version(held)) {
-      return refusal(link.getName(), version(held), put.getExpectedVersion());
-    }
-    for (SourceSubnet subnet : link.getSubnetsList()) {
-      String place = places.getOrDefault(subnet, link.getName());
-      if (!place.equals(link.getName())) {
-        return refusal(
-            "link "
-                + link.getName()
-                + ": subnet "
-                + subnet.getSource()
-                + "/"
-                + subnet.getSubnetId()
-                + " is on link "
-                + place
-                + " (expected on no other; take it from there first)");
-      }
-    }
-    long after = parts - parts(held) + parts(link);
-    if (after > parts && after > partsMax) {
+    LinkRules.checkPut(put, held);
+    LinkRules.checkSubnets(link, subnet -> Optional.ofNullable(places.get(subnet)));
+    long total = parts - LinkRules.parts(held) + LinkRules.parts(link);
+    if (LinkRules.exceedsLimit(link, held, total, limits)) {
       return refusal(
           "link "
               + link.getName()
               + ": all links would have more than "
-              + partsMax
+              + limits.linkParts()
               + " prefixes, pools, aliases and subnets");
     }
-    replace(link.getName(), link.toBuilder().setVersion(version(held) + 1).build());
-    return Optional.empty();
-  }
-
-  private Optional<Status> delete(DeleteLink delete) {
-    Link held = links.get(delete.getName());
-    if (held == null) {
-      return Optional.of(Status.NOT_FOUND.withDescription("no link named " + delete.getName()));
-    }
-    if (delete.hasExpectedVersion() && delete.getExpectedVersion() != held.getVersion()) {
-      return refusal(delete.getName(), held.getVersion(), delete.getExpectedVersion());
-    }
-    replace(delete.getName(), null);
+    replace(link.getName(), link.toBuilder().setVersion(LinkRules.version(held) + 1).build());
     return Optional.empty();
   }
 
@@ -90,26 +82,9 @@ final class LinkRehearsal {
       held.getSubnetsList().forEach(places::remove);
     }
     if (link != null) {
-      link.getSubnetsList().forEach(subnet -> places.put(subnet, name));
+      link.getSubnetsList().forEach(subnet -> places.put(subnet, link));
     }
-    parts += parts(link) - parts(held);
-  }
-
-  private static long version(@Nullable Link link) {
-    return link == null ? 0 : link.getVersion();
-  }
-
-  private static long parts(@Nullable Link link) {
-    return link == null
-        ? 0
-        : link.getPrefixesCount()
-            + link.getPoolsCount()
-            + link.getAliasesCount()
-            + link.getSubnetsCount();
-  }
-
-  private static Optional<Status> refusal(String name, long version, long expected) {
-    return refusal("link " + name + " has version " + version + " (expected " + expected + ")");
+    parts += LinkRules.parts(link) - LinkRules.parts(held);
   }
 
   private static Optional<Status> refusal(String text) {

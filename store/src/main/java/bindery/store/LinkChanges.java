@@ -4,14 +4,12 @@ import bindery.log.v1.DeleteLink;
 import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
-import bindery.log.v1.SourceSubnet;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PrefixCover;
+import bindery.store.LinkRules.RefusedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -43,60 +41,34 @@ final class LinkChanges {
       Set<Integer> affected,
       @Nullable Refusal refusal) {}
 
-  /** A change that cannot be made. */
-  private static final class RefusedException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    private final transient Refusal refusal;
-
-    RefusedException(Refusal.Code code, String message) {
-      super(message, null, false, false);
-      refusal = Refusal.newBuilder().setCode(code).setMessage(message).build();
-    }
-  }
-
   /** Makes or replaces a link. */
   Change put(PutLink request, RowBatch batch) {
     try {
       Link asked = request.getLink();
       Link held = before.byName(asked.getName()).orElse(null);
-      checkVersion(
-          asked.getName(),
-          held,
-          request.hasExpectedVersion()
-              ? OptionalLong.of(request.getExpectedVersion())
-              : OptionalLong.empty());
+      LinkRules.checkPut(request, held);
       checkLinksChanged(request);
       checkWellFormed(asked);
-      checkSubnets(asked);
+      LinkRules.checkSubnets(
+          asked, subnet -> before.ofSubnet(subnet.getSource(), subnet.getSubnetId()));
       checkParts(asked, held);
       int id = held == null ? nextId(batch) : held.getId();
-      Link link =
-          asked.toBuilder().setId(id).setVersion(held == null ? 1 : held.getVersion() + 1).build();
+      Link link = asked.toBuilder().setId(id).setVersion(LinkRules.version(held) + 1).build();
       batch.put(Family.LINK, Keys.link(id), MetaRow.message(link));
       return changed(link, held, link);
     } catch (RefusedException e) {
-      return new Change(null, null, Set.of(), e.refusal);
+      return new Change(null, null, Set.of(), e.refusal());
     }
   }
 
   /** Deletes a link. */
   Change delete(DeleteLink request, RowBatch batch) {
     try {
-      Link held = before.byName(request.getName()).orElse(null);
-      if (held == null) {
-        throw new RefusedException(Refusal.Code.NOT_FOUND, "no link named " + request.getName());
-      }
-      checkVersion(
-          request.getName(),
-          held,
-          request.hasExpectedVersion()
-              ? OptionalLong.of(request.getExpectedVersion())
-              : OptionalLong.empty());
+      Link held = LinkRules.checkDelete(request, before.byName(request.getName()).orElse(null));
       batch.delete(Family.LINK, Keys.link(held.getId()));
       return changed(held, held, null);
     } catch (RefusedException e) {
-      return new Change(null, null, Set.of(), e.refusal);
+      return new Change(null, null, Set.of(), e.refusal());
     }
   }
 
@@ -107,16 +79,6 @@ final class LinkChanges {
       links.add(link);
     }
     return new Change(told, Topology.of(links), affected(held, link), null);
-  }
-
-  private static void checkVersion(String name, @Nullable Link held, OptionalLong expected)
-      throws RefusedException {
-    long version = held == null ? 0 : held.getVersion();
-    if (expected.isPresent() && expected.getAsLong() != version) {
-      throw new RefusedException(
-          Refusal.Code.VERSION_MISMATCH,
-          "link " + name + " has version " + version + " (expected " + expected.getAsLong() + ")");
-    }
   }
 
   private void checkLinksChanged(PutLink request) throws RefusedException {
@@ -143,50 +105,22 @@ final class LinkChanges {
     }
   }
 
-  private void checkSubnets(Link link) throws RefusedException {
-    for (SourceSubnet subnet : link.getSubnetsList()) {
-      Optional<Link> other = before.ofSubnet(subnet.getSource(), subnet.getSubnetId());
-      if (other.isPresent() && !other.get().getName().equals(link.getName())) {
-        throw new RefusedException(
-            Refusal.Code.CONFLICT,
-            "subnet "
-                + subnet.getSource()
-                + "/"
-                + subnet.getSubnetId()
-                + " is on link "
-                + other.get().getName()
-                + " (expected on no other; take it from there first)");
-      }
-    }
-  }
-
   private void checkParts(Link link, @Nullable Link held) throws RefusedException {
-    if (held != null && parts(link) <= parts(held)) {
-      return;
-    }
-    long parts =
-        before.links().stream()
-            .filter(other -> !other.getName().equals(link.getName()))
-            .mapToLong(LinkChanges::parts)
-            .sum();
-    if (parts + parts(link) > limits.linkParts()) {
+    long total =
+        before.links().stream().mapToLong(LinkRules::parts).sum()
+            - LinkRules.parts(held)
+            + LinkRules.parts(link);
+    if (LinkRules.exceedsLimit(link, held, total, limits)) {
       throw new RefusedException(
           Refusal.Code.TOO_MANY_ROWS,
           "link "
               + link.getName()
               + ": all links would have "
-              + (parts + parts(link))
+              + total
               + " prefixes, pools, aliases and subnets (expected at most "
               + limits.linkParts()
               + ")");
     }
-  }
-
-  private static int parts(Link link) {
-    return link.getPrefixesCount()
-        + link.getPoolsCount()
-        + link.getAliasesCount()
-        + link.getSubnetsCount();
   }
 
   private int nextId(RowBatch batch) {
