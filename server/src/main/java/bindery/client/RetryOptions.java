@@ -1,5 +1,6 @@
 package bindery.client;
 
+import bindery.model.Backoff;
 import java.time.Duration;
 
 /**
@@ -25,7 +26,6 @@ public record RetryOptions(int attempts, Duration waitMin, Duration waitMax) {
   // Each wait is up to a quarter longer, so that relays that lost one server do not all come back
   // to it at one time.
   private static final double SPREAD = 0.25;
-  private static final int DOUBLINGS_MAX = 32;
 
   /**
    * Checks the ranges.
@@ -56,7 +56,7 @@ public record RetryOptions(int attempts, Duration waitMin, Duration waitMax) {
    * @param chance 0 up to 1, which spreads the waits of several requestors
    */
   Duration waitAfter(int rounds, double chance) {
-    long doubled = waitMin.toMillis() << Math.min(rounds - 1, DOUBLINGS_MAX);
+    long doubled = Backoff.doubled(waitMin, rounds - 1, waitMax).toMillis();
     long spread = (long) (doubled * (1 + SPREAD * chance));
     return Duration.ofMillis(Math.max(1, Math.min(spread, waitMax.toMillis())));
   }

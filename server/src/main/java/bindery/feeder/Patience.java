@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * No server gets more than its share of that time. Guarded by its stream.
  */
 final class Patience {
-  private static final long PAUSE_MILLIS_MIN = 50;
-  private static final int DOUBLINGS_MAX = 5; // 1.6 s
+  private static final Duration PAUSE_MIN = Duration.ofMillis(50);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(1_600);
 
   private final FeedOptions options;
   private final int servers;
@@ -77,6 +78,6 @@ final class Patience {
 
   /** How long to wait before trying again. */
   long pauseMillis() {
-    return PAUSE_MILLIS_MIN << Math.min(failuresInARow / servers, DOUBLINGS_MAX);
+    return Backoff.doubled(PAUSE_MIN, failuresInARow / servers, PAUSE_MAX).toMillis();
   }
 }

@@ -2,6 +2,7 @@ package bindery.routes;
 
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
+import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.routes.BulkDelegations.Round;
 import bindery.wire.ClientData;
@@ -172,7 +173,10 @@ final class FollowedDelegations implements AutoCloseable {
       nextPollNanos = now + Math.max(every - (now - begun), pause);
     }
     if (failures > 0) {
-      nextRoundNanos = now + Math.min(every, TICK_NANOS << (failures - 1));
+      nextRoundNanos =
+          now
+              + Backoff.doubled(Duration.ofNanos(TICK_NANOS), failures - 1, options.every())
+                  .toNanos();
     } else {
       nextRoundNanos = now + Math.max(TICK_NANOS, Math.min(pause, every));
     }
