@@ -56,7 +56,7 @@ final class ConfigReader {
     places.put(setting.key(), where);
     try {
       values.put(setting.key(), setting.type().parser().apply(text.strip()));
-    } catch (Faults.Found e) {
+    } catch (Problems.Found e) {
       e.faults().forEach(fault -> problems.add(where + ": " + fault));
     } catch (IllegalArgumentException e) {
       String why = e.getMessage() == null ? "" : ", " + e.getMessage();

@@ -130,7 +130,7 @@ final class KeaHaSettings {
 
   private static List<URI> parseUrls(String text) {
     List<URI> urls = new ArrayList<>();
-    Faults faults = new Faults();
+    Problems faults = new Problems();
     for (String part : text.split(",", -1)) {
       faults.gather(part.strip(), () -> urls.add(HaOptions.url(part.strip())));
     }

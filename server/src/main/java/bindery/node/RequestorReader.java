@@ -69,7 +69,7 @@ final class RequestorReader {
    */
   static List<RequestorRule> parse(String text) {
     List<RequestorRule> rules = new ArrayList<>();
-    Faults faults = new Faults();
+    Problems faults = new Problems();
     if (text.startsWith("[")) {
       int count = 0;
       for (JsonNode element : array(text)) {
@@ -162,7 +162,7 @@ final class RequestorReader {
       throw new IllegalArgumentException(
           element + " (expected a prefix, or an object with " + FROM + ")");
     }
-    Faults faults = new Faults();
+    Problems faults = new Problems();
     element.fieldNames().forEachRemaining(key -> faults.gather(key, () -> checkKey(key)));
     faults.gather(FROM, () -> checkFrom(element.path(FROM)));
     Set<Integer> types =

@@ -247,7 +247,7 @@ record SettingType<T>(String expected, Shape shape, Function<String, T> parser) 
 
   private static Map<String, String> parseMembers(String text) {
     Map<String, String> members = new TreeMap<>();
-    Faults faults = new Faults();
+    Problems faults = new Problems();
     for (String part : text.split(",", -1)) {
       faults.gather(part.strip(), () -> addMember(members, part));
     }
@@ -278,7 +278,7 @@ record SettingType<T>(String expected, Shape shape, Function<String, T> parser) 
 
   private static List<Integer> parseHiddenOptions(String text) {
     List<Integer> codes = new ArrayList<>();
-    Faults faults = new Faults();
+    Problems faults = new Problems();
     for (String part : text.split(",", -1)) {
       faults.gather(part.strip(), () -> codes.add(parseHidden(part.strip())));
     }

@@ -1,6 +1,8 @@
 package bindery.tls;
 
+import bindery.model.LineLimit;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,7 @@ public final class RefusalLog {
 
   private final String port;
   private final LongSupplier nanos;
+  private final LineLimit lines;
 
   @GuardedBy("this") private final Map<String, Entry> known =
       new LinkedHashMap<>() {
@@ -36,12 +39,6 @@ public final class RefusalLog {
           return size() > KNOWN_MAX;
         }
       };
-
-  @GuardedBy("this") private long begunNanos;
-
-  @GuardedBy("this") private int lines;
-
-  @GuardedBy("this") private long leftOut;
 
   private record Entry(long toldNanos, long count) {}
 
@@ -57,7 +54,7 @@ public final class RefusalLog {
   RefusalLog(String port, LongSupplier nanos) {
     this.port = port;
     this.nanos = nanos;
-    begunNanos = nanos.getAsLong();
+    lines = new LineLimit(LINES_MAX, Duration.ofNanos(AGAIN_NANOS), nanos);
   }
 
   /**
@@ -77,17 +74,10 @@ public final class RefusalLog {
         known.put(who, new Entry(held.toldNanos(), held.count() + 1));
         return;
       }
-      if (now - begunNanos >= AGAIN_NANOS) {
-        begunNanos = now;
-        lines = 0;
-      }
-      if (lines >= LINES_MAX) {
-        leftOut++;
+      if (!lines.admits()) {
         return;
       }
-      lines++;
-      others = leftOut;
-      leftOut = 0;
+      others = lines.takeLeftOut();
       count = held == null ? 1 : held.count() + 1;
       known.put(who, new Entry(now, 0));
     }
