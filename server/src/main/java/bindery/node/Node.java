@@ -12,6 +12,7 @@ import bindery.admin.StatusJson;
 import bindery.admin.StatusPage;
 import bindery.admin.StoreMetrics;
 import bindery.feed.FeedService;
+import bindery.file.Closing;
 import bindery.file.ProgramVersion;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
@@ -24,13 +25,10 @@ import bindery.leasequery.LeasequeryServer;
 import bindery.model.FutureFailure;
 import bindery.raft.Replica;
 import bindery.watch.WatchService;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -74,7 +72,9 @@ final class Node implements AutoCloseable {
   private final PrometheusRegistry metrics = new PrometheusRegistry();
 
   // The node may have to stop while it starts.
-  @GuardedBy("parts") private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Closing parts =
+      new Closing(
+          (part, e) -> LOG.error("event=stop_failed part={}", part.getClass().getSimpleName(), e));
 
   private final CountDownLatch startEnded = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -113,14 +113,10 @@ final class Node implements AutoCloseable {
 
   /** Takes in what was started; closes it instead if the node has to stop meanwhile. */
   private <T extends AutoCloseable> T add(T part) throws IOException {
-    synchronized (parts) {
-      if (state.get() == State.STARTING) {
-        parts.push(part);
-        return part;
-      }
+    if (!parts.addOrClose(part, () -> state.get() == State.STARTING)) {
+      throw stopped();
     }
-    close(part);
-    throw stopped();
+    return part;
   }
 
   private IOException stopped() {
@@ -330,25 +326,9 @@ final class Node implements AutoCloseable {
       return;
     }
     LOG.info("event=stopping node={}", config.seat().node());
-    for (AutoCloseable part = next(); part != null; part = next()) {
-      close(part);
-    }
+    parts.now();
     LOG.info("event=stopped node={}", config.seat().node());
     ended.countDown();
-  }
-
-  private @Nullable AutoCloseable next() {
-    synchronized (parts) {
-      return parts.poll();
-    }
-  }
-
-  private static void close(AutoCloseable part) {
-    try {
-      part.close();
-    } catch (Exception e) {
-      LOG.error("event=stop_failed part={}", part.getClass().getSimpleName(), e);
-    }
   }
 
   private void awaitStopped() {

@@ -112,15 +112,17 @@ final class BindingStateMachine extends BaseStateMachine {
    * @param prompt told of what was proposed here
    */
   BindingStateMachine(
-      RowParts rows,
+      RowsAtStart rows,
+      AppliedWaits waits,
+      KeptViews kept,
       LogFiles files,
       LeaderClock clock,
       PromptCommit prompt,
       Fatal fatal,
       Listener listener) {
     store = rows.store();
-    waits = rows.waits();
-    kept = rows.kept();
+    this.waits = waits;
+    this.kept = kept;
     logHoldsApplied = rows.logHoldsApplied();
     mark = files.mark();
     skipped = files.skipped();

@@ -13,11 +13,13 @@ import java.util.Optional;
  * @param levelSupported the highest level whose rules this program knows
  */
 record CommandLimits(int levelSupported) {
+  /** The most octets of one encoded command. */
+  static final int COMMAND_BYTES_MAX = 256 << 10;
+
   /**
    * The most octets of an exchange, once for each relay-ID: more than this program's feed takes.
    */
-  private static final long COPIES_BYTES_MAX =
-      (long) EntryLimits.IDS_MAX * Replica.COMMAND_BYTES_MAX;
+  private static final long COPIES_BYTES_MAX = (long) EntryLimits.IDS_MAX * COMMAND_BYTES_MAX;
 
   /** Why a command of this node is refused; empty if it is not. */
   Optional<String> fault(Command command, int octets) {
@@ -25,13 +27,9 @@ record CommandLimits(int levelSupported) {
       return Optional.of(
           "a command with a stamp of " + command.getProposedAtMillis() + " (expected 0)");
     }
-    if (octets > Replica.COMMAND_BYTES_MAX) {
+    if (octets > COMMAND_BYTES_MAX) {
       return Optional.of(
-          "a command of "
-              + octets
-              + " octets (expected at most "
-              + Replica.COMMAND_BYTES_MAX
-              + ")");
+          "a command of " + octets + " octets (expected at most " + COMMAND_BYTES_MAX + ")");
     }
     return ruleFault(command);
   }

@@ -34,6 +34,10 @@ final class CommandMessage implements Message {
     return UnsafeByteOperations.unsafeWrap(octets);
   }
 
+  Command command() {
+    return command;
+  }
+
   /** The command with the leader's stamp. */
   Command stamped(long proposedAtMillis) {
     return command.toBuilder().setProposedAtMillis(proposedAtMillis).build();

@@ -45,7 +45,7 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 
 /** The Raft engine of this node with its one group, and the few things asked of it. Any thread. */
-final class Engine implements Proposals.Leadership {
+final class Engine implements Leadership {
   private static final Duration SNAPSHOT_MAX = Duration.ofMinutes(1);
 
   private final RaftServer server;

@@ -46,7 +46,6 @@ final class FlowControl implements AutoCloseable {
   record Request(
       ClientId client,
       long call,
-      Command command,
       CommandMessage message,
       ProposalPriority priority,
       BooleanSupplier isWanted) {}
@@ -55,7 +54,7 @@ final class FlowControl implements AutoCloseable {
       Request request, long bytes, long sinceNanos, CompletableFuture<ProposeReply> reply) {}
 
   private final LocalLog log;
-  private final Proposals.Leadership leadership;
+  private final Leadership leadership;
   private final LongSupplier appliedIndex;
   private final Duration waitMax;
   private final ScheduledExecutorService timer;
@@ -78,7 +77,7 @@ final class FlowControl implements AutoCloseable {
    */
   FlowControl(
       LocalLog log,
-      Proposals.Leadership leadership,
+      Leadership leadership,
       Peers peers,
       MemberExchange heartbeats,
       LongSupplier appliedIndex,
@@ -105,7 +104,7 @@ final class FlowControl implements AutoCloseable {
 
   /** Appends now or when there is room. The result never fails. */
   CompletableFuture<ProposeReply> append(Request request) {
-    long bytes = work(request.command());
+    long bytes = work(request.message().command());
     if (bytes == 0) {
       return log.append(request.client(), request.call(), request.message());
     }

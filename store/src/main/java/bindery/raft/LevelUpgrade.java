@@ -32,10 +32,10 @@ public record LevelUpgrade(
   }
 
   /** Goes by the rows of this node, which hold all that was acknowledged before. */
-  static CompletableFuture<LevelUpgrade> attempt(ReplicaParts parts) {
-    int supported = parts.rows().store().levelSupported();
+  static CompletableFuture<LevelUpgrade> attempt(ReplicaAssembly parts) {
+    int supported = parts.store.levelSupported();
     int held;
-    try (StoreView view = parts.rows().store().view()) {
+    try (StoreView view = parts.store.view()) {
       held = view.level();
     }
     if (held >= supported) {
@@ -43,8 +43,8 @@ public record LevelUpgrade(
     }
     int wanted = held + 1;
     List<String> obstacles = new ArrayList<>();
-    for (String other : parts.members().peers().others()) {
-      obstacle(other, parts.members().exchange().heard(other), wanted, System.nanoTime())
+    for (String other : parts.peers.others()) {
+      obstacle(other, parts.exchange.heard(other), wanted, System.nanoTime())
           .ifPresent(obstacles::add);
     }
     if (!obstacles.isEmpty()) {
@@ -57,8 +57,7 @@ public record LevelUpgrade(
             .setSetCluster(SetCluster.newBuilder().setLevel(wanted))
             .build();
     return parts
-        .proposing()
-        .proposals()
+        .proposals
         .propose(raise)
         .thenApply(unused -> new LevelUpgrade(wanted, supported, true, List.of()));
   }

@@ -3,6 +3,7 @@ package bindery.raft;
 import bindery.model.Member;
 import bindery.raft.folder.DataFolder;
 import bindery.raft.folder.FolderMarker;
+import bindery.store.BindingStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,25 +23,23 @@ final class OwnMembership {
 
   private final String node;
   private final DataFolder folder;
-  private final MemberParts members;
-  private final RowParts rows;
+  private final Peers peers;
+  private final Admission admission;
+  private final MemberExchange exchange;
+  private final BindingStore store;
   private final Engine engine;
   private final Fatal fatal;
   private boolean isMember;
 
-  OwnMembership(
-      String node,
-      DataFolder folder,
-      MemberParts members,
-      RowParts rows,
-      Engine engine,
-      Fatal fatal) {
-    this.node = node;
-    this.folder = folder;
-    this.members = members;
-    this.rows = rows;
-    this.engine = engine;
-    this.fatal = fatal;
+  OwnMembership(ReplicaAssembly parts) {
+    node = parts.options.seat().node();
+    folder = parts.folder;
+    peers = parts.peers;
+    admission = parts.admission;
+    exchange = parts.exchange;
+    store = parts.store;
+    engine = parts.engine;
+    fatal = parts.fatal;
   }
 
   /** By the Raft configuration, when it was last looked at. */
@@ -54,30 +53,30 @@ final class OwnMembership {
     boolean wasMember = isMember;
     isMember = now.stream().anyMatch(member -> member.name().equals(node));
     if (isMember && !wasMember) {
-      members.exchange().joined();
+      exchange.joined();
     }
-    if (!now.isEmpty() && !now.equals(members.peers().members())) {
-      members.peers().update(now);
+    if (!now.isEmpty() && !now.equals(peers.members())) {
+      peers.update(now);
     }
   }
 
   /** Notes in the data folder that this node has joined, once it has rows and is admitted. */
   void note() throws IOException {
     // A newcomer is brought up to date before it is a member.
-    if (rows.store().applied().index() >= 0 && members.admission().admitted() && isMember) {
+    if (store.applied().index() >= 0 && admission.admitted() && isMember) {
       folder.mark(marker -> marker.withState(FolderMarker.State.JOINED));
     }
   }
 
   /** Ends this node if the others have said for a while that it is no member. */
   void endIfRemoved() {
-    endIfRemoved(members.exchange().isDisowned(DISOWNED_FOR));
+    endIfRemoved(exchange.isDisowned(DISOWNED_FOR));
   }
 
   /** Asks the others at once, and ends this node if all that answer say that it is no member. */
   void askWhetherRemoved() {
-    members.exchange().helloAll(Duration.ZERO);
-    endIfRemoved(members.exchange().isDisownedByAllThatAnswer());
+    exchange.helloAll(Duration.ZERO);
+    endIfRemoved(exchange.isDisownedByAllThatAnswer());
   }
 
   // For good, if it was a member and is none any more.

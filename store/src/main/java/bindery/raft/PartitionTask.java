@@ -13,20 +13,29 @@ final class PartitionTask implements Duty {
 
   private final PartitionDetector detector = new PartitionDetector();
   private final Engine engine;
-  private final MemberParts members;
+  private final Peers peers;
+  private final PeerConnectivity connectivity;
+  private final MemberExchange exchange;
   private final StepDown stepDown;
 
-  PartitionTask(Engine engine, MemberParts members, StepDown stepDown) {
+  PartitionTask(
+      Engine engine,
+      Peers peers,
+      PeerConnectivity connectivity,
+      MemberExchange exchange,
+      StepDown stepDown) {
     this.engine = engine;
-    this.members = members;
+    this.peers = peers;
+    this.connectivity = connectivity;
+    this.exchange = exchange;
     this.stepDown = stepDown;
   }
 
   @Override
   public void beat() {
     long now = System.nanoTime();
-    List<String> voters = members.peers().otherVoters();
-    List<String> connected = members.connectivity().connectedVoters();
+    List<String> voters = peers.otherVoters();
+    List<String> connected = connectivity.connectedVoters();
     Set<String> better =
         engine.isLeaderReady()
             ? voters.stream()
@@ -36,7 +45,7 @@ final class PartitionTask implements Duty {
     Set<String> successors = detector.observe(better, now);
     if (successors.isEmpty()) {
       // Fresh reports for the next run: an old one may still list a member that has exited.
-      var unused = members.exchange().ask(better, PeerConnectivity.HELLO_AGE_MAX);
+      var unused = exchange.ask(better, PeerConnectivity.HELLO_AGE_MAX);
       return;
     }
     LOG.warn(
@@ -48,9 +57,8 @@ final class PartitionTask implements Duty {
   }
 
   private boolean isBetterLeader(String voter, int ownConnections, long nowNanos) {
-    int majority = members.peers().majority();
-    return members
-        .exchange()
+    int majority = peers.majority();
+    return exchange
         .heard(voter)
         .filter(heard -> nowNanos - heard.nanos() <= PeerConnectivity.HELLO_AGE_MAX.toNanos())
         // The voter's own commit index: this node's has advanced since the voter replied.

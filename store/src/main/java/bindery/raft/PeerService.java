@@ -156,14 +156,14 @@ final class PeerService implements GrpcServices.Customizer {
         answer(request, Outcome.NOT_TAKEN, "this member is starting");
         return;
       }
-      if (request.getCommand().size() > Replica.COMMAND_BYTES_MAX) {
+      if (request.getCommand().size() > CommandLimits.COMMAND_BYTES_MAX) {
         answer(
             request,
             Outcome.REFUSED,
             "a command of "
                 + request.getCommand().size()
                 + " octets (expected at most "
-                + Replica.COMMAND_BYTES_MAX
+                + CommandLimits.COMMAND_BYTES_MAX
                 + ")");
         return;
       }

@@ -52,10 +52,6 @@ final class Proposal {
     return priority;
   }
 
-  Command command() {
-    return command;
-  }
-
   /** The command, for this node's own log. */
   CommandMessage message() {
     return new CommandMessage(command, octets);

@@ -2,6 +2,7 @@ package bindery.raft;
 
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
+import bindery.model.Backoff;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import com.google.protobuf.ByteString;
@@ -41,17 +42,8 @@ final class Proposals implements AutoCloseable {
   /** How long a proposal is tried for. */
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private static final long PAUSE_MILLIS_MIN = 20;
-  private static final long PAUSE_MILLIS_MAX = 500;
-
-  /** Who leads, as this node knows. */
-  interface Leadership {
-    /** Whether this node leads and may propose. */
-    boolean isLeader();
-
-    /** The leader's name; empty if unknown. */
-    Optional<String> leader();
-  }
+  private static final Duration PAUSE_MIN = Duration.ofMillis(20);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
   private final FlowControl log;
   private final Leadership leadership;
@@ -72,7 +64,7 @@ final class Proposals implements AutoCloseable {
   private final TreeMap<Long, Proposal> waiting = new TreeMap<>();
   private @Nullable ProposalStream stream;
   private boolean retrySet;
-  private long pauseMillis = PAUSE_MILLIS_MIN;
+  private Duration pause = PAUSE_MIN;
 
   /**
    * For a started server.
@@ -205,7 +197,6 @@ final class Proposals implements AutoCloseable {
                   new FlowControl.Request(
                       client,
                       proposal.call(),
-                      proposal.command(),
                       message,
                       proposal.priority(),
                       () -> open.contains(proposal)))
@@ -302,8 +293,8 @@ final class Proposals implements AutoCloseable {
       try {
         var unused =
             timer.schedule(
-                () -> onHandover(this::retryAfterPause), pauseMillis, TimeUnit.MILLISECONDS);
-        pauseMillis = Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis);
+                () -> onHandover(this::retryAfterPause), pause.toMillis(), TimeUnit.MILLISECONDS);
+        pause = Backoff.longer(pause, PAUSE_MAX);
       } catch (RejectedExecutionException e) {
         failAll();
       }
@@ -320,7 +311,7 @@ final class Proposals implements AutoCloseable {
     waiting.clear();
     again.forEach(this::attempt);
     if (waiting.isEmpty()) {
-      pauseMillis = PAUSE_MILLIS_MIN;
+      pause = PAUSE_MIN;
     }
   }
 
@@ -372,7 +363,6 @@ final class Proposals implements AutoCloseable {
                     ClientId.valueOf(
                         UnsafeByteOperations.unsafeWrap(request.getClient().toByteArray())),
                     request.getCall(),
-                    command,
                     new CommandMessage(command, request.getCommand().toByteArray()),
                     request.getBulk() ? ProposalPriority.BULK : ProposalPriority.LIVE,
                     () -> true));

@@ -32,7 +32,7 @@ final class ReadIndex {
 
   private final Identity self;
   private final Supplier<Optional<ReadIndexReply>> own;
-  private final Proposals.Leadership leadership;
+  private final Leadership leadership;
   private final Peers peers;
   private final Duration patience;
 
@@ -46,7 +46,7 @@ final class ReadIndex {
   ReadIndex(
       Identity self,
       Supplier<Optional<ReadIndexReply>> own,
-      Proposals.Leadership leadership,
+      Leadership leadership,
       Peers peers,
       Duration patience) {
     this.self = self;

@@ -33,16 +33,16 @@ import java.util.function.Function;
  */
 public final class Replica implements AutoCloseable {
   /** The most octets of one encoded command. */
-  public static final int COMMAND_BYTES_MAX = 256 << 10;
+  public static final int COMMAND_BYTES_MAX = CommandLimits.COMMAND_BYTES_MAX;
 
   /** How long {@link #close} takes at most. */
-  public static final Duration CLOSE_MAX = HandOver.MAX.plus(Closing.MAX);
+  public static final Duration CLOSE_MAX = HandOver.MAX.plus(ReplicaAssembly.CLOSE_MAX);
 
   private static final SecureRandom TOKENS = new SecureRandom();
 
-  private final ReplicaParts parts;
+  private final ReplicaAssembly parts;
 
-  private Replica(ReplicaParts parts) {
+  private Replica(ReplicaAssembly parts) {
     this.parts = parts;
   }
 
@@ -75,7 +75,7 @@ public final class Replica implements AutoCloseable {
       throws IOException {
     try {
       return new Replica(
-          ReplicaParts.start(
+          ReplicaAssembly.start(
               options, new Fatal(options.seat().data(), onFatal), patience, probe, clock));
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
@@ -84,7 +84,7 @@ public final class Replica implements AutoCloseable {
 
   /** Ends this replica as one whose rows cannot be trusted, as was found by reading them. */
   public void distrust(StoreException found) {
-    parts.fatal().report("the rows cannot be trusted", found);
+    parts.fatal.report("the rows cannot be trusted", found);
   }
 
   /**
@@ -99,14 +99,14 @@ public final class Replica implements AutoCloseable {
    *     not always, applied in that order
    */
   public CompletableFuture<Result> propose(Command command) {
-    return parts.proposing().proposals().propose(command);
+    return parts.proposals.propose(command);
   }
 
   /**
    * As {@link #propose(Command)}, with the priority that it has while the leader delays the feed.
    */
   public CompletableFuture<Result> propose(Command command, ProposalPriority priority) {
-    return parts.proposing().proposals().propose(command, priority);
+    return parts.proposals.propose(command, priority);
   }
 
   /**
@@ -117,7 +117,7 @@ public final class Replica implements AutoCloseable {
    *     timeout, or if this node did not apply the committed entries within it
    */
   public CompletableFuture<ReadPoint> barrier() {
-    return parts.proposing().barriers().ask();
+    return parts.barriers.ask();
   }
 
   /**
@@ -125,7 +125,7 @@ public final class Replica implements AutoCloseable {
    * point's cluster time, whoever leads then, and a majority has written to its disk.
    */
   public CompletableFuture<ReadPoint> loggedBarrier() {
-    return parts.proposing().barriers().askLogged();
+    return parts.barriers.askLogged();
   }
 
   /**
@@ -148,7 +148,7 @@ public final class Replica implements AutoCloseable {
    * begins to read it then goes on.
    */
   public Optional<StoreView> kept(KeptRevision asked) {
-    return parts.rows().kept().find(asked);
+    return parts.kept.find(asked);
   }
 
   /**
@@ -157,7 +157,7 @@ public final class Replica implements AutoCloseable {
    * @return fails with a {@link java.util.concurrent.TimeoutException} if it has not in time
    */
   public CompletableFuture<Void> awaitApplied(long revision, Duration patience) {
-    return parts.rows().kept().awaitApplied(revision, patience);
+    return parts.kept.awaitApplied(revision, patience);
   }
 
   /**
@@ -179,7 +179,7 @@ public final class Replica implements AutoCloseable {
    *     replace another may be a learner by then
    */
   public CompletableFuture<Void> change(MemberChange change) {
-    return parts.changes().asked().ask(change);
+    return parts.changes.ask(change);
   }
 
   /**
@@ -192,13 +192,11 @@ public final class Replica implements AutoCloseable {
    * @throws StoreException if no copy can be made
    */
   public void writeSnapshot(Consumer<AppliedIndex> begun, OutputStream out) throws IOException {
-    Path copy =
-        parts.local().folder().tmp().resolve("save-" + Long.toHexString(TOKENS.nextLong() >>> 1));
+    Path copy = parts.folder.tmp().resolve("save-" + Long.toHexString(TOKENS.nextLong() >>> 1));
     try {
       AppliedIndex at = store().checkpoint(copy);
       begun.accept(at);
-      SnapshotFile.write(
-          copy, new SnapshotFile.Manifest(parts.local().folder().marker().cluster(), at), out);
+      SnapshotFile.write(copy, new SnapshotFile.Manifest(parts.folder.marker().cluster(), at), out);
     } finally {
       DurableFiles.delete(copy);
     }
@@ -206,7 +204,7 @@ public final class Replica implements AutoCloseable {
 
   /** The store, for reading. Closed by this replica. */
   public BindingStore store() {
-    return parts.rows().store();
+    return parts.store;
   }
 
   /** What this node knows of the group now. */
@@ -229,16 +227,16 @@ public final class Replica implements AutoCloseable {
 
   /** Returns how this node delays the feed while it leads. */
   public FlowControlStatus flowControl() {
-    return parts.proposing().proposals().flowControl();
+    return parts.proposals.flowControl();
   }
 
   /** What it has counted since its start. */
   public ReplicaCounts counts() {
     return new ReplicaCounts(
-        parts.log().events().leaderChanges(),
-        parts.proposing().proposals().counts().commits(),
-        parts.proposing().proposals().counts().failed(),
-        Duration.ofNanos(parts.log().machine().flushAgeNanos()));
+        parts.events.leaderChanges(),
+        parts.proposals.counts().commits(),
+        parts.proposals.counts().failed(),
+        Duration.ofNanos(parts.machine.flushAgeNanos()));
   }
 
   /**
@@ -247,15 +245,11 @@ public final class Replica implements AutoCloseable {
    * @return what is on disk for good then
    */
   public CompletableFuture<AppliedIndex> snapshot() {
-    return parts
-        .log()
-        .engine()
-        .snapshot()
-        .thenApplyAsync(index -> parts.rows().store().flushed(), parts.local().answers());
+    return parts.engine.snapshot().thenApplyAsync(index -> parts.store.flushed(), parts.answers);
   }
 
   /** For this package alone. */
-  ReplicaParts parts() {
+  ReplicaAssembly parts() {
     return parts;
   }
 
@@ -264,7 +258,7 @@ public final class Replica implements AutoCloseable {
    */
   @Override
   public void close() {
-    parts.changes().handOver().leave();
+    parts.handOver.leave();
     parts.close();
   }
 }

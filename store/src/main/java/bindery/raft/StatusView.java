@@ -3,6 +3,8 @@ package bindery.raft;
 import bindery.model.Member;
 import bindery.raft.folder.DataFolder;
 import bindery.raft.folder.RaftLogFiles;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,23 +25,23 @@ final class StatusView {
   private StatusView() {}
 
   /** Now. Any thread. */
-  static ReplicaStatus of(ReplicaParts parts) {
-    Engine engine = parts.log().engine();
+  static ReplicaStatus of(ReplicaAssembly parts) {
+    Engine engine = parts.engine;
     boolean running = engine.isRunning();
     DivisionInfo info = running ? engine.division().getInfo() : null;
     return new ReplicaStatus(
         info == null ? ReplicaStatus.Role.NOT_SERVING : role(info.getCurrentRole()),
         info == null ? 0 : info.getCurrentTerm(),
         engine.leader().orElse(""),
-        parts.rows().store().applied(),
+        parts.store.applied(),
         running ? engine.log().getLastCommittedIndex() : -1,
-        parts.proposing().applyLag().lag(),
-        parts.rows().store().flushed().index(),
+        parts.applyLag.lag(),
+        parts.store.flushed().index(),
         running ? Math.max(0, engine.log().getStartIndex()) : 0,
-        logBytes(parts.local().folder()),
-        parts.barrierAgeMillis(),
-        parts.members().clocks().offsetMillis(),
-        disk(parts.local().disk()),
+        logBytes(parts.folder),
+        barrierAgeMillis(parts),
+        parts.clocks.offsetMillis(),
+        disk(parts.disk),
         members(parts, info == null ? Map.of() : matched(info)));
   }
 
@@ -70,38 +72,35 @@ final class StatusView {
   }
 
   /** The members by the Raft configuration, or by the options while there is none. Any thread. */
-  static List<Member> configured(ReplicaParts parts) {
+  static List<Member> configured(ReplicaAssembly parts) {
     // Who is connected to follows the configuration with a beat's delay: an operator that has just
     // changed it sees the change.
-    List<Member> configured =
-        parts.log().engine().isRunning() ? parts.log().engine().members() : List.of();
-    return configured.isEmpty() ? parts.members().peers().members() : configured;
+    List<Member> configured = parts.engine.isRunning() ? parts.engine.members() : List.of();
+    return configured.isEmpty() ? parts.peers.members() : configured;
   }
 
   private static List<ReplicaStatus.MemberStatus> members(
-      ReplicaParts parts, Map<String, Long> matched) {
+      ReplicaAssembly parts, Map<String, Long> matched) {
     List<ReplicaStatus.MemberStatus> all = new ArrayList<>();
     for (Member member : configured(parts)) {
-      boolean self = member.name().equals(parts.options().seat().node());
+      boolean self = member.name().equals(parts.options.seat().node());
       long heardMillis =
           self
               ? 0
               : parts
-                  .members()
-                  .exchange()
+                  .exchange
                   .heard(member.name())
                   .map(heard -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard.nanos()))
                   .orElse(-1L);
-      MemberClocks clocks = parts.members().clocks();
+      MemberClocks clocks = parts.clocks;
       all.add(
           new ReplicaStatus.MemberStatus(
               member,
               matched.getOrDefault(member.name(), 0L),
               self
-                  ? parts.rows().store().applied().index()
+                  ? parts.store.applied().index()
                   : parts
-                      .members()
-                      .exchange()
+                      .exchange
                       .heard(member.name())
                       .map(heard -> heard.progress().getAppliedIndex())
                       .orElse(-1L),
@@ -124,5 +123,23 @@ final class StatusView {
       }
     }
     return matched;
+  }
+
+  /**
+   * Milliseconds since a majority was last seen to go on: since the last barrier that succeeded was
+   * sent, or by which the rows are behind the time that it told, if that is more, as they are where
+   * no entry gets on enough disks. -1 if no barrier succeeded yet.
+   */
+  private static long barrierAgeMillis(ReplicaAssembly parts) {
+    ReadPoint last = parts.barriers.last();
+    if (last == null) {
+      return -1;
+    }
+    long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.sentNanos());
+    try (StoreView view = parts.store.view()) {
+      return Math.max(age, last.clusterTimeMillis() - view.clusterTimeMillis());
+    } catch (IllegalStateException e) {
+      return age; // closed meanwhile: the node is stopping
+    }
   }
 }

@@ -9,8 +9,7 @@ import java.util.Optional;
  * @param leadership who leads by the Raft engine
  * @param clocks the members' clocks
  */
-record TimedLeadership(Proposals.Leadership leadership, MemberClocks clocks)
-    implements Proposals.Leadership {
+record TimedLeadership(Leadership leadership, MemberClocks clocks) implements Leadership {
   @Override
   public boolean isLeader() {
     return clocks.isKnown() && leadership.isLeader();

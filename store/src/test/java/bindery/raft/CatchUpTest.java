@@ -69,9 +69,9 @@ class CatchUpTest {
       TestCluster.propose(cluster.get("n1"), TestCluster.link("before"));
       cluster.stop(AWAY);
       cluster.purgeLog();
-      CheckpointSource source = cluster.get("n1").parts().rows().checkpoints();
+      CheckpointSource source = cluster.get("n1").parts().checkpoints;
       synchronized (source) { // delays the download until n2 leads
-        CatchUp catchUp = cluster.start(AWAY).parts().rows().catchUp();
+        CatchUp catchUp = cluster.start(AWAY).parts().catchUp;
         await().atMost(TestCluster.PATIENCE).until(catchUp::isUnderWay);
         cluster.lead("n2");
       }

@@ -103,8 +103,7 @@ class ClusterTimeTest {
       for (String node : List.of(first, second)) {
         await()
             .atMost(TestCluster.PATIENCE)
-            .until(
-                () -> cluster.get(node).parts().members().clocks().millis() < reached - HOUR / 2);
+            .until(() -> cluster.get(node).parts().clocks.millis() < reached - HOUR / 2);
       }
       for (String leader : List.of(first, second, first)) {
         cluster.lead(leader);
@@ -124,7 +123,7 @@ class ClusterTimeTest {
     try (TestCluster cluster = new TestCluster(folder, 1).startAll();
         Peers peers = new Peers("n1", cluster.members())) {
       cluster.leader();
-      Engine engine = cluster.get("n1").parts().log().engine();
+      Engine engine = cluster.get("n1").parts().engine;
       TimedLeadership leadership = new TimedLeadership(engine, clocks);
       try (Proposals proposals =
           new Proposals(
@@ -132,7 +131,7 @@ class ClusterTimeTest {
                   new LocalLog(engine.server(), engine.group()),
                   leadership,
                   peers,
-                  cluster.get("n1").parts().members().exchange(),
+                  cluster.get("n1").parts().exchange,
                   () -> cluster.get("n1").store().applied().index(),
                   TestCluster.PATIENCE,
                   timer),

@@ -91,7 +91,7 @@ final class EntryEvictionTest {
     private final Queue<WeakReference<LogEntryProto>> entries = new ConcurrentLinkedQueue<>();
 
     Retained(Replica node) {
-      log = node.parts().log().engine().log();
+      log = node.parts().engine.log();
     }
 
     void watchOnceWritten(long index) {

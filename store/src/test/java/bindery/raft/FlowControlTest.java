@@ -53,8 +53,7 @@ final class FlowControlTest {
     var unused =
         replica
             .parts()
-            .rows()
-            .waits()
+            .waits
             .await(index)
             .thenRun(
                 () -> {

@@ -28,7 +28,7 @@ class HandOverTest {
       String dead = cluster.follower();
       long term = cluster.get(leader).status().term();
       cluster.die(dead);
-      assertThatThrownBy(() -> cluster.get(leader).parts().changes().handOver().to(dead))
+      assertThatThrownBy(() -> cluster.get(leader).parts().handOver.to(dead))
           .isInstanceOf(ChangeRefusedException.class)
           .hasMessageContaining(dead);
       assertThat(cluster.get(leader).status().term()).isEqualTo(term);
@@ -38,7 +38,7 @@ class HandOverTest {
   @Test
   void handOver_engineHangsOnToOneThatFailed_updatesGoOn(@TempDir Path folder) throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 3).impatient().startAll()) {
-      Engine leader = cluster.get(cluster.leader()).parts().log().engine();
+      Engine leader = cluster.get(cluster.leader()).parts().engine;
       String successor = cluster.follower();
       hangOnTo(leader, successor);
       assertThat(new TransferRequests(leader).make(successor, MOST))
@@ -53,7 +53,7 @@ class HandOverTest {
   @Test
   void handOver_timeOfAnEarlierOneIsOver_comesAbout(@TempDir Path folder) throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 3).startAll()) {
-      Engine leader = cluster.get(cluster.leader()).parts().log().engine();
+      Engine leader = cluster.get(cluster.leader()).parts().engine;
       String successor = cluster.follower();
       // What the engine's timer does when the time of a request is over that was answered before.
       Object transfer = transfer(leader);

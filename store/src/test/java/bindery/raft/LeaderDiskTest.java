@@ -57,8 +57,7 @@ class LeaderDiskTest {
                   cluster
                       .get(second)
                       .parts()
-                      .members()
-                      .exchange()
+                      .exchange
                       .heard("n1")
                       .filter(heard -> heard.progress().getUnfitToLead())
                       .isPresent());

@@ -313,17 +313,17 @@ class MembershipTest {
 
   /** Waits until the leader has just heard of the others that they could lead. */
   private static void awaitHeard(TestCluster cluster, String leader) {
-    ReplicaParts parts = cluster.get(leader).parts();
-    for (String other : parts.members().peers().others()) {
+    ReplicaAssembly parts = cluster.get(leader).parts();
+    for (String other : parts.peers.others()) {
       await()
           .atMost(TestCluster.PATIENCE)
           .untilAsserted(
               () -> {
-                assertThat(parts.members().exchange().heard(other)).isPresent();
-                MemberExchange.Heard heard = parts.members().exchange().heard(other).orElseThrow();
+                assertThat(parts.exchange.heard(other)).isPresent();
+                MemberExchange.Heard heard = parts.exchange.heard(other).orElseThrow();
                 assertThat(System.nanoTime() - heard.nanos()).isLessThan(1_000_000_000L);
                 assertThat(heard)
-                    .matches(it -> it.isNear(parts.log().engine().log().getLastCommittedIndex()));
+                    .matches(it -> it.isNear(parts.engine.log().getLastCommittedIndex()));
               });
     }
   }

@@ -19,8 +19,7 @@ final class SnapshotRequestsTest {
     try (TestCluster cluster = new TestCluster(folder, 1).startAll()) {
       Replica node = cluster.get("n1");
       SnapshotRequests requests =
-          new SnapshotRequests(
-              node.parts().log().engine().server(), node.parts().log().engine().group());
+          new SnapshotRequests(node.parts().engine.server(), node.parts().engine.group());
       Duration shortly = Duration.ofSeconds(2);
       long begun = System.nanoTime();
       while (System.nanoTime() - begun < shortly.toNanos()) {
@@ -52,7 +51,7 @@ final class SnapshotRequestsTest {
           TestCluster.propose(leader, TestCluster.filling(64 << 10));
         }
         long last = leader.status().applied().index();
-        RaftLog log = follower.parts().log().engine().log();
+        RaftLog log = follower.parts().engine.log();
         await().atMost(TestCluster.PATIENCE).until(() -> log.getLastCommittedIndex() >= last);
         long blockedAt = follower.store().applied().index();
         fed.complete(true);

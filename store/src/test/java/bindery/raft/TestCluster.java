@@ -255,7 +255,7 @@ public final class TestCluster implements AutoCloseable {
               ChangeRefusedException.class) // a new leader has yet to hear of the others
           .until(
               () -> {
-                get(leader()).parts().changes().handOver().to(successor);
+                get(leader()).parts().handOver.to(successor);
                 return true;
               });
       await().atMost(PATIENCE).until(() -> agreedLeader().equals(successor));
