@@ -5,20 +5,19 @@ import bindery.store.StoreFigures;
 import bindery.store.StoreFigures.CacheLookups;
 import bindery.store.StoreFigures.FamilyFigures;
 import bindery.store.StoreView;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a store's engine: read from it when they are asked for. */
 final class EngineMetrics {
-  private final PrometheusRegistry registry;
+
   private final ReadMetrics own;
   private final Supplier<StoreView> views;
 
   private EngineMetrics(PrometheusRegistry registry, Supplier<StoreView> views) {
-    this.registry = registry;
+
     own = new ReadMetrics(registry, "bindery_store_");
     this.views = views;
   }
@@ -98,28 +97,24 @@ final class EngineMetrics {
   }
 
   private void byKind(String name, String help, ToDoubleFunction<CacheLookups> value) {
-    CounterWithCallback.builder()
-        .name("bindery_store_" + name + "_total")
-        .help(help)
-        .labelNames("kind")
-        .callback(
-            callback ->
-                figures()
-                    .lookups()
-                    .forEach(one -> callback.call(value.applyAsDouble(one), one.kind())))
-        .register(registry);
+    own.counters(
+        name,
+        help,
+        List.of("kind"),
+        callback ->
+            figures()
+                .lookups()
+                .forEach(one -> callback.call(value.applyAsDouble(one), one.kind())));
   }
 
   private void byFamily(String name, String help, ToDoubleFunction<FamilyFigures> value) {
-    GaugeWithCallback.builder()
-        .name("bindery_store_family_" + name)
-        .help(help)
-        .labelNames("family")
-        .callback(
-            callback ->
-                figures()
-                    .families()
-                    .forEach(family -> callback.call(value.applyAsDouble(family), family.name())))
-        .register(registry);
+    own.gauges(
+        "family_" + name,
+        help,
+        List.of("family"),
+        callback ->
+            figures()
+                .families()
+                .forEach(family -> callback.call(value.applyAsDouble(family), family.name())));
   }
 }

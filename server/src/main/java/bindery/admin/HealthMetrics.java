@@ -1,10 +1,10 @@
 package bindery.admin;
 
 import bindery.metric.ReadMetrics;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 
 /** The metrics of a node as a whole: what it runs, how its process does, how it is. */
 public final class HealthMetrics {
@@ -19,22 +19,19 @@ public final class HealthMetrics {
         .labelNames("node", "version")
         .register(registry)
         .addLabelValues(node, version);
-    new ReadMetrics(registry, "bindery_")
-        .gauge(
-            "ready",
-            "1 if this node can serve, else 0: as /readyz says.",
-            () -> readiness.isReady() ? 1 : 0);
-    GaugeWithCallback.builder()
-        .name("bindery_health_check")
-        .help("What each check of /readyz found: 0 well, 1 to be seen to, 2 failed.")
-        .labelNames("check")
-        .callback(
-            callback ->
-                readiness
-                    .checks()
-                    .forEach(
-                        check -> callback.call(number(check.verdict()), check.subject().label())))
-        .register(registry);
+    ReadMetrics own = new ReadMetrics(registry, "bindery_");
+    own.gauge(
+        "ready",
+        "1 if this node can serve, else 0: as /readyz says.",
+        () -> readiness.isReady() ? 1 : 0);
+    own.gauges(
+        "health_check",
+        "What each check of /readyz found: 0 well, 1 to be seen to, 2 failed.",
+        List.of("check"),
+        callback ->
+            readiness
+                .checks()
+                .forEach(check -> callback.call(number(check.verdict()), check.subject().label())));
     JvmMetrics.builder().register(registry);
   }
 

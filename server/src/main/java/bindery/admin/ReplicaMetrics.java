@@ -3,20 +3,20 @@ package bindery.admin;
 import bindery.metric.ReadMetrics;
 import bindery.raft.Replica;
 import bindery.raft.ReplicaStatus;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** The metrics of a node's replica: read from it when they are asked for. */
 public final class ReplicaMetrics {
-  private final PrometheusRegistry registry;
+
   private final Replica replica;
   private final ReadMetrics own;
 
   private ReplicaMetrics(PrometheusRegistry registry, Replica replica) {
-    this.registry = registry;
+
     this.replica = replica;
     own = new ReadMetrics(registry, "bindery_");
   }
@@ -95,18 +95,16 @@ public final class ReplicaMetrics {
   }
 
   private void role() {
-    GaugeWithCallback.builder()
-        .name("bindery_raft_role")
-        .help("1 for the role that this node has, 0 for the others.")
-        .labelNames("role")
-        .callback(
-            callback -> {
-              ReplicaStatus.Role now = replica.status().role();
-              for (ReplicaStatus.Role role : ReplicaStatus.Role.values()) {
-                callback.call(role == now ? 1 : 0, role.name().toLowerCase(Locale.ROOT));
-              }
-            })
-        .register(registry);
+    own.gauges(
+        "raft_role",
+        "1 for the role that this node has, 0 for the others.",
+        List.of("role"),
+        callback -> {
+          ReplicaStatus.Role now = replica.status().role();
+          for (ReplicaStatus.Role role : ReplicaStatus.Role.values()) {
+            callback.call(role == now ? 1 : 0, role.name().toLowerCase(Locale.ROOT));
+          }
+        });
   }
 
   private void flowControl() {

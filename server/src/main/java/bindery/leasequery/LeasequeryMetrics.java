@@ -5,6 +5,7 @@ import bindery.query.Withheld;
 import bindery.query.WithheldAnswers;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
@@ -26,42 +27,34 @@ public final class LeasequeryMetrics {
     for (FrontCount what : FrontCount.values()) {
       own.counter(what.metric(), what.help(), () -> stats.sum(what));
     }
-    CounterWithCallback.builder()
-        .name("bindery_leasequery_queries_total")
-        .help("Queries by what they came by, type (0: not known) and outcome.")
-        .labelNames("transport", "type", "outcome")
-        .callback(
-            callback -> {
-              call(callback, Transport.TCP, stats.queries());
-              call(callback, Transport.UDP, stats.datagrams().queries());
-            })
-        .register(registry);
-    CounterWithCallback.builder()
-        .name("bindery_leasequery_udp_dropped_total")
-        .help("Datagrams that got no reply.")
-        .labelNames("reason")
-        .callback(
-            callback -> {
-              for (DatagramDrop reason : DatagramDrop.values()) {
-                callback.call(
-                    (double) stats.datagrams().dropped(reason),
-                    reason.name().toLowerCase(Locale.ROOT));
-              }
-            })
-        .register(registry);
+    own.counters(
+        "queries",
+        "Queries by what they came by, type (0: not known) and outcome.",
+        List.of("transport", "type", "outcome"),
+        callback -> {
+          call(callback, Transport.TCP, stats.queries());
+          call(callback, Transport.UDP, stats.datagrams().queries());
+        });
+    own.counters(
+        "udp_dropped",
+        "Datagrams that got no reply.",
+        List.of("reason"),
+        callback -> {
+          for (DatagramDrop reason : DatagramDrop.values()) {
+            callback.call(
+                (double) stats.datagrams().dropped(reason), reason.name().toLowerCase(Locale.ROOT));
+          }
+        });
     own.gauge("udp_queries", "Queries by UDP in work now.", stats.datagrams()::inWork);
-    CounterWithCallback.builder()
-        .name("bindery_leasequery_withheld_total")
-        .help("Answers not given, since they might be wrongly taken for \"there is nothing\".")
-        .labelNames("reason")
-        .callback(
-            callback -> {
-              for (Withheld reason : Withheld.values()) {
-                callback.call(
-                    (double) withheld.count(reason), reason.name().toLowerCase(Locale.ROOT));
-              }
-            })
-        .register(registry);
+    own.counters(
+        "withheld",
+        "Answers not given, since they might be wrongly taken for \"there is nothing\".",
+        List.of("reason"),
+        callback -> {
+          for (Withheld reason : Withheld.values()) {
+            callback.call((double) withheld.count(reason), reason.name().toLowerCase(Locale.ROOT));
+          }
+        });
     own.counter("stale_reads", "Reads let through without a majority.", staleReads::getAsLong);
     own.gauge("queries_held", "Queries waiting for others of theirs.", stats::queriesHeld);
     own.gauge("output_bytes", "Octets of answers in memory now.", stats::outputBytes);

@@ -4,11 +4,13 @@ import bindery.model.Timings;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /**
- * Metrics without labels whose names begin alike, each read from what is measured when it is asked
- * for. What is given to read them is called on any thread, one at a time or several.
+ * Metrics whose names begin alike, each read from what is measured when it is asked for. What is
+ * given to read them is called on any thread, one at a time or several.
  */
 public final class ReadMetrics {
   private final PrometheusRegistry registry;
@@ -30,24 +32,43 @@ public final class ReadMetrics {
    * @param name without the prefix, and without {@code _total}, which is added
    */
   public void counter(String name, String help, DoubleSupplier value) {
+    counters(name, help, List.of(), callback -> callback.call(value.getAsDouble()));
+  }
+
+  /**
+   * Registers a counter with labels. The callback reports one value for each set of label values.
+   */
+  public void counters(
+      String name,
+      String help,
+      List<String> labels,
+      Consumer<CounterWithCallback.Callback> values) {
     CounterWithCallback.builder()
         .name(prefix + name + "_total")
         .help(help)
-        .callback(callback -> callback.call(value.getAsDouble()))
+        .labelNames(labels.toArray(String[]::new))
+        .callback(values)
         .register(registry);
   }
 
   /** Registers a figure as it is at the moment; NaN where there is none. */
   public void gauge(String name, String help, DoubleSupplier value) {
+    gauges(name, help, List.of(), callback -> callback.call(value.getAsDouble()));
+  }
+
+  /** Registers a gauge with labels. The callback reports one value for each set of label values. */
+  public void gauges(
+      String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> values) {
     GaugeWithCallback.builder()
         .name(prefix + name)
         .help(help)
-        .callback(callback -> callback.call(value.getAsDouble()))
+        .labelNames(labels.toArray(String[]::new))
+        .callback(values)
         .register(registry);
   }
 
   /** Registers how long something takes, under a name that ends in {@code _seconds}. */
   public void timings(String name, String help, Timings timings) {
-    TimingsMetric.register(registry, prefix + name, help, timings);
+    registry.register(new TimingsMetric(prefix + name, help, timings));
   }
 }

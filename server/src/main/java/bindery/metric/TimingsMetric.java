@@ -2,7 +2,6 @@ package bindery.metric;
 
 import bindery.model.Timings;
 import io.prometheus.metrics.model.registry.Collector;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -14,15 +13,10 @@ final class TimingsMetric implements Collector {
   private final String help;
   private final Timings timings;
 
-  private TimingsMetric(String name, String help, Timings timings) {
+  TimingsMetric(String name, String help, Timings timings) {
     this.name = name;
     this.help = help;
     this.timings = timings;
-  }
-
-  /** Registers it, under a name that ends in {@code _seconds}. */
-  static void register(PrometheusRegistry registry, String name, String help, Timings timings) {
-    registry.register(new TimingsMetric(name, help, timings));
   }
 
   @Override
