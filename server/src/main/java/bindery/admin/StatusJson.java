@@ -5,13 +5,12 @@ import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.Source;
 import bindery.model.HostPort;
-import bindery.model.Ipv6Address;
-import bindery.model.Ipv6Prefix;
 import bindery.raft.Replica;
 import bindery.raft.ReplicaStatus;
 import bindery.raft.ReplicaStatus.MemberStatus;
 import bindery.store.BindingCensus;
 import bindery.store.StoreView;
+import bindery.store.Topology;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -188,8 +187,7 @@ public final class StatusJson {
   }
 
   private static String text(Prefix prefix) {
-    return new Ipv6Prefix(Ipv6Address.of(prefix.getAddress().toByteArray()), prefix.getLength())
-        .toString();
+    return Topology.of(prefix).toString();
   }
 
   private static <K> void putGroups(

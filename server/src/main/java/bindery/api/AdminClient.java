@@ -23,13 +23,13 @@ import bindery.v1.StatusResponse;
 import bindery.v1.VerifyRequest;
 import bindery.v1.VerifyResponse;
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The caller of one node's administration: the first of the servers that can be reached. Every call
@@ -52,9 +52,15 @@ public final class AdminClient {
     this.deadline = deadline;
   }
 
-  private AdminGrpc.AdminBlockingStub stub(Channel channel) {
-    return AdminGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+  private <T> T call(Effect effect, Function<AdminGrpc.AdminBlockingStub, T> rpc)
+      throws ApiException, InterruptedException {
+    return servers.call(
+        effect,
+        deadline,
+        channel ->
+            rpc.apply(
+                AdminGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /**
@@ -63,10 +69,7 @@ public final class AdminClient {
    * @throws ApiException if no server answers
    */
   public StatusResponse status() throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.READS,
-        deadline,
-        channel -> stub(channel).status(StatusRequest.getDefaultInstance()));
+    return call(Effect.READS, stub -> stub.status(StatusRequest.getDefaultInstance()));
   }
 
   /**
@@ -75,8 +78,7 @@ public final class AdminClient {
    * @throws ApiException if no server answers
    */
   public ProveResponse prove() throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.READS, deadline, channel -> stub(channel).prove(ProveRequest.getDefaultInstance()));
+    return call(Effect.READS, stub -> stub.prove(ProveRequest.getDefaultInstance()));
   }
 
   /**
@@ -85,10 +87,7 @@ public final class AdminClient {
    * @throws ApiException if no server answers, or it could not
    */
   public FlushResponse flush() throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.CHANGES,
-        deadline,
-        channel -> stub(channel).flush(FlushRequest.getDefaultInstance()));
+    return call(Effect.CHANGES, stub -> stub.flush(FlushRequest.getDefaultInstance()));
   }
 
   /**
@@ -97,10 +96,7 @@ public final class AdminClient {
    * @throws ApiException if no server answers
    */
   public VerifyResponse verify() throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.READS,
-        deadline,
-        channel -> stub(channel).verify(VerifyRequest.getDefaultInstance()));
+    return call(Effect.READS, stub -> stub.verify(VerifyRequest.getDefaultInstance()));
   }
 
   /**
@@ -109,10 +105,7 @@ public final class AdminClient {
    * @throws ApiException if no server answers, or none has a majority
    */
   public BeginHashResponse beginHash() throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.READS,
-        deadline,
-        channel -> stub(channel).beginHash(BeginHashRequest.getDefaultInstance()));
+    return call(Effect.READS, stub -> stub.beginHash(BeginHashRequest.getDefaultInstance()));
   }
 
   /**
@@ -127,7 +120,7 @@ public final class AdminClient {
             .setToken(begun.getToken())
             .setRevision(begun.getRevision())
             .build();
-    return servers.call(Effect.READS, deadline, channel -> stub(channel).hash(request));
+    return call(Effect.READS, stub -> stub.hash(request));
   }
 
   /**
@@ -136,10 +129,9 @@ public final class AdminClient {
    * @throws ApiException {@code REFUSED} if a member cannot follow, with each by name
    */
   public FinalizeUpgradeResponse finalizeUpgrade() throws ApiException, InterruptedException {
-    return servers.call(
+    return call(
         Effect.CHANGES_ONCE,
-        deadline,
-        channel -> stub(channel).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
+        stub -> stub.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
   }
 
   /**
@@ -149,7 +141,7 @@ public final class AdminClient {
    */
   public SetSettingsResponse setSettings(SetSettingsRequest request)
       throws ApiException, InterruptedException {
-    return servers.call(Effect.CHANGES, deadline, channel -> stub(channel).setSettings(request));
+    return call(Effect.CHANGES, stub -> stub.setSettings(request));
   }
 
   /**
@@ -160,8 +152,7 @@ public final class AdminClient {
    */
   public ChangeMembersResponse changeMembers(ChangeMembersRequest request)
       throws ApiException, InterruptedException {
-    return servers.call(
-        Effect.CHANGES_ONCE, deadline, channel -> stub(channel).changeMembers(request));
+    return call(Effect.CHANGES_ONCE, stub -> stub.changeMembers(request));
   }
 
   /**

@@ -1,7 +1,12 @@
 package bindery.feed;
 
 import bindery.grpc.Caller;
+import bindery.grpc.OneCommand;
+import bindery.grpc.Proposer;
 import bindery.grpc.StreamedService;
+import bindery.log.v1.AcceptSweep;
+import bindery.log.v1.Command;
+import bindery.log.v1.RemoveSource;
 import bindery.raft.Replica;
 import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
@@ -29,7 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class FeedService extends FeedGrpc.FeedImplBase implements StreamedService {
   private final Links links;
   private final JointLinkChanges jointChanges;
-  private final Sources sources;
+  private final Proposer proposals;
   private final Intake intake;
   private final Set<FeedSession> sessions = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
@@ -37,7 +42,7 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamed
   FeedService(EntryProposer proposals, Links links, FeedLimits limits, FeedMetrics metrics) {
     this.links = links;
     jointChanges = new JointLinkChanges(proposals, links);
-    sources = new Sources(proposals);
+    this.proposals = proposals;
     intake = Intake.of(proposals, limits, metrics);
   }
 
@@ -115,13 +120,31 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamed
   @Override
   public void acceptSweep(
       AcceptSweepRequest request, StreamObserver<AcceptSweepResponse> response) {
-    sources.acceptSweep(request, response);
+    OneCommand.propose(
+        proposals,
+        Command.newBuilder()
+            .setAcceptSweep(AcceptSweep.newBuilder().setSource(request.getSource())),
+        response,
+        result ->
+            AcceptSweepResponse.newBuilder()
+                .setRevision(result.getRevision())
+                .setJob(result.getSource().getJob())
+                .build());
   }
 
   @Override
   public void removeSource(
       RemoveSourceRequest request, StreamObserver<RemoveSourceResponse> response) {
-    sources.remove(request, response);
+    OneCommand.propose(
+        proposals,
+        Command.newBuilder()
+            .setRemoveSource(RemoveSource.newBuilder().setSource(request.getSource())),
+        response,
+        result ->
+            RemoveSourceResponse.newBuilder()
+                .setRevision(result.getRevision())
+                .setJob(result.getSource().getJob())
+                .build());
   }
 
   @Override

@@ -2,10 +2,9 @@ package bindery.feed;
 
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
-import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PrefixCover;
-import com.google.protobuf.ByteString;
+import bindery.store.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +36,7 @@ final class GainedRanges {
     pools.removeAll(shared(pools, links));
     Set<Ipv6Prefix> gained = new TreeSet<>(onLink(put));
     onLink(held).forEach(gained::remove);
-    pools.forEach(pool -> gained.add(range(pool)));
+    pools.forEach(pool -> gained.add(Topology.of(pool)));
     this.gained = new PrefixCover(gained);
   }
 
@@ -59,17 +58,9 @@ final class GainedRanges {
 
   private static List<Ipv6Prefix> onLink(Link link) {
     List<Ipv6Prefix> ranges = new ArrayList<>();
-    link.getPrefixesList().forEach(prefix -> ranges.add(range(prefix)));
-    link.getAliasesList().forEach(alias -> ranges.add(new Ipv6Prefix(address(alias), 128)));
+    link.getPrefixesList().forEach(prefix -> ranges.add(Topology.of(prefix)));
+    link.getAliasesList().forEach(alias -> ranges.add(new Ipv6Prefix(Topology.of(alias), 128)));
     return ranges;
-  }
-
-  private static Ipv6Prefix range(Prefix prefix) {
-    return new Ipv6Prefix(address(prefix.getAddress()), prefix.getLength());
-  }
-
-  private static Ipv6Address address(ByteString octets) {
-    return Ipv6Address.of(octets.toByteArray());
   }
 
   boolean isEmpty() {
@@ -79,7 +70,7 @@ final class GainedRanges {
   /** The first overlap with a range of that link, in words; empty if there is none. */
   Optional<String> overlap(Link link) {
     List<Ipv6Prefix> ranges = onLink(link);
-    link.getPoolsList().forEach(pool -> ranges.add(range(pool)));
+    link.getPoolsList().forEach(pool -> ranges.add(Topology.of(pool)));
     for (Ipv6Prefix theirs : ranges) {
       Ipv6Prefix ours = gained.overlapping(theirs);
       if (ours != null) {

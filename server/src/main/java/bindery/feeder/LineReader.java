@@ -32,7 +32,6 @@ public final class LineReader implements Closeable {
   private long offset;
   private long lineBytes;
   private boolean hasPart;
-  private boolean complete;
   private boolean tooLong;
 
   /** Over that stream, which it closes. */
@@ -80,7 +79,7 @@ public final class LineReader implements Closeable {
       lineBytes = 0;
       tooLong = false;
     }
-    complete = false;
+    boolean complete = false;
     while (!complete) {
       if (at == end && !fill()) {
         return false;
@@ -129,11 +128,6 @@ public final class LineReader implements Closeable {
   /** The octets of the line without its end; none if it is too long. */
   public byte[] octets() {
     return line.toByteArray();
-  }
-
-  /** Whether the line was ended by a line feed; only the last line of a stream may not be. */
-  public boolean isComplete() {
-    return complete;
   }
 
   /** Whether the line has more than {@link #LINE_BYTES_MAX} octets, and was not kept. */

@@ -95,11 +95,6 @@ public final class LeaseFileReader implements FeedInput {
     }
   }
 
-  /** The files, in the order in which they are read. */
-  public List<String> files() {
-    return files.stream().map(LeaseFile::name).toList();
-  }
-
   /** How many octets were taken from the files so far. */
   @Override
   public long bytesRead() {

@@ -1,13 +1,13 @@
 package bindery.kea;
 
 import bindery.api.ApiException;
+import bindery.file.Sha256;
 import bindery.model.Backoff;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -214,11 +214,8 @@ public final class LinkWatch {
   }
 
   private static String hash(byte[] octets) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(digest.digest(octets));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("a Java without SHA-256", e);
-    }
+
+    MessageDigest digest = Sha256.newDigest();
+    return HexFormat.of().formatHex(digest.digest(octets));
   }
 }

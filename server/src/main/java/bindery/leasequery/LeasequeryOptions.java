@@ -38,29 +38,6 @@ public record LeasequeryOptions(
   /** The port of leasequery over TCP (RFC 5460 5.6), and of servers and relays over UDP. */
   public static final int PORT = 547;
 
-  /** The same without TLS and active leasequery. */
-  public LeasequeryOptions(
-      List<InetSocketAddress> listen,
-      ReadMode reads,
-      Duration barrierTimeout,
-      LeasequeryLimits limits,
-      int scanThreads,
-      List<RequestorRule> requestors,
-      Set<Integer> sensitiveOptions,
-      Optional<DatagramOptions> datagrams) {
-    this(
-        listen,
-        reads,
-        barrierTimeout,
-        limits,
-        scanThreads,
-        requestors,
-        sensitiveOptions,
-        datagrams,
-        Optional.empty(),
-        ActiveOptions.OFF);
-  }
-
   /**
    * Checks every range.
    *

@@ -91,11 +91,6 @@ final class KeaEndpoint implements AutoCloseable {
     connector.close();
   }
 
-  /** Where it listens, the port taken in place of 0. */
-  InetSocketAddress address() {
-    return connector.address();
-  }
-
   /** Why it is off; empty while it is on. */
   Optional<String> fault() {
     return Optional.of(fault).filter(text -> !text.isEmpty());

@@ -130,11 +130,7 @@ final class KeaHaSettings {
 
   private static List<URI> parseUrls(String text) {
     List<URI> urls = new ArrayList<>();
-    Problems faults = new Problems();
-    for (String part : text.split(",", -1)) {
-      faults.gather(part.strip(), () -> urls.add(HaOptions.url(part.strip())));
-    }
-    faults.throwIfAny();
+    Problems.readList(text, part -> urls.add(HaOptions.url(part.strip())));
     return List.copyOf(urls);
   }
 

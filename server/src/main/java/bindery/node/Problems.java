@@ -2,6 +2,7 @@ package bindery.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** All that is wrong with a configuration, gathered so that it can be told together. */
@@ -78,5 +79,18 @@ final class Problems {
     if (!found.isEmpty()) {
       throw new Found(found);
     }
+  }
+
+  /**
+   * Passes each item of a comma-separated list to the reader, including its surrounding spaces.
+   *
+   * @throws Found with the errors of all items that the reader rejected
+   */
+  static void readList(String text, Consumer<String> reader) {
+    Problems problems = new Problems();
+    for (String part : text.split(",", -1)) {
+      problems.gather(part.strip(), () -> reader.accept(part));
+    }
+    problems.throwIfAny();
   }
 }

@@ -83,8 +83,8 @@ public final class RecoverCommand implements Callable<Integer> {
     Recovery.Target target =
         new Recovery.Target(
             into,
-            given == null ? Optional.empty() : Optional.of(name("--cluster", given)),
-            name("--node", node));
+            given == null ? Optional.empty() : Optional.of(name(spec, "--cluster", given)),
+            name(spec, "--node", node));
     Recovery.Recovered made;
     try {
       made = Recovery.recover(data, Set.copyOf(lost), target);
@@ -143,7 +143,8 @@ public final class RecoverCommand implements Callable<Integer> {
     err.flush();
   }
 
-  private String name(String option, String text) {
+  /** Validates a node or cluster name that was given as that option. */
+  static String name(CommandSpec spec, String option, String text) {
     try {
       return SettingType.TEXT_NAME.parser().apply(text);
     } catch (IllegalArgumentException e) {

@@ -247,11 +247,7 @@ record SettingType<T>(String expected, Shape shape, Function<String, T> parser) 
 
   private static Map<String, String> parseMembers(String text) {
     Map<String, String> members = new TreeMap<>();
-    Problems faults = new Problems();
-    for (String part : text.split(",", -1)) {
-      faults.gather(part.strip(), () -> addMember(members, part));
-    }
-    faults.throwIfAny();
+    Problems.readList(text, part -> addMember(members, part));
     return members;
   }
 
@@ -278,11 +274,7 @@ record SettingType<T>(String expected, Shape shape, Function<String, T> parser) 
 
   private static List<Integer> parseHiddenOptions(String text) {
     List<Integer> codes = new ArrayList<>();
-    Problems faults = new Problems();
-    for (String part : text.split(",", -1)) {
-      faults.gather(part.strip(), () -> codes.add(parseHidden(part.strip())));
-    }
-    faults.throwIfAny();
+    Problems.readList(text, part -> codes.add(parseHidden(part.strip())));
     return codes;
   }
 

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -65,8 +64,9 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
           SnapshotRestore.restore(
               file,
               data,
-              Optional.ofNullable(cluster).map(text -> name("--cluster", text)),
-              name("--node", node));
+              Optional.ofNullable(cluster)
+                  .map(text -> RecoverCommand.name(spec, "--cluster", text)),
+              RecoverCommand.name(spec, "--node", node));
       SnapshotVerifyCommand.tell(restored.report(), spec.commandLine().getOut());
     } catch (StoreException e) {
       throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
@@ -76,16 +76,5 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
         "restored into " + data + " for node " + node + " of cluster " + restored.cluster());
     err.flush();
     return ExitCode.OK.number();
-  }
-
-  private String name(String option, String text) {
-    try {
-      return SettingType.TEXT_NAME.parser().apply(text);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(
-          spec.commandLine(),
-          option + ": \"" + text + "\" (expected " + SettingType.TEXT_NAME.expected() + ")",
-          e);
-    }
   }
 }

@@ -1,6 +1,5 @@
 package bindery.query;
 
-import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.BindingChange;
 import bindery.store.StoreException;
@@ -172,17 +171,13 @@ public final class ActiveAnswer implements AutoCloseable {
   private ReplyEncoder frames(long baseMillis, boolean isTimed) {
     OptionalLong base =
         isTimed || query.baseTimeRequested()
-            ? OptionalLong.of(second(baseMillis))
+            ? OptionalLong.of(ChangedBinding.second(baseMillis))
             : OptionalLong.empty();
     if (frames == null || !base.equals(framesBase)) {
       frames = answers.frames(query.requestor(), query.transactionId(), base);
       framesBase = base;
     }
     return frames;
-  }
-
-  private static long second(long millis) {
-    return Math.max(0, DhcpTime.ofUnixMillis(millis));
   }
 
   private void reply(byte[] page) {
@@ -288,7 +283,7 @@ public final class ActiveAnswer implements AutoCloseable {
     }
     long since = baseTime.since(forgotten.getAsLong());
     baseTime.owes(since);
-    long first = second(since);
+    long first = ChangedBinding.second(since);
     if (catchUp.isRunning()) {
       first = Math.min(first, query.startTime().orElse(first));
     }
@@ -330,7 +325,7 @@ public final class ActiveAnswer implements AutoCloseable {
 
   private void write(byte[] page, ChangedBinding told, long baseMillis) {
     long now = told.now();
-    long from = query.baseTimeRequested() ? Math.min(second(baseMillis), now) : now;
+    long from = query.baseTimeRequested() ? Math.min(ChangedBinding.second(baseMillis), now) : now;
     ReplyEncoder based = frames(baseMillis, false);
     int begin = based.beginData(page, filled);
     int end = told.write(clients, page, begin, filled + Answer.PAGE_BYTES_MIN, from);

@@ -161,11 +161,6 @@ public final class ActiveAnswers implements AutoCloseable {
     }
   }
 
-  /** How many there are. */
-  public int size() {
-    return index.size();
-  }
-
   void ended(ActiveAnswer answer) {
     index.remove(answer);
     synchronized (this) {

@@ -57,7 +57,7 @@ final class ChangeReport {
     if (isOwnReported) {
       return report(competitors.remove(), Set.of(), 0, view, reachedMillis);
     }
-    long now = ChangedBinding.now(view);
+    long now = ChangedBinding.second(view.clusterTimeMillis());
     Map<BindingKey, Optional<HeldBinding>> read = new HashMap<>();
     for (LeaseKey lease : Set.copyOf(lost)) {
       HeldBinding holder =
@@ -98,7 +98,10 @@ final class ChangeReport {
     if (held != null && !isIncluded && subscription.selector() instanceof Selector.ByAddress) {
       zeroed.addAll(held.state().leases()); // its other leases left the answer with the address
     }
-    boolean isLive = held != null && isIncluded && held.row().isLive(ChangedBinding.now(view));
+    boolean isLive =
+        held != null
+            && isIncluded
+            && held.row().isLive(ChangedBinding.second(view.clusterTimeMillis()));
     if (!isLive && zeroed.isEmpty()) {
       return null;
     }

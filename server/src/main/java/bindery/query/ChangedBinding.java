@@ -46,14 +46,14 @@ final class ChangedBinding {
     row = live == null ? null : live.row();
     this.lost = new ArrayList<>(lost);
     this.cltt = cltt;
-    now = now(view);
+    now = second(view.clusterTimeMillis());
     revision = view.revision();
     this.reachedMillis = Math.min(reachedMillis, view.clusterTimeMillis());
   }
 
-  /** Returns the cluster time of a snapshot, in seconds since 2000. */
-  static long now(StoreView view) {
-    return Math.max(0, DhcpTime.ofUnixMillis(view.clusterTimeMillis()));
+  /** Converts a cluster time in milliseconds since 1970 to seconds since 2000, at least 0. */
+  static long second(long millis) {
+    return Math.max(0, DhcpTime.ofUnixMillis(millis));
   }
 
   /** Returns true if this reports the lease as live in that binding. */

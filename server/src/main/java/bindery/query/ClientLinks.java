@@ -6,7 +6,6 @@ import bindery.model.Ipv6Prefix;
 import bindery.store.BindingCursor;
 import bindery.store.StoreView;
 import bindery.store.Topology;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -126,16 +125,11 @@ final class ClientLinks {
   }
 
   private static Stream<Ipv6Prefix> prefixes(Link link) {
-    return link.getPrefixesList().stream()
-        .map(prefix -> new Ipv6Prefix(address(prefix.getAddress()), prefix.getLength()));
+    return link.getPrefixesList().stream().map(Topology::of);
   }
 
   private static Stream<Ipv6Address> aliases(Link link) {
-    return link.getAliasesList().stream().map(ClientLinks::address);
-  }
-
-  private static Ipv6Address address(ByteString octets) {
-    return Ipv6Address.of(octets.toByteArray());
+    return link.getAliasesList().stream().map(Topology::of);
   }
 
   private static boolean isGlobal(Ipv6Address address) {

@@ -1,11 +1,11 @@
 package bindery.raft;
 
 import bindery.file.DurableFiles;
+import bindery.file.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
 import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
-import bindery.raft.folder.CheckpointSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -85,7 +85,7 @@ final class CheckpointDownload {
   }
 
   private void fetch(CheckpointFile file, Path place) throws IOException {
-    MessageDigest digest = CheckpointSource.sha256();
+    MessageDigest digest = Sha256.newDigest();
     try (FileChannel channel =
         FileChannel.open(place, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       long offset = 0;

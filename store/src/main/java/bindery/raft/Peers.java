@@ -26,11 +26,6 @@ final class Peers implements AutoCloseable {
 
   private record Peer(String address, PeerClient client) {}
 
-  /** Without TLS. */
-  Peers(String self, List<Member> members) {
-    this(self, members, Optional.empty());
-  }
-
   Peers(String self, List<Member> members, Optional<PeerTls> tls) {
     this.self = self;
     security = new PeerSecurity(tls, this::namesAt);

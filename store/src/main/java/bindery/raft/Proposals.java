@@ -3,6 +3,7 @@ package bindery.raft;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.model.Backoff;
+import bindery.model.Timings;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import com.google.protobuf.ByteString;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
@@ -57,7 +59,8 @@ final class Proposals implements AutoCloseable {
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
   private final Set<Proposal> open = ConcurrentHashMap.newKeySet();
   private final Executor commandThread;
-  private final ProposalCounts counts = new ProposalCounts();
+  private final Timings commits = new Timings();
+  private final LongAdder failed = new LongAdder();
   private volatile boolean closed;
 
   // The command thread's alone.
@@ -128,9 +131,14 @@ final class Proposals implements AutoCloseable {
     return log.status();
   }
 
-  /** What became of them. */
-  ProposalCounts counts() {
-    return counts;
+  /** How long those took that were committed, until what came of them was known here. */
+  Timings commits() {
+    return commits;
+  }
+
+  /** How many failed, or nobody knows what came of them. */
+  long failed() {
+    return failed.sum();
   }
 
   private CompletableFuture<Result> start(Proposal proposal, Duration patience) {
@@ -158,7 +166,12 @@ final class Proposals implements AutoCloseable {
   }
 
   private void fail(Proposal proposal, ProposalException failure) {
-    finish(proposal, () -> counts.fail(proposal, failure));
+    finish(
+        proposal,
+        () -> {
+          failed.increment();
+          proposal.result().completeExceptionally(failure);
+        });
   }
 
   // Whoever hears the answer may propose again at once, so its place is free before.
@@ -252,7 +265,7 @@ final class Proposals implements AutoCloseable {
   private void applied(Proposal proposal, ProposeReply reply) {
     try {
       Result result = Result.parseFrom(reply.getResult());
-      counts.committed(proposal);
+      commits.add(proposal.ageNanos());
       finish(proposal, () -> proposal.result().complete(result));
     } catch (InvalidProtocolBufferException e) {
       fail(

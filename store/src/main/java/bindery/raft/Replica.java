@@ -234,8 +234,8 @@ public final class Replica implements AutoCloseable {
   public ReplicaCounts counts() {
     return new ReplicaCounts(
         parts.events.leaderChanges(),
-        parts.proposals.counts().commits(),
-        parts.proposals.counts().failed(),
+        parts.proposals.commits(),
+        parts.proposals.failed(),
         Duration.ofNanos(parts.machine.flushAgeNanos()));
   }
 

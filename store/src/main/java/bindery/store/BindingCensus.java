@@ -2,7 +2,6 @@ package bindery.store;
 
 import bindery.model.Duid;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -38,7 +37,7 @@ public record BindingCensus(
     Map<Duid, Long> byRelay = new HashMap<>();
     long bindings = 0;
     boolean isPartial = false;
-    try (RangeScan rows = all(pinned, Family.BINDING)) {
+    try (RangeScan rows = RangeScan.all(pinned, Family.BINDING)) {
       while (!isPartial && rows.next()) {
         isPartial = !count(byLink, BindingKey.of(rows.copyKey(), 0).link());
         isPartial |= ++bindings >= rowsMax;
@@ -46,17 +45,13 @@ public record BindingCensus(
     }
     long relayed = 0;
     boolean isRelayPartial = false;
-    try (RangeScan rows = all(pinned, Family.RELAY)) {
+    try (RangeScan rows = RangeScan.all(pinned, Family.RELAY)) {
       while (!isRelayPartial && rows.next()) {
         isRelayPartial = !count(byRelay, Keys.parseRelay(rows.copyKey()).relay());
         isRelayPartial |= ++relayed >= rowsMax;
       }
     }
     return new BindingCensus(revision, bindings, isPartial || isRelayPartial, byLink, byRelay);
-  }
-
-  private static RangeScan all(PinnedSnapshot pinned, Family family) {
-    return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(KeyRange.ALL));
   }
 
   /** Counts one more; false if there are too many to be told apart. */

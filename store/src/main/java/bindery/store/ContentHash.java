@@ -1,5 +1,6 @@
 package bindery.store;
 
+import bindery.file.Sha256;
 import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
@@ -8,7 +9,6 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
@@ -30,11 +30,8 @@ final class ContentHash {
 
   /** Of nothing so far. */
   ContentHash() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("a Java runtime without SHA-256", e);
-    }
+
+    digest = Sha256.newDigest();
   }
 
   /** Takes the next binding in. */

@@ -3,7 +3,6 @@ package bindery.store;
 import bindery.model.Bytes;
 import bindery.model.LeaseKey;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ final class IndexVerifier {
   private void verifyLeases(long owned, long armed) {
     long ownedRows = 0;
     long tombstones = 0;
-    try (RangeScan scan = scan(Family.LEASE)) {
+    try (RangeScan scan = RangeScan.all(pinned, Family.LEASE)) {
       while (scan.next()) {
         byte[] key = scan.copyKey();
         int size = scan.readValue(); // may change the array
@@ -78,13 +77,9 @@ final class IndexVerifier {
     }
   }
 
-  private RangeScan scan(Family family) {
-    return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(KeyRange.ALL));
-  }
-
   private long count(Family family) {
     long count = 0;
-    try (RangeScan scan = scan(family)) {
+    try (RangeScan scan = RangeScan.all(pinned, family)) {
       while (scan.next()) {
         count++;
       }
@@ -98,7 +93,7 @@ final class IndexVerifier {
   }
 
   private void name(Family family, Check check) {
-    try (RangeScan scan = scan(family)) {
+    try (RangeScan scan = RangeScan.all(pinned, family)) {
       while (scan.next()) {
         byte[] key = scan.copyKey();
         String fault;

@@ -223,4 +223,9 @@ final class RangeScan implements AutoCloseable {
   public void close() {
     closeRange();
   }
+
+  /** Returns a bulk scan of a whole column family. */
+  static RangeScan all(PinnedSnapshot pinned, Family family) {
+    return new RangeScan(pinned, family, true, READAHEAD_BYTES, List.of(KeyRange.ALL));
+  }
 }

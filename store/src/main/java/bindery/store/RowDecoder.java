@@ -2,7 +2,6 @@ package bindery.store;
 
 import bindery.model.Bytes;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * Reads what {@link RowEncoder} wrote, never beyond its end. Every fault is a {@link
@@ -167,13 +166,6 @@ final class RowDecoder {
   String text(int most) {
     int count = count(most);
     return new String(octets, take(count), count, StandardCharsets.UTF_8);
-  }
-
-  /** All octets that are left. */
-  byte[] rest() {
-    int count = remaining();
-    int from = take(count);
-    return Arrays.copyOfRange(octets, from, from + count);
   }
 
   /**

@@ -18,12 +18,10 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,13 +202,8 @@ final class StoreFolder implements AutoCloseable {
 
   /** Deletes a file or a whole folder; nothing happens if it is not there. */
   static void delete(Path target) {
-    if (!Files.exists(target)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(target)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
+    try {
+      DurableFiles.delete(target);
     } catch (IOException e) {
       throw new StoreException("cannot delete " + target + ": " + e, e);
     }

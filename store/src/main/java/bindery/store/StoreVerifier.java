@@ -93,7 +93,7 @@ public final class StoreVerifier {
   private void readBindings() {
     boolean relaysCarried = false;
     boolean remotesCarried = false;
-    try (RangeScan scan = scan(Family.BINDING)) {
+    try (RangeScan scan = RangeScan.all(pinned, Family.BINDING)) {
       while (scan.next()) {
         bindings++;
         byte[] key = scan.copyKey();
@@ -117,10 +117,6 @@ public final class StoreVerifier {
     if (remotesCarried && rows.get(MetaKey.CARRIED_REMOTE_ID) == null) {
       faults.add("there is a binding with a remote-ID, but meta says that none ever had one");
     }
-  }
-
-  private RangeScan scan(Family family) {
-    return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(KeyRange.ALL));
   }
 
   private void verify(BindingRecord binding, byte[] row) {

@@ -90,7 +90,7 @@ public final class Topology {
    *
    * @throws IllegalArgumentException if it is none
    */
-  static Ipv6Prefix of(Prefix prefix) {
+  public static Ipv6Prefix of(Prefix prefix) {
     return new Ipv6Prefix(of(prefix.getAddress()), prefix.getLength());
   }
 
@@ -99,7 +99,7 @@ public final class Topology {
    *
    * @throws IllegalArgumentException if there are not 16
    */
-  static Ipv6Address of(ByteString address) {
+  public static Ipv6Address of(ByteString address) {
     return Ipv6Address.of(address.toByteArray());
   }
 

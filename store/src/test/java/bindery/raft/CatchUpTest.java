@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -185,7 +186,7 @@ class CatchUpTest {
     try (TestCluster cluster = started(folder)) {
       cluster.stop(AWAY);
       try (DataFolder data = DataFolder.open(cluster.data(AWAY), TestCluster.NAME, AWAY);
-          Peers peers = new Peers(AWAY, cluster.members());
+          Peers peers = new Peers(AWAY, cluster.members(), Optional.empty());
           CatchUp catchUp = catchUp(data, peers, nanos::get)) {
         assertThat(catchUp.isUnderWay()).isFalse();
         var at = catchUp.fetchFrom("n1", 0).get(60, TimeUnit.SECONDS);
@@ -239,7 +240,7 @@ class CatchUpTest {
       }
       cluster.stop("n1");
       try (DataFolder data = DataFolder.open(cluster.data("n1"), TestCluster.NAME, "n1");
-          Peers peers = new Peers("n1", cluster.members());
+          Peers peers = new Peers("n1", cluster.members(), Optional.empty());
           CatchUp catchUp = catchUp(data, peers, System::nanoTime)) {
         RaftLogFiles log = RaftLogFiles.scan(data.log());
         long at = log.last() - 2;

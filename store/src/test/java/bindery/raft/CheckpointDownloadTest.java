@@ -3,11 +3,11 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.file.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
 import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
-import bindery.raft.folder.CheckpointSource;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ class CheckpointDownloadTest {
     return CheckpointFile.newBuilder()
         .setPath(path)
         .setSize(octets.length)
-        .setSha256(ByteString.copyFrom(CheckpointSource.sha256().digest(octets)))
+        .setSha256(ByteString.copyFrom(Sha256.newDigest().digest(octets)))
         .build();
   }
 

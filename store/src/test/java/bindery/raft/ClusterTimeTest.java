@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -121,7 +122,7 @@ class ClusterTimeTest {
     MemberClocks clocks =
         new MemberClocks(Instant::now, System::nanoTime, () -> List.of("n2", "n3"));
     try (TestCluster cluster = new TestCluster(folder, 1).startAll();
-        Peers peers = new Peers("n1", cluster.members())) {
+        Peers peers = new Peers("n1", cluster.members(), Optional.empty())) {
       cluster.leader();
       Engine engine = cluster.get("n1").parts().engine;
       TimedLeadership leadership = new TimedLeadership(engine, clocks);

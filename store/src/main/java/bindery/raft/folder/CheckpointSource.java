@@ -1,6 +1,7 @@
 package bindery.raft.folder;
 
 import bindery.file.DurableFiles;
+import bindery.file.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
 import bindery.peer.v1.Chunk;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +165,7 @@ public final class CheckpointSource {
   }
 
   private static ByteString hash(Path file) throws IOException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     byte[] buffer = new byte[64 << 10];
     try (InputStream in = Files.newInputStream(file)) {
       for (int read; (read = in.read(buffer)) >= 0; ) {
@@ -173,15 +173,6 @@ public final class CheckpointSource {
       }
     }
     return UnsafeByteOperations.unsafeWrap(digest.digest());
-  }
-
-  /** The hash by which copies are compared. */
-  public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("a Java platform without SHA-256", e);
-    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package bindery.raft.folder;
 
+import bindery.file.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +19,7 @@ final class SealedOutput extends OutputStream {
   static final int SEAL_BYTES = 64;
 
   private final OutputStream out;
-  private final MessageDigest digest = CheckpointSource.sha256();
+  private final MessageDigest digest = Sha256.newDigest();
   private byte[] heldBack = new byte[0];
 
   SealedOutput(OutputStream out) {

@@ -1,5 +1,6 @@
 package bindery.raft.folder;
 
+import bindery.file.Sha256;
 import bindery.log.v1.Command;
 import bindery.log.v1.Skipped;
 import bindery.model.Bytes;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -33,13 +33,10 @@ public record SkippedEntries(List<Entry> entries) {
   record Entry(long index, long term, Bytes hash) {
     /** Of that content. */
     static Entry of(long index, long term, ByteString command) {
-      try {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        digest.update(command.asReadOnlyByteBuffer());
-        return new Entry(index, term, Bytes.wrap(digest.digest()));
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("a Java runtime without SHA-256", e);
-      }
+
+      MessageDigest digest = Sha256.newDigest();
+      digest.update(command.asReadOnlyByteBuffer());
+      return new Entry(index, term, Bytes.wrap(digest.digest()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package bindery.raft.folder;
 
 import bindery.file.DurableFiles;
+import bindery.file.Sha256;
 import bindery.store.AppliedIndex;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -155,7 +156,7 @@ public final class SnapshotFile {
   }
 
   private static void checkSeal(Path file) throws IOException {
-    MessageDigest digest = CheckpointSource.sha256();
+    MessageDigest digest = Sha256.newDigest();
     try (FileChannel channel = FileChannel.open(file)) {
       long sealed = channel.size() - SealedOutput.SEAL_BYTES;
       ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
