@@ -15,8 +15,19 @@
   </licenses>
 
   <modules>
+    <module>proto/api</module>
+    <module>proto/model</module>
     <module>proto</module>
+    <module>store/rocksdb</module>
+    <module>store/raft</module>
     <module>store</module>
+    <module>server/client</module>
+    <module>server/common</module>
+    <module>server/routes</module>
+    <module>server/api-client</module>
+    <module>server/connectors</module>
+    <module>server/node</module>
+    <module>server/cli</module>
     <module>server</module>
     <module>deploy</module>
   </modules>
@@ -25,6 +36,9 @@
     <argLine></argLine> <!-- of test processes: the profile coverage sets it -->
     <!-- Processes of tests of the packaged program at a time; more than one need networks of their own (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
+    <quick>false</quick>
+    <excludedGroups>root</excludedGroups> <!-- the JUnit tag of unit tests that need root -->
+    <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test fixtures others use -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- One fixed instant for every archive, so that two builds of one commit give the same octets. -->
@@ -68,9 +82,27 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
@@ -102,16 +134,59 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <!-- Annotations for the static checks. Nothing needs them at run time. -->
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes><include>LICENSE</include><include>NOTICE</include></includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+          <configuration><redirectTestOutputToFile>true</redirectTestOutputToFile></configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <skip>${quick}</skip>
+            <excludePackageNames>bindery.base</excludePackageNames>
+            <doclint>all,-missing</doclint>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <quiet>true</quiet>
+          </configuration>
+          <executions><execution><id>library</id><goals><goal>jar</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+          <executions><execution><id>library</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin>
@@ -123,11 +198,26 @@
             <argLine>@{argLine} -XX:TieredStopAtLevel=1 -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid</argLine>
             <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>
+            <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- Modules share test fixtures through these jars. Maven resolves them even if tests are skipped. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>${fixtures.phase}</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -215,6 +305,12 @@
       </build>
     </profile>
     <profile>
+      <!-- Also runs the unit tests that need root: mvn -Droot-tests test. -->
+      <id>root-tests</id>
+      <activation><property><name>root-tests</name></property></activation>
+      <properties><excludedGroups/></properties>
+    </profile>
+    <profile>
       <!-- The static checks in a folder of their own, so that they can run beside the tests: mvn -Plint test-compile. -->
       <id>lint</id>
       <build><directory>${project.basedir}/target/lint</directory></build>
@@ -229,6 +325,9 @@
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <japicmp.skip>true</japicmp.skip>
+        <maven.source.skip>true</maven.source.skip>
         <asciidoctor.skip>true</asciidoctor.skip>
         <exec.skip>true</exec.skip> <!-- the package for Debian -->
       </properties>

@@ -9,33 +9,28 @@
   <artifactId>deploy</artifactId>
   <name>Bindery deploy</name>
   <description>The package, its launcher and sample, and the tests of the packaged program.</description>
+  <properties><skipTests>false</skipTests></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <!-- Guava and gRPC bring these two into the package, so the bill of materials must list them. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
     <!-- Makes the manual's pages; not in the package. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource>
         <!-- Else every call is logged, octet by octet. -->
-        <directory>../server/src/test/resources</directory>
+        <directory>../proto/model/src/test/resources</directory>
         <includes><include>logback-test.xml</include></includes>
       </testResource>
     </testResources>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
-      </plugin>
       <plugin>
         <!-- Who wrote what is in the package, and under which licence: for people, and as a bill of materials
              (CycloneDX), by this plugin since that of CycloneDX does nothing while Maven is offline. -->
@@ -119,17 +114,6 @@
             </configuration>
           </execution>
           <execution>
-            <id>routes</id>
-            <phase>prepare-package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <finalName>bindery-routes-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <descriptors><descriptor>src/assembly/routes.xml</descriptor></descriptors>
-            </configuration>
-          </execution>
-          <execution>
             <id>package</id>
             <phase>package</phase>
             <goals><goal>single</goal></goals>
@@ -156,9 +140,44 @@
             <goals><goal>java</goal></goals>
             <configuration>
               <skip>false</skip> <!-- in a quick build too: short commands start by what it writes -->
-              <mainClass>bindery.pages.CommandPages</mainClass>
+              <mainClass>bindery.pages.CommandDocsGenerator</mainClass>
               <classpathScope>compile</classpathScope> <!-- with what is provided -->
               <arguments><argument>${project.build.directory}/pages</argument><argument>${project.basedir}/..</argument></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Installs the modules into a scratch repository, and builds two projects against it as a user would. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-invoker-plugin</artifactId>
+        <version>3.9.1</version>
+        <executions>
+          <execution>
+            <phase>pre-integration-test</phase>
+            <goals><goal>install</goal><goal>run</goal></goals>
+            <configuration>
+              <skipInstallation>${skipTests}</skipInstallation>
+              <skipInvocation>${skipTests}</skipInvocation>
+              <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
+              <projectsDirectory>examples</projectsDirectory>
+              <cloneProjectsTo>${project.build.directory}/examples</cloneProjectsTo>
+              <settingsFile>src/it/settings.xml</settingsFile>
+              <mergeUserSettings>true</mergeUserSettings>
+              <goals><goal>compile</goal></goals>
+            </configuration>
+          </execution>
+          <execution>
+            <id>released-coordinates</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skipInvocation>${skipTests}</skipInvocation>
+              <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
+              <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
+              <settingsFile>src/it/settings.xml</settingsFile>
+              <mergeUserSettings>true</mergeUserSettings>
+              <goals><goal>compile</goal></goals>
             </configuration>
           </execution>
         </executions>
@@ -179,7 +198,7 @@
             <bindery.package>${project.build.directory}/bindery-${project.version}.tar.gz</bindery.package>
             <bindery.debs>${project.build.directory}</bindery.debs>
             <bindery.sample>${project.basedir}/sample</bindery.sample>
-            <bindery.store.sources>${project.basedir}/../store/src/main/java</bindery.store.sources>
+            <bindery.store.sources>${project.basedir}/../store/rocksdb/src/main/java</bindery.store.sources>
           </systemPropertyVariables>
           <environmentVariables>
             <!-- Nodes that live for a minute take a third less of the processor without Java's second compiler.
@@ -192,6 +211,30 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- In the last module, so that the notice is near the end of the output. -->
+      <id>without-root</id>
+      <activation><property><name>!root-tests</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>root-tests-notice</id>
+                <phase>test</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target><echo level="warning">The unit tests that need root were left out. deploy/verify runs them.</echo></target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- The package for Debian, where Debian's own tool is there to make it. -->
       <id>debian</id>
@@ -222,7 +265,7 @@
                   <executable>${project.basedir}/debian/routes/build</executable>
                   <arguments>
                     <argument>${project.build.directory}/bindery-${project.version}.tar.gz</argument>
-                    <argument>${project.build.directory}/bindery-routes-${project.version}.jar</argument>
+                    <argument>${project.basedir}/../server/routes/target/runtime.tar</argument>
                     <argument>${project.build.directory}</argument>
                   </arguments>
                 </configuration>

@@ -100,41 +100,34 @@ need_dhcpd() {
   fi
 }
 
-# need_kea_of VERSION SUITE: Kea of that version is there afterwards, in a folder to chroot to: this machine's own, or that of
-# a suite of Debian's, unpacked with its libraries (24 MB at most and 11 MB of the suite's index, kept for the next run).
+# need_kea_of SUITE: provides the Kea of that Debian suite in a directory to chroot to, and prints its version. This is the
+# machine's own Kea if the machine runs that suite. Otherwise Kea is unpacked with its libraries (24 MB at most, and 11 MB for
+# the suite's index) and kept for the next run.
 need_kea_of() {
   local root=${KEA_ROOTS:-/var/cache/bindery/kea}/$1
-  chroot "$root" /usr/sbin/kea-dhcp6 -V >/dev/null 2>&1 && return
-  mkdir -p "$(dirname "$root")"
-  rm -rf "$root"
-  if kea-dhcp6 -V 2>/dev/null | head -1 | grep -q "^${1//./\\.}\."; then
-    ln -s / "$root"
-    return
+  if ! chroot "$root" /usr/sbin/kea-dhcp6 -v >/dev/null 2>&1; then
+    mkdir -p "$(dirname "$root")"
+    rm -rf "$root" "$root.new"
+    if grep -qx "VERSION_CODENAME=$1" /etc/os-release && [ -x /usr/sbin/kea-dhcp6 ]; then
+      ln -s / "$root"
+    elif { unpack_of "$1" "$root.new" kea-dhcp6-server && chroot "$root.new" /usr/sbin/kea-dhcp6 -v; } >"$root.log" 2>&1; then
+      mv "$root.new" "$root"
+    else
+      tail -5 "$root.log" >&2
+      rm -rf "$root.new"
+      echo "Error: cannot unpack the Kea of Debian $1 (the lines above say why; expected: a Debian mirror that has $1, root, and" \
+        "the package debian-archive-keyring; or a directory $root with /usr/sbin/kea-dhcp6 and its libraries)" >&2
+      exit 1
+    fi
   fi
-  echo "unpacking Kea $1 of Debian's $2 ..." >&2
-  local own=$root.new
-  rm -rf "$own"
-  if ! { unpack_of "$2" "$own" kea-dhcp6-server && chroot "$own" /usr/sbin/kea-dhcp6 -V; } >"$root.log" 2>&1; then
-    tail -5 "$root.log" >&2
-    rm -rf "$own"
-    echo "Error: no Kea $1 (the lines above say why; expected: a mirror of Debian that has $2, root, and the package" \
-      "debian-archive-keyring; or a folder $root with /usr/sbin/kea-dhcp6 $1 and all that it needs)" >&2
-    exit 1
-  fi
-  if ! grep -q "^${1//./\\.}\." "$root.log"; then
-    rm -rf "$own"
-    echo "Error: Debian's $2 has Kea $(grep -m 1 -E '^[0-9]+\.[0-9]+\.[0-9]+' "$root.log") (expected $1: name another suite" \
-      "in deploy/prepare.sh, or provide a folder $root with it)" >&2
-    exit 1
-  fi
-  mv "$own" "$root"
+  echo "testing with Kea $(chroot "$root" /usr/sbin/kea-dhcp6 -v) from Debian $1" >&2
 }
 
-# need_keas: every version of Kea that people run.
+# need_keas: provides the Kea of each supported Debian suite.
 need_keas() {
-  need_kea_of 2.2 bookworm
-  need_kea_of 2.6 trixie
-  need_kea_of 3.0 sid
+  need_kea_of bookworm
+  need_kea_of trixie
+  need_kea_of sid
 }
 
 # unpack_of SUITE FOLDER PACKAGE...: unpacks packages of one of Debian's suites with all that they depend on, and runs none

@@ -8,41 +8,18 @@
   </parent>
   <artifactId>proto</artifactId>
   <name>Bindery proto</name>
-  <description>The public API (bindery.v1) and the grammar of the Raft log (bindery.log.v1). Generated code only.</description>
+  <description>Depends on the modules below proto. Has no classes of its own.</description>
   <dependencies>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <!-- Generated code is not held to the warnings of hand-written code. -->
+        <!-- The manifest names the jars that hold the classes, so a class path that lists only this jar works. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
-              <groupId>io.grpc</groupId>
-              <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.generator.version}</version>
-              <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
-        </configuration>
-        <executions>
-          <execution><goals><goal>generate</goal></goals></execution>
-        </executions>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive><manifest><addClasspath>true</addClasspath></manifest></archive></configuration>
       </plugin>
     </plugins>
   </build>

@@ -8,22 +8,20 @@
   </parent>
   <artifactId>store</artifactId>
   <name>Bindery store</name>
-  <description>The vocabulary, the rows and indexes in RocksDB, and their replication by Raft.</description>
+  <description>Depends on the modules below store and proto. Has no classes of its own.</description>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>proto</artifactId></dependency>
-    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The manifest names the jars that hold the classes, so a class path that lists only this jar works. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive><manifest><addClasspath>true</addClasspath></manifest></archive></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

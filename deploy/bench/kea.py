@@ -1,4 +1,4 @@
-"""Kea 3.0 on this machine, for measurements beside it: servers on loopback, alone or as a pair, and lease files as it writes them. Needs root."""
+"""Runs the Kea of Debian unstable for comparisons: servers on loopback, alone or as a pair, and their lease files. Needs root."""
 import json
 import os
 import shutil
@@ -9,7 +9,7 @@ import time
 import clients
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.join(os.environ.get("KEA_ROOTS", "/var/cache/bindery/kea"), "3.0")
+ROOT = os.path.join(os.environ.get("KEA_ROOTS", "/var/cache/bindery/kea"), "sid")
 START_SECONDS_MAX = 300
 COMMAND_SECONDS_MAX = 60
 PAIR_SECONDS_MAX = 60
@@ -19,8 +19,8 @@ COLUMNS = ("address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_typ
 
 
 def unpack():
-    """Has Kea 3.0 there afterwards, as the tests have it."""
-    subprocess.run(["bash", "-euc", ". deploy/prepare.sh; need_kea_of 3.0 sid"], cwd=os.path.join(HERE, "..", ".."), check=True, timeout=1800)
+    """Unpacks the same Kea that the tests use."""
+    subprocess.run(["bash", "-euc", ". deploy/prepare.sh; need_kea_of sid"], cwd=os.path.join(HERE, "..", ".."), check=True, timeout=1800)
 
 
 def version():

@@ -1,6 +1,6 @@
 """The rows that Bindery keeps of its clients, as keys of an etcd: as many, each as long, and changed in transactions that keep the indexes right.
 
-Bindery's own are described in store/src/main/java/bindery/store/Schema.java. With 20,000 clients of `bindery bench feed` its rows in `binding` had 14 and 290 octets, those in
+Bindery's own are described in store/src/main/java/bindery/store/row/Schema.java. With 20,000 clients of `bindery bench feed` its rows in `binding` had 14 and 290 octets, those in
 `relay` 27 and 209, in `remote` 30 and 0, in `client` 17 and 0, in `lease` 20 and 16 and in `expiry` 23 and 0. A key here has one octet more, since etcd has no column families.
 """
 import struct

@@ -40,7 +40,7 @@
     </fileSet>
     <fileSet>
       <!-- What clients in other languages are generated from. -->
-      <directory>../proto/src/main/protobuf</directory>
+      <directory>../proto/api/src/main/protobuf</directory>
       <outputDirectory>proto</outputDirectory>
       <includes><include>bindery/v1/*.proto</include></includes>
     </fileSet>

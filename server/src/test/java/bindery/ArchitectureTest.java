@@ -6,7 +6,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.Map.entry;
 
 import bindery.feeder.FeedInput;
-import bindery.feeder.Journal;
+import bindery.feeder.LeaseJournal;
+import bindery.store.rocks.StoreOptions;
+import bindery.store.row.BindingChange;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingState;
+import bindery.store.row.EncodedClientData;
+import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -14,71 +20,89 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The arrows between packages: which may use which, and which engine is seen where. */
-@AnalyzeClasses(packages = "bindery", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Enforces the allowed dependencies between packages, and on libraries. */
+@AnalyzeClasses(packages = "bindery", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
-  /** A package for each kind of DHCPv6 server that feeds. */
+  /** Excludes test classes, also those in the fixture jars of other modules. */
+  static final class MainClasses implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+    }
+  }
+
+  /** One package per kind of DHCPv6 server that feeds. */
   private static final List<String> SOURCES = List.of("kea", "dhcpd");
 
-  /**
-   * What of Bindery each package uses, its own and what is generated aside: the arrows of
-   * ARCHITECTURE.md, from the bottom up.
-   */
+  /** The packages that each package may use, besides its own sub-packages and generated code. */
   private static final Map<String, List<String>> USES =
       Map.ofEntries(
-          entry("model", List.of()),
-          entry("file", List.of()),
-          entry("store", List.of("model", "file")),
-          entry("raft", List.of("model", "file", "store")),
-          entry("wire", List.of("model")),
-          entry("query", List.of("model", "store", "wire")),
-          entry("metric", List.of("model")),
-          entry("tls", List.of("model")),
-          entry("http", List.of("model")),
-          // What serves.
-          entry("grpc", List.of("model", "raft", "metric", "tls")),
-          entry("feed", List.of("model", "store", "raft", "metric", "grpc")),
-          entry("leasequery", List.of("model", "store", "wire", "query", "metric", "tls")),
-          entry("admin", List.of("model", "store", "raft", "metric", "http", "grpc", "leasequery")),
-          entry("watch", List.of("model", "store", "grpc")),
-          // What calls, over the network alone.
-          entry("client", List.of("model", "wire")),
-          entry("routes", List.of("model", "wire", "client", "http", "metric")),
-          entry("api", List.of("model", "tls")),
-          entry("feeder", List.of("model", "file", "api")),
-          entry("kea", List.of("model", "file", "metric", "tls", "http", "api", "feeder")),
-          entry("dhcpd", List.of("model", "file", "api", "feeder")),
-          // What is typed.
-          entry("argument", List.of("model", "tls", "client")),
-          entry(
+          // proto/model
+          uses("model", ""),
+          uses("base", "model"),
+          uses("wire", "model"),
+          // store
+          uses("store", "model base"),
+          uses("raft", "model base store"),
+          // server/client and server/common
+          uses("client", "model wire"),
+          uses("metric", "model"),
+          uses("tls", "model"),
+          uses("http", "model"),
+          uses("logging", "model"),
+          uses("command", "model base"),
+          uses("argument", "model base wire client tls command"),
+          // server/routes
+          uses("routes", "model wire client http metric logging command argument"),
+          // server/api-client and server/connectors
+          uses("apiclient", "model tls"),
+          uses("feeder", "model base apiclient"),
+          uses("kea", "model base metric tls http apiclient feeder"),
+          uses("dhcpd", "model base apiclient feeder"),
+          // server/node
+          uses("query", "model store wire"),
+          uses("leasequery", "model store wire query metric tls"),
+          uses("grpc", "model raft metric tls"),
+          uses("feed", "model store raft metric grpc"),
+          uses("watch", "model store grpc"),
+          uses("admin", "model store raft metric http grpc leasequery"),
+          uses(
+              "node",
+              "model base store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),
+          // server/cli
+          uses("bench", "model store wire feed client apiclient feeder argument"),
+          uses(
               "cli",
-              List.of(
-                  "model",
-                  "file",
-                  "wire",
-                  "tls",
-                  "client",
-                  "routes",
-                  "api",
-                  "feeder",
-                  "kea",
-                  "dhcpd",
-                  "argument")),
-          entry(
-              "bench",
-              List.of("model", "store", "wire", "feed", "client", "api", "feeder", "argument")));
+              "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd node bench"));
 
-  /** What puts the others together, and is used by none. */
-  private static final String TOP = "node";
+  /** The sub-packages of each large package. Each may use only those before it. */
+  private static final List<String> LAYERS =
+      List.of(
+          "store.model store.row store.rocks store.scan store.history store.apply store store.tool",
+          "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
+          "routes routes.command",
+          "kea kea.ha",
+          "node.config node",
+          "cli.api cli.print cli.query cli.feed cli.admin cli.cert cli.node cli");
+
+  private static Map.Entry<String, List<String>> uses(String name, String used) {
+    return entry(name, words(used));
+  }
+
+  private static List<String> words(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(" "));
+  }
 
   private static final String[] GENERATED = {"bindery.v1..", "bindery.log..", "bindery.peer.."};
 
@@ -91,7 +115,7 @@ final class ArchitectureTest {
   }
 
   @ArchTest
-  static void packages_useWhatTheyMay_andNothingElseOfBindery(JavaClasses program) {
+  static void packages_dependOnlyOnAllowedPackages(JavaClasses program) {
     USES.forEach(
         (name, used) -> {
           List<String> allowed = new ArrayList<>(used);
@@ -110,31 +134,29 @@ final class ArchitectureTest {
   }
 
   @ArchTest
-  static void packages_areAllNamedInTheTable(JavaClasses program) {
+  static void packages_areAllListedInTheTable(JavaClasses program) {
     classes()
         .that(DescribedPredicate.not(inOneOf(GENERATED)))
         .should()
-        .resideInAnyPackage(
-            Stream.concat(Stream.of(packages(USES.keySet())), Stream.of("bindery." + TOP + ".."))
-                .toArray(String[]::new))
+        .resideInAnyPackage(packages(USES.keySet()))
         .because("each package has its line in USES")
         .check(program);
   }
 
   @ArchTest
-  static final ArchRule WHAT_READS_FOR_A_FEEDER_IS_A_SOURCE_OR_A_COMMAND =
+  static final ArchRule FEED_INPUTS_ARE_IN_SOURCE_OR_CLI_PACKAGES =
       classes()
           .that()
           .implement(FeedInput.class)
           .or()
-          .implement(Journal.class)
+          .implement(LeaseJournal.class)
           .should()
           .resideInAnyPackage(
               Stream.concat(Stream.of(packages(SOURCES)), Stream.of("bindery.cli.."))
                   .toArray(String[]::new));
 
   @ArchTest
-  static final ArchRule MODEL_KNOWS_THE_JDK_ALONE =
+  static final ArchRule MODEL_USES_ONLY_THE_JDK =
       classes()
           .that()
           .resideInAPackage("bindery.model..")
@@ -143,22 +165,59 @@ final class ArchitectureTest {
           .resideInAnyPackage("bindery.model..", "java..", "org.jspecify..");
 
   @ArchTest
-  static final ArchRule THE_DATA_FOLDER_KNOWS_NO_RUNNING_REPLICA =
+  static void subPackages_useOnlyLowerLayers(JavaClasses program) {
+    for (String layers : LAYERS) {
+      String[] names = words(layers).stream().map("bindery."::concat).toArray(String[]::new);
+      for (int i = 0; i < names.length - 1; i++) {
+        noClasses()
+            .that()
+            .resideInAPackage(names[i])
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(Arrays.copyOfRange(names, i + 1, names.length))
+            .check(program);
+      }
+    }
+  }
+
+  /** These classes are public only because the store's own sub-packages share them. */
+  @ArchTest
+  static final ArchRule STORE_INTERNALS_STAY_IN_THE_STORE =
       noClasses()
           .that()
-          .resideInAPackage("bindery.raft.folder..")
+          .resideOutsideOfPackage("bindery.store..")
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage("bindery.raft");
+          .dependOnClassesThat(
+              inOneOf("bindery.store.apply", "bindery.store.rocks", "bindery.store.row")
+                  .and(
+                      DescribedPredicate.not(
+                          JavaClass.Predicates.belongToAnyOf(
+                              StoreOptions.class,
+                              BindingKey.class,
+                              BindingChange.class,
+                              BindingState.class,
+                              StoredLease.class,
+                              EncodedClientData.class))));
 
   @ArchTest
-  static final ArchRule FILES_KNOW_THE_JDK_ALONE =
+  static final ArchRule ONLY_NODE_COMMANDS_OPEN_A_STORE =
+      noClasses()
+          .that()
+          .resideInAPackage("bindery.cli..")
+          .and()
+          .resideOutsideOfPackages("bindery.cli", "bindery.cli.node")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("bindery.store..", "bindery.raft..", "bindery.node..");
+
+  @ArchTest
+  static final ArchRule FILE_USES_ONLY_THE_JDK =
       classes()
           .that()
-          .resideInAPackage("bindery.file..")
+          .resideInAPackage("bindery.base..")
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("bindery.file..", "java..", "org.jspecify..");
+          .resideInAnyPackage("bindery.base..", "bindery.model..", "java..", "org.jspecify..");
 
   @ArchTest
   static final ArchRule WIRE_DOES_NO_IO =
@@ -177,7 +236,7 @@ final class ArchitectureTest {
               "com.google.errorprone.annotations..");
 
   @ArchTest
-  static final ArchRule THE_REQUESTOR_KNOWS_WIRE_AND_MODEL_ALONE =
+  static final ArchRule CLIENT_USES_ONLY_WIRE_AND_MODEL =
       classes()
           .that()
           .resideInAPackage("bindery.client..")
@@ -191,12 +250,12 @@ final class ArchitectureTest {
               "org.jspecify..",
               "com.google.errorprone.annotations..");
 
-  /** They are in a package of their own for relays, which has no more than this needs. */
+  /** The routes program ships in its own package for relays, with only these dependencies. */
   @ArchTest
-  static final ArchRule ROUTES_KNOW_THE_REQUESTOR_AND_SMALL_LIBRARIES_ALONE =
+  static final ArchRule ROUTES_USES_ONLY_THE_CLIENT_AND_SMALL_LIBRARIES =
       classes()
           .that()
-          .resideInAPackage("bindery.routes..")
+          .resideInAPackage("bindery.routes")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
@@ -204,29 +263,33 @@ final class ArchitectureTest {
               "bindery.client..",
               "bindery.wire..",
               "bindery.model..",
-              "bindery.file..",
+              "bindery.base..",
               "bindery.http..",
               "bindery.metric..",
               "bindery.tls..",
               "java..",
               "org.jspecify..",
               "org.slf4j..",
-              "com.google.errorprone.annotations..", // which nothing needs to run
+              "com.google.errorprone.annotations..", // not needed at run time
               "com.fasterxml.jackson.core..",
               "io.prometheus.metrics.model..");
 
   @ArchTest
-  static final ArchRule COMMAND_LINES_ARE_READ_BY_COMMANDS_ALONE =
+  static final ArchRule ONLY_COMMANDS_USE_PICOCLI =
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "bindery.cli..", "bindery.argument..", "bindery.bench..", "bindery.node..")
+              "bindery.cli..",
+              "bindery.argument..",
+              "bindery.bench..",
+              "bindery.command..",
+              "bindery.routes.command..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("picocli..");
 
   @ArchTest
-  static final ArchRule GRPC_IS_SEEN_BY_THE_ENDS_OF_THE_API_ALONE =
+  static final ArchRule ONLY_API_CLIENTS_AND_SERVERS_USE_GRPC =
       noClasses()
           .that()
           .resideOutsideOfPackages(
@@ -234,7 +297,7 @@ final class ArchitectureTest {
               "bindery.feed..",
               "bindery.admin..",
               "bindery.watch..",
-              "bindery.api..",
+              "bindery.apiclient..",
               "bindery.feeder..",
               "bindery.v1..",
               "bindery.peer..",
@@ -244,7 +307,7 @@ final class ArchitectureTest {
           .resideInAPackage("io.grpc..");
 
   @ArchTest
-  static final ArchRule ROCKSDB_IS_SEEN_BY_THE_STORE_ALONE =
+  static final ArchRule ONLY_THE_STORE_USES_ROCKSDB =
       noClasses()
           .that()
           .resideOutsideOfPackage("bindery.store..")
@@ -253,7 +316,7 @@ final class ArchitectureTest {
           .resideInAPackage("org.rocksdb..");
 
   @ArchTest
-  static final ArchRule RATIS_IS_SEEN_BY_RAFT_ALONE =
+  static final ArchRule ONLY_RAFT_USES_RATIS =
       noClasses()
           .that()
           .resideOutsideOfPackage("bindery.raft..")
@@ -262,14 +325,14 @@ final class ArchitectureTest {
           .resideInAPackage("org.apache.ratis..");
 
   @ArchTest
-  static final ArchRule NETTY_IS_SEEN_BY_THE_WIRES_ENDS_ALONE =
+  static final ArchRule ONLY_NETWORK_PACKAGES_USE_NETTY =
       noClasses()
           .that()
           .resideOutsideOfPackages(
               "bindery.leasequery..",
               "bindery.grpc..",
               "bindery.admin..",
-              "bindery.api..",
+              "bindery.apiclient..",
               "bindery.http..",
               "bindery.kea.ha..")
           .should()
@@ -277,7 +340,7 @@ final class ArchitectureTest {
           .resideInAPackage("io.netty..");
 
   @ArchTest
-  static final ArchRule THE_STORE_READS_NO_CLOCK_AND_NO_CHANCE =
+  static final ArchRule THE_STORE_USES_NO_CLOCK_OR_RANDOMNESS =
       noClasses()
           .that()
           .resideInAPackage("bindery.store..")
@@ -291,15 +354,15 @@ final class ArchitectureTest {
               java.time.Clock.class, java.util.Random.class, java.security.SecureRandom.class);
 
   @ArchTest
-  static final ArchRule INSTANTS_OF_A_LEASE_ARE_GIVEN_BY_NAME =
+  static final ArchRule ONLY_LEASE_RECORD_CALLS_ITS_CONSTRUCTOR =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName("bindery.store.LeaseRecord")
+          .doNotHaveFullyQualifiedName("bindery.store.row.LeaseRecord")
           .should()
           .callConstructorWhere(
               JavaCall.Predicates.target(
                   HasOwner.Predicates.With.owner(
-                      HasName.Predicates.name("bindery.store.LeaseRecord"))));
+                      HasName.Predicates.name("bindery.store.row.LeaseRecord"))));
 
   @ArchTest
   static final ArchRule NO_CYCLES = slices().matching("bindery.(*)..").should().beFreeOfCycles();

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The pages of what is held by which standard, of what is guaranteed, and of what the engines would
- * break: complete, and nothing in them that is not there.
+ * Checks that the conformance, guarantee and trap pages list every requirement once and cite only
+ * tests that exist.
  */
 final class ConformanceTableTest {
   private static final Pattern ROW =
       Pattern.compile("\\| ([A-Z]-\\d\\d) \\| (.+) \\| (.+) \\| (.+) \\|");
   private static final Pattern GUARANTEE = Pattern.compile("\\| (P-\\d\\d) \\| ([^|]+) \\|");
-  private static final Pattern SHOWN_BY = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
+  private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
 
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))\\b");
 
@@ -34,9 +34,9 @@ final class ConformanceTableTest {
 
   @BeforeAll
   static void read() throws IOException {
-    Path top = Path.of("..");
+    Path root = Checkout.file();
     for (String page : List.of("conformance.md", "traps.md")) {
-      for (String line : Files.readAllLines(top.resolve("docs").resolve(page))) {
+      for (String line : Files.readAllLines(root.resolve("docs").resolve(page))) {
         Matcher row = ROW.matcher(line);
         if (row.matches()) {
           assertThat(ROWS.put(row.group(1), row.group(4))).as("%s twice", row.group(1)).isNull();
@@ -49,13 +49,9 @@ final class ConformanceTableTest {
         }
       }
     }
-    for (String module : List.of("store", "server", "deploy")) {
-      try (Stream<Path> files = Files.walk(top.resolve(module).resolve("src/test/java"))) {
-        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-          String name = file.getFileName().toString();
-          TESTS.put(name.substring(0, name.length() - 5), Files.readString(file));
-        }
-      }
+    for (Path file : Checkout.javaSources("test")) {
+      String name = file.getFileName().toString();
+      TESTS.put(name.substring(0, name.length() - 5), Files.readString(file));
     }
   }
 
@@ -64,7 +60,7 @@ final class ConformanceTableTest {
   }
 
   @Test
-  void everyRequirement_standsOnce() {
+  void everyRequirement_isListedOnce() {
     List<String> all =
         Stream.of(
                 ids("S", 1, 17),
@@ -85,36 +81,36 @@ final class ConformanceTableTest {
   }
 
   @Test
-  void everyGuarantee_standsOnceOnItsPage() throws IOException {
-    List<String> told =
-        Files.readAllLines(Path.of("..", "docs", "guarantees.md")).stream()
+  void everyGuarantee_isListedOnceOnItsPage() throws IOException {
+    List<String> listed =
+        Files.readAllLines(Checkout.file("docs", "guarantees.md")).stream()
             .filter(line -> line.startsWith("| P-"))
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(told).containsExactlyElementsOf(ids("P", 1, 23).toList());
+    assertThat(listed).containsExactlyElementsOf(ids("P", 1, 23).toList());
   }
 
   @Test
-  void everyTestNamed_isThere() {
+  void everyTestCitedInATable_exists() {
     ROWS.forEach(
-        (id, shownBy) -> {
-          Matcher test = SHOWN_BY.matcher(shownBy);
-          int named = 0;
+        (id, references) -> {
+          Matcher test = TEST_REFERENCE.matcher(references);
+          int count = 0;
           while (test.find()) {
-            named++;
+            count++;
             assertThat(TESTS).as(id).containsKey(test.group(1));
             if (test.group(2) != null) {
               assertThat(TESTS.get(test.group(1))).as(id).contains("void " + test.group(2) + "(");
             }
           }
-          assertThat(named > 0 || shownBy.equals("-")).as("%s: %s", id, shownBy).isTrue();
+          assertThat(count > 0 || references.equals("-")).as("%s: %s", id, references).isTrue();
         });
   }
 
   @Test
-  void everyTestNamedOnAnyPage_isThere() throws IOException {
-    try (Stream<Path> pages = Files.list(Path.of("..", "docs"))) {
+  void everyTestCitedOnAnyPage_exists() throws IOException {
+    try (Stream<Path> pages = Files.list(Checkout.file("docs"))) {
       for (Path page : pages.toList()) {
         TEST.matcher(Files.readString(page))
             .results()

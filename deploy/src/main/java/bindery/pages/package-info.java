@@ -1,7 +1,6 @@
 /**
- * What the build makes for the package of the commands' own descriptions and of the pages in the
- * sources: the completion of shells, the manual, and the pages as they read there. Runs when the
- * package is made, and is not in it.
+ * Generates the shell completion, the manual pages and the packaged documentation. Runs during the
+ * build and is not part of the package.
  */
 @NullMarked
 package bindery.pages;

@@ -12,20 +12,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Prometheus's own opinion of the alert rules, and what they say of series made up for them. */
+/** Checks the packaged alert rules with promtool, and runs them against synthetic time series. */
 final class AlertRulesIT {
   private static String promtool(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("promtool"));
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 
   @Test
-  void rules_ofThePackage_areSoundToPromtool(@TempDir Path folder) throws Exception {
-    PackagedProgram program = PackagedProgram.unpack(folder);
+  void packagedRules_passPromtoolCheck(@TempDir Path directory) throws Exception {
+    PackagedProgram program = PackagedProgram.unpack(directory);
 
     String rules = program.home().resolve("etc/prometheus/alerts.yaml").toString();
     assertThat(promtool("check", "rules", rules)).containsPattern("SUCCESS: \\d+ rules found");
@@ -33,7 +33,7 @@ final class AlertRulesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"alerts.test.yaml", "alerts-days.test.yaml"})
-  void rules_onSeriesOfFaults_fireAsTheyShould(String file) throws Exception {
+  void rules_onFailureSeries_fireExpectedAlerts(String file) throws Exception {
     String series = Path.of("src", "test", "resources", file).toString();
     assertThat(promtool("test", "rules", series)).contains("SUCCESS");
   }

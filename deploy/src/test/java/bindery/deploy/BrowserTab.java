@@ -23,33 +23,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page in a real browser without a window, which takes keys as from a keyboard: by the protocol
- * of its developer tools. One thread's own.
+ * Controls a page in headless Chromium through the DevTools protocol, including keyboard input. Not
+ * thread-safe.
  */
 final class BrowserTab implements AutoCloseable {
   static final int SHIFT = 8;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Process browser;
-  private final WebSocket tools;
+  private final WebSocket devTools;
   private final BlockingQueue<JsonNode> replies;
-  private int calls;
+  private int lastCallId;
 
-  private BrowserTab(Process browser, WebSocket tools, BlockingQueue<JsonNode> replies) {
+  private BrowserTab(Process browser, WebSocket devTools, BlockingQueue<JsonNode> replies) {
     this.browser = browser;
-    this.tools = tools;
+    this.devTools = devTools;
     this.replies = replies;
   }
 
   /**
-   * Opens a page.
+   * Starts a browser and opens the URL.
    *
-   * @param folder a new one, for the browser's profile
+   * @param directory a new directory for the browser profile
    */
-  static BrowserTab open(Path folder, String url) throws Exception {
-    Files.createDirectories(folder);
+  static BrowserTab open(Path directory, String url) throws Exception {
+    Files.createDirectories(directory);
     Process browser =
         new ProcessBuilder(
                 "chromium",
@@ -58,29 +58,29 @@ final class BrowserTab implements AutoCloseable {
                 "--disable-gpu",
                 "--disable-background-networking",
                 "--window-size=1100,700",
-                "--user-data-dir=" + folder,
+                "--user-data-dir=" + directory,
                 "--remote-debugging-port=0",
                 "about:blank")
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("chromium.out").toFile())
+            .redirectOutput(directory.resolve("chromium.out").toFile())
             .start();
     try {
-      Path ports = folder.resolve("DevToolsActivePort");
-      await().atMost(PATIENCE).until(() -> Files.exists(ports) && Files.size(ports) > 0);
-      String port = Files.readAllLines(ports).get(0);
+      Path portFile = directory.resolve("DevToolsActivePort");
+      await().atMost(TIMEOUT).until(() -> Files.exists(portFile) && Files.size(portFile) > 0);
+      String port = Files.readAllLines(portFile).get(0);
       HttpClient http = HttpClient.newHttpClient();
       BlockingQueue<JsonNode> replies = new LinkedBlockingQueue<>();
-      WebSocket tools =
+      WebSocket devTools =
           http.newWebSocketBuilder()
               .buildAsync(
                   URI.create(
                       await()
-                          .atMost(PATIENCE)
+                          .atMost(TIMEOUT)
                           .ignoreExceptions()
-                          .until(() -> page(http, port), found -> found != null)),
-                  new Replies(replies))
-              .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      BrowserTab tab = new BrowserTab(browser, tools, replies);
+                          .until(() -> findDebuggerUrl(http, port), found -> found != null)),
+                  new ReplyListener(replies))
+              .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      BrowserTab tab = new BrowserTab(browser, devTools, replies);
       tab.call("Page.navigate", parameters().put("url", url));
       return tab;
     } catch (Exception | AssertionError e) {
@@ -89,12 +89,12 @@ final class BrowserTab implements AutoCloseable {
     }
   }
 
-  private static @Nullable String page(HttpClient http, String port) throws Exception {
-    HttpResponse<String> listed =
+  private static @Nullable String findDebuggerUrl(HttpClient http, String port) throws Exception {
+    HttpResponse<String> response =
         http.send(
             HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/json/list")).build(),
             HttpResponse.BodyHandlers.ofString());
-    for (JsonNode target : JSON.readTree(listed.body())) {
+    for (JsonNode target : JSON.readTree(response.body())) {
       if (target.get("type").asText().equals("page")) {
         return target.get("webSocketDebuggerUrl").asText();
       }
@@ -102,23 +102,23 @@ final class BrowserTab implements AutoCloseable {
     return null;
   }
 
-  private record Replies(BlockingQueue<JsonNode> queue, StringBuilder part)
+  private record ReplyListener(BlockingQueue<JsonNode> queue, StringBuilder buffer)
       implements WebSocket.Listener {
-    Replies(BlockingQueue<JsonNode> queue) {
+    ReplyListener(BlockingQueue<JsonNode> queue) {
       this(queue, new StringBuilder());
     }
 
     @Override
     public @Nullable CompletionStage<?> onText(
         WebSocket socket, CharSequence text, boolean isLast) {
-      part.append(text);
+      buffer.append(text);
       if (isLast) {
         try {
-          queue.add(JSON.readTree(part.toString()));
+          queue.add(JSON.readTree(buffer.toString()));
         } catch (IOException e) {
           throw new IllegalStateException(e);
         }
-        part.setLength(0);
+        buffer.setLength(0);
       }
       socket.request(1);
       return null;
@@ -130,24 +130,24 @@ final class BrowserTab implements AutoCloseable {
   }
 
   private JsonNode call(String method, ObjectNode parameters) throws Exception {
-    int id = ++calls;
+    int id = ++lastCallId;
     ObjectNode message = parameters().put("id", id).put("method", method);
     message.set("params", parameters);
-    tools.sendText(message.toString(), true).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    devTools.sendText(message.toString(), true).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     JsonNode reply;
     do {
-      reply = replies.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      reply = replies.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (reply == null) {
         throw new AssertionError("the browser does not answer " + method);
       }
-    } while (reply.path("id").asInt() != id); // events come between
+    } while (reply.path("id").asInt() != id); // skip events
     if (reply.has("error")) {
       throw new AssertionError(method + ": " + reply.get("error"));
     }
     return reply.get("result");
   }
 
-  /** What an expression of JavaScript comes to, as text. */
+  /** Evaluates a JavaScript expression and returns the result as text. */
   String evaluate(String expression) throws Exception {
     JsonNode result =
         call(
@@ -159,18 +159,16 @@ final class BrowserTab implements AutoCloseable {
     return result.get("result").path("value").asText();
   }
 
-  /** Waits until it is true. */
+  /** Waits until a JavaScript expression is true. */
   void awaitTrue(String expression) {
-    await().atMost(PATIENCE).until(() -> evaluate(expression).equals("true"));
+    await().atMost(TIMEOUT).until(() -> evaluate(expression).equals("true"));
   }
 
-  /** Presses Tab and lets go of it. */
-  void tab(int modifiers) throws Exception {
+  void pressTab(int modifiers) throws Exception {
     press("Tab", 9, "", modifiers);
   }
 
-  /** Presses Enter and lets go of it. */
-  void enter() throws Exception {
+  void pressEnter() throws Exception {
     press("Enter", 13, "\r", 0);
   }
 
@@ -192,7 +190,7 @@ final class BrowserTab implements AutoCloseable {
 
   @Override
   public void close() {
-    tools.abort();
+    devTools.abort();
     browser.destroy();
     try {
       if (!browser.waitFor(20, TimeUnit.SECONDS)) {

@@ -10,31 +10,34 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a command loads at its start. Java passes over an archive that does not fit without a word,
- * and no other test would fail for that. Classes are counted, since times hang on the machine.
+ * Tests that a command loads its classes from the class data sharing archive and loads no server
+ * classes.
+ *
+ * <p>The JVM silently ignores an archive that does not match, so no other test would notice. The
+ * test counts classes because timings depend on the machine.
  */
 final class ClassArchiveIT {
-  private static final int UNREACHABLE = 7;
+  private static final int EXIT_UNREACHABLE = 7;
 
   @Test
-  void status_ofAnInstalledPackage_loadsFromTheArchiveAndNothingOfANode(@TempDir Path folder)
+  void status_installedPackage_usesArchiveAndLoadsNoServerClasses(@TempDir Path directory)
       throws Exception {
-    Path loaded = folder.resolve("loaded");
-    Path said = folder.resolve("said");
+    Path classLoadLog = directory.resolve("loaded");
+    Path output = directory.resolve("said");
     List<String> environment =
         List.of(
-            "BINDERY_JAVA_OPTS=-Xlog:class+load:file=" + loaded,
-            "BINDERY_SERVER=127.0.0.1:" + (DevRun.freeBasePort() + 2));
+            "BINDERY_JAVA_OPTS=-Xlog:class+load:file=" + classLoadLog,
+            "BINDERY_SERVER=127.0.0.1:" + (DevClusterProcess.freeBasePort() + 2));
 
-    Process status = PackagedProgram.unpack(folder).start(said, environment, "status");
+    Process status = PackagedProgram.unpack(directory).start(output, environment, "status");
     try {
       assertThat(status.waitFor(2, TimeUnit.MINUTES)).isTrue();
     } finally {
       status.destroyForcibly();
     }
 
-    assertThat(status.exitValue()).as(Files.readString(said)).isEqualTo(UNREACHABLE);
-    List<String> classes = Files.readAllLines(loaded);
+    assertThat(status.exitValue()).as(Files.readString(output)).isEqualTo(EXIT_UNREACHABLE);
+    List<String> classes = Files.readAllLines(classLoadLog);
     assertThat(classes)
         .filteredOn(line -> !line.contains("source: shared objects file"))
         .as("not from the archive (deploy/classes/collect writes its list anew)")
@@ -43,7 +46,7 @@ final class ClassArchiveIT {
         .filteredOn(
             line ->
                 line.matches(
-                    ".* (org.apache.ratis|org.rocksdb|bindery.node.Settings|java.sql)\\b.*"))
+                    ".* (org.apache.ratis|org.rocksdb|bindery.node.config.NodeSettings|java.sql)\\b.*"))
         .isEmpty();
   }
 }

@@ -34,15 +34,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the files for containers configure, judged by the packaged program, and the objects of
- * Kubernetes by the types of its API.
+ * Validates the Containerfile, the Compose file and the Kubernetes manifest. The packaged program
+ * checks the node configurations, and the Kubernetes API types check the objects.
  */
 final class ContainerFilesIT {
   private static final String TLS = "/etc/bindery/tls";
-  private static final long SECONDS_MAX = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final Pattern VARIABLE = Pattern.compile("BINDERY_[A-Z_]+");
   private static final Pattern PORT = Pattern.compile(":(\\d+)\"?$");
-  private static final int GRACE_SECONDS = 90; // as the service of Debian's package has it
+  private static final int GRACE_SECONDS = 90; // as in the Debian systemd unit
   private static final Set<String> PORTS = Set.of("547", "5470", "5471", "5472", "5473");
 
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
@@ -52,7 +52,7 @@ final class ContainerFilesIT {
           "PodDisruptionBudget", PodDisruptionBudget.class,
           "StatefulSet", StatefulSet.class);
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static PackagedProgram program;
   private static Path tls;
@@ -62,18 +62,18 @@ final class ContainerFilesIT {
   private static String containerfile;
 
   @BeforeAll
-  static void read() throws Exception {
-    program = PackagedProgram.unpack(folder);
-    tls = folder.resolve("tls");
-    program.ok("cert", "ca", "--cluster", "edge-north", "--dir", tls.toString());
-    String tar = Installation.builtTar().getFileName().toString();
+  static void loadFiles() throws Exception {
+    program = PackagedProgram.unpack(directory);
+    tls = directory.resolve("tls");
+    program.runSuccessfully("cert", "ca", "--cluster", "edge-north", "--dir", tls.toString());
+    String tar = PackageInstaller.builtTar().getFileName().toString();
     version = tar.replaceAll("^bindery-|\\.tar\\.gz$", "");
-    objects = documents("kubernetes/bindery.yaml");
-    compose = documents("container/compose.yaml").get(0);
+    objects = readYamlDocuments("kubernetes/bindery.yaml");
+    compose = readYamlDocuments("container/compose.yaml").get(0);
     containerfile = Files.readString(Path.of("container/Containerfile"));
   }
 
-  private static List<JsonNode> documents(String file) throws IOException {
+  private static List<JsonNode> readYamlDocuments(String file) throws IOException {
     ObjectMapper mapper = new ObjectMapper(new YAMLFactory());
     try (var values =
         mapper.readerFor(JsonNode.class).<JsonNode>readValues(Path.of(file).toFile())) {
@@ -81,7 +81,7 @@ final class ContainerFilesIT {
     }
   }
 
-  private static JsonNode only(String kind) {
+  private static JsonNode objectOfKind(String kind) {
     List<JsonNode> found =
         objects.stream().filter(object -> object.get("kind").asText().equals(kind)).toList();
     assertThat(found).hasSize(1);
@@ -89,36 +89,36 @@ final class ContainerFilesIT {
   }
 
   private static JsonNode container() {
-    return only("StatefulSet").at("/spec/template/spec/containers/0");
+    return objectOfKind("StatefulSet").at("/spec/template/spec/containers/0");
   }
 
-  private static <T> Set<T> each(JsonNode list, Function<JsonNode, T> what) {
+  private static <T> Set<T> mapToSet(JsonNode list, Function<JsonNode, T> mapper) {
     return StreamSupport.stream(list.spliterator(), false)
-        .map(what)
+        .map(mapper)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  // What is wrong with that environment for a node, whose files of TLS are in the test's folder. No
-  // member's name is known here, as at the first start.
-  private static void check(String node, Map<String, String> environment, String... flags)
-      throws Exception {
-    program.ok("cert", "node", node, "--dir", tls.toString());
+  // Runs "node --check" with this environment and the TLS files in the test's directory. The member
+  // host names do not resolve here, as on a first start.
+  private static void assertConfigValid(
+      String node, Map<String, String> environment, String... flags) throws Exception {
+    program.runSuccessfully("cert", "node", node, "--dir", tls.toString());
     List<String> pairs = new ArrayList<>();
     environment.forEach(
         (name, value) -> pairs.add(name + "=" + value.replace(TLS, tls.toString())));
-    List<String> words = new ArrayList<>(List.of("node", "--check"));
-    words.addAll(List.of(flags));
-    Path log = folder.resolve(node + ".log");
-    Process process = program.start(log, pairs, words.toArray(new String[0]));
-    assertThat(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
-    List<String> said = new ArrayList<>(Files.readAllLines(log));
-    assertThat(process.exitValue()).as(said.toString()).isZero();
-    assertThat(said.remove("OK")).isTrue();
-    assertThat(said).allMatch(line -> line.startsWith("Warning: members: "));
+    List<String> arguments = new ArrayList<>(List.of("node", "--check"));
+    arguments.addAll(List.of(flags));
+    Path log = directory.resolve(node + ".log");
+    Process process = program.start(log, pairs, arguments.toArray(new String[0]));
+    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+    List<String> output = new ArrayList<>(Files.readAllLines(log));
+    assertThat(process.exitValue()).as(output.toString()).isZero();
+    assertThat(output.remove("OK")).isTrue();
+    assertThat(output).allMatch(line -> line.startsWith("Warning: members: "));
   }
 
   @Test
-  void compose_environmentOfEachNode_isAConfiguration() throws Exception {
+  void compose_eachNodeEnvironment_isValidConfig() throws Exception {
     assertThat(compose.get("services")).hasSize(3);
     for (String name : List.of("n1", "n2", "n3")) {
       Map<String, String> environment = new HashMap<>();
@@ -126,75 +126,75 @@ final class ContainerFilesIT {
           .get("x-environment")
           .properties()
           .forEach(entry -> environment.put(entry.getKey(), entry.getValue().asText()));
-      JsonNode own = compose.get("services").get(name);
-      environment.put("BINDERY_NODE", own.at("/environment/BINDERY_NODE").asText());
-      assertThat(own.get("hostname").asText()).isEqualTo(name);
-      for (JsonNode volume : own.get("volumes")) {
+      JsonNode service = compose.get("services").get(name);
+      environment.put("BINDERY_NODE", service.at("/environment/BINDERY_NODE").asText());
+      assertThat(service.get("hostname").asText()).isEqualTo(name);
+      for (JsonNode volume : service.get("volumes")) {
         String[] parts = volume.asText().split(":", 3);
         if (parts[0].startsWith("./tls/")) {
           environment.replaceAll(
               (key, value) -> value.equals(parts[1]) ? TLS + parts[0].substring(5) : value);
         }
       }
-      check(name, environment);
-      for (JsonNode port : own.get("ports")) {
+      assertConfigValid(name, environment);
+      for (JsonNode port : service.get("ports")) {
         assertThat(PORTS).contains(port.asText().replaceAll(".*:", ""));
       }
     }
   }
 
   @Test
-  void compose_requestors_holdItsNetwork() {
+  void compose_allowedRequestors_includeComposeNetwork() {
     assertThat(compose.at("/x-environment/BINDERY_LEASEQUERY_REQUESTORS").asText().split(",", -1))
         .contains(compose.at("/networks/default/ipam/config/0/subnet").asText());
   }
 
   @Test
-  void kubernetes_configurationOfEachPod_isOne() throws Exception {
-    JsonNode set = only("StatefulSet").get("spec");
-    Path config = folder.resolve("bindery.yaml");
-    Files.writeString(config, only("ConfigMap").at("/data/bindery.yaml").asText());
-    String name = only("StatefulSet").at("/metadata/name").asText();
+  void kubernetes_eachPodConfig_isValid() throws Exception {
+    JsonNode set = objectOfKind("StatefulSet").get("spec");
+    Path config = directory.resolve("bindery.yaml");
+    Files.writeString(config, objectOfKind("ConfigMap").at("/data/bindery.yaml").asText());
+    String name = objectOfKind("StatefulSet").at("/metadata/name").asText();
     int replicas = set.get("replicas").asInt();
     assertThat(replicas).isEqualTo(3);
     for (int pod = 0; pod < replicas; pod++) {
       String node = name + "-" + pod;
       Map<String, String> environment = new HashMap<>();
       for (JsonNode variable : container().get("env")) {
-        JsonNode value = variable.get("value"); // without one it is the pod's name
+        JsonNode value = variable.get("value"); // no value means the pod name
         environment.put(
             variable.get("name").asText(),
             value == null ? node : value.asText().replace("$(BINDERY_NODE)", node));
       }
-      check(node, environment, "--config", config.toString());
+      assertConfigValid(node, environment, "--config", config.toString());
     }
   }
 
   @Test
-  void kubernetes_everyField_isOneOfItsApi() throws Exception {
+  void kubernetes_everyField_existsInApi() throws Exception {
     ObjectMapper strict =
         new ObjectMapper().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     strict.setAnnotationIntrospector(
         new JacksonAnnotationIntrospector() {
           @Override
           public Boolean hasAnySetter(Annotated any) {
-            return false; // by which the types would take what they do not know
+            return false; // so that unknown fields are rejected
           }
         });
     for (JsonNode object : objects) {
-      HasMetadata read = strict.treeToValue(object, KINDS.get(object.get("kind").asText()));
-      assertThat(read.getApiVersion()).isEqualTo(object.get("apiVersion").asText());
+      HasMetadata parsed = strict.treeToValue(object, KINDS.get(object.get("kind").asText()));
+      assertThat(parsed.getApiVersion()).isEqualTo(object.get("apiVersion").asText());
     }
   }
 
   @Test
-  void kubernetes_variablesOfServices_areNotAmongThoseOfOptions() {
-    assertThat(only("StatefulSet").at("/spec/template/spec/enableServiceLinks"))
+  void kubernetes_serviceLinkVariables_areDisabled() {
+    assertThat(objectOfKind("StatefulSet").at("/spec/template/spec/enableServiceLinks"))
         .isEqualTo(BooleanNode.FALSE);
   }
 
   @Test
-  void kubernetes_portsAndNames_fitEachOther() throws Exception {
+  void kubernetes_portsAndNames_areConsistent() throws Exception {
     Map<String, String> ports = new TreeMap<>();
     for (JsonNode port : container().get("ports")) {
       ports.put(port.get("name").asText(), port.get("containerPort").asText());
@@ -202,13 +202,13 @@ final class ContainerFilesIT {
     assertThat(Set.copyOf(ports.values())).isEqualTo(PORTS);
     JsonNode config =
         new ObjectMapper(new YAMLFactory())
-            .readTree(only("ConfigMap").at("/data/bindery.yaml").asText());
-    for (String front : List.of("raft", "api", "http")) {
-      assertThat(port(config.get(front).get("listen").asText())).isEqualTo(ports.get(front));
+            .readTree(objectOfKind("ConfigMap").at("/data/bindery.yaml").asText());
+    for (String listener : List.of("raft", "api", "http")) {
+      assertThat(port(config.get(listener).get("listen").asText())).isEqualTo(ports.get(listener));
     }
     assertThat(port(config.at("/leasequery/tls-listen").asText()))
         .isEqualTo(ports.get("leasequery-tls"));
-    String service = only("StatefulSet").at("/spec/serviceName").asText();
+    String service = objectOfKind("StatefulSet").at("/spec/serviceName").asText();
     config
         .get("members")
         .properties()
@@ -226,12 +226,14 @@ final class ContainerFilesIT {
       }
     }
     Set<String> volumes =
-        each(only("StatefulSet").at("/spec/template/spec/volumes"), v -> v.get("name").asText());
+        mapToSet(
+            objectOfKind("StatefulSet").at("/spec/template/spec/volumes"),
+            v -> v.get("name").asText());
     volumes.addAll(
-        each(
-            only("StatefulSet").at("/spec/volumeClaimTemplates"),
+        mapToSet(
+            objectOfKind("StatefulSet").at("/spec/volumeClaimTemplates"),
             v -> v.at("/metadata/name").asText()));
-    assertThat(each(container().get("volumeMounts"), mount -> mount.get("name").asText()))
+    assertThat(mapToSet(container().get("volumeMounts"), mount -> mount.get("name").asText()))
         .isEqualTo(volumes);
   }
 
@@ -242,17 +244,18 @@ final class ContainerFilesIT {
   }
 
   @Test
-  void containerfile_portsAndUser_areThoseOfTheOthers() {
+  void containerfile_portsAndUser_matchManifests() {
     String exposed =
         containerfile.lines().filter(line -> line.startsWith("EXPOSE ")).findFirst().orElseThrow();
     assertThat(Set.of(exposed.substring(7).split(" ", -1))).isEqualTo(PORTS);
-    String user = only("StatefulSet").at("/spec/template/spec/securityContext/runAsUser").asText();
+    String user =
+        objectOfKind("StatefulSet").at("/spec/template/spec/securityContext/runAsUser").asText();
     assertThat(containerfile).contains("USER " + user + ":" + user);
   }
 
   @Test
-  void variables_ofEveryFile_areOptions() throws IOException {
-    Set<String> known = variables(program.ok("node", "--help").out());
+  void environmentVariables_inEveryFile_areKnownOptions() throws IOException {
+    Set<String> known = variables(program.runSuccessfully("node", "--help").out());
     for (String file : List.of("container/compose.yaml", "kubernetes/bindery.yaml")) {
       assertThat(known).as(file).containsAll(variables(Files.readString(Path.of(file))));
     }
@@ -264,29 +267,32 @@ final class ContainerFilesIT {
   }
 
   @Test
-  void images_areOfThisVersion() {
+  void imageTags_matchPackageVersion() {
     assertThat(containerfile).contains("COPY bindery-" + version + ".tar.gz ");
     assertThat(compose.at("/x-node/image").asText()).isEqualTo("bindery:" + version);
     assertThat(container().get("image").asText()).isEqualTo("bindery:" + version);
   }
 
   @Test
-  void stops_haveTheTimeThatANodeNeeds() throws IOException {
+  void stopTimeouts_matchNodeGracePeriod() throws IOException {
     assertThat(Files.readString(Path.of("debian/bindery.service")))
         .contains("TimeoutStopSec=" + GRACE_SECONDS);
     assertThat(compose.at("/x-node/stop_grace_period").asText()).isEqualTo(GRACE_SECONDS + "s");
-    assertThat(only("StatefulSet").at("/spec/template/spec/terminationGracePeriodSeconds").asInt())
+    assertThat(
+            objectOfKind("StatefulSet")
+                .at("/spec/template/spec/terminationGracePeriodSeconds")
+                .asInt())
         .isEqualTo(GRACE_SECONDS);
     assertThat(containerfile).contains("STOPSIGNAL SIGTERM");
   }
 
   @Test
-  void probes_askForPagesThatThereAre() {
+  void probes_useExistingEndpoints() {
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      JsonNode asked = container().get(probe).get("httpGet");
-      assertThat(asked.get("path").asText())
+      JsonNode httpGet = container().get(probe).get("httpGet");
+      assertThat(httpGet.get("path").asText())
           .isEqualTo(probe.equals("readinessProbe") ? "/readyz" : "/livez");
-      assertThat(asked.get("port").asText()).isEqualTo("http");
+      assertThat(httpGet.get("port").asText()).isEqualTo("http");
     }
     assertThat(compose.at("/x-node/healthcheck/test").toString())
         .contains("http://127.0.0.1:5472/readyz");

@@ -23,8 +23,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * What a Kea's configuration and lease file say, worked out by the rules of the standards alone:
- * the expected content of every answer.
+ * Computes the expected bindings from a Kea configuration and lease file. It follows the RFCs and
+ * uses no production code.
  */
 final class KeaOracle {
   static final long INFINITE = 0xffff_ffffL;
@@ -36,13 +36,12 @@ final class KeaOracle {
           .configure(JsonParser.Feature.ALLOW_YAML_COMMENTS, true)
           .build();
 
-  /** A link of the configuration. */
   record Link(String name, List<String> prefixes) {}
 
-  /** A live lease; instants in seconds since 1970, infinite ones {@link #INFINITE}. */
+  /** A live lease. Times are in epoch seconds, or {@link #INFINITE}. */
   record Lease(long preferredUntil, long validUntil) {}
 
-  /** One client on one link. */
+  /** The leases and relay data of one client on one link. */
   static final class Binding {
     final String client;
     final String link;
@@ -67,17 +66,17 @@ final class KeaOracle {
   static KeaOracle read(Path config, Path leases) throws IOException {
     KeaOracle oracle = new KeaOracle();
     JsonNode dhcp6 = MAPPER.readTree(Files.readString(config)).get("Dhcp6");
-    dhcp6.path("subnet6").forEach(subnet -> oracle.takeSubnet(subnet, null));
+    dhcp6.path("subnet6").forEach(subnet -> oracle.addSubnet(subnet, null));
     for (JsonNode network : dhcp6.path("shared-networks")) {
       network
           .path("subnet6")
-          .forEach(subnet -> oracle.takeSubnet(subnet, network.get("name").asText()));
+          .forEach(subnet -> oracle.addSubnet(subnet, network.get("name").asText()));
     }
-    oracle.takeRows(Files.readAllLines(leases, StandardCharsets.UTF_8));
+    oracle.applyRows(Files.readAllLines(leases, StandardCharsets.UTF_8));
     return oracle;
   }
 
-  private void takeSubnet(JsonNode subnet, @org.jspecify.annotations.Nullable String network) {
+  private void addSubnet(JsonNode subnet, @org.jspecify.annotations.Nullable String network) {
     long id = subnet.get("id").asLong();
     String name = network == null ? "kea/" + id : network;
     linkOfSubnet.put(id, name);
@@ -87,9 +86,9 @@ final class KeaOracle {
         .add(subnet.get("subnet").asText());
   }
 
-  private void takeRows(List<String> lines) throws IOException {
+  private void applyRows(List<String> lines) throws IOException {
     List<String> names = List.of(lines.get(0).split(",", -1));
-    // Who holds an address: the lease key leads to its binding.
+    // Maps each lease key to the binding that holds the lease.
     Map<String, Binding> holders = new HashMap<>();
     for (String line : lines.subList(1, lines.size())) {
       String[] cells = line.split(",", -1);
@@ -97,12 +96,12 @@ final class KeaOracle {
       for (int i = 0; i < names.size() && i < cells.length; i++) {
         row.put(names.get(i), cells[i]);
       }
-      takeRow(row, holders);
+      applyRow(row, holders);
     }
     bindings.values().removeIf(binding -> binding.leases.isEmpty());
   }
 
-  private void takeRow(Map<String, String> row, Map<String, Binding> holders) throws IOException {
+  private void applyRow(Map<String, String> row, Map<String, Binding> holders) throws IOException {
     boolean prefix = row.get("lease_type").equals("2");
     byte[] address = InetAddress.getByName(row.get("address")).getAddress();
     String key =
@@ -120,13 +119,13 @@ final class KeaOracle {
     }
     String client = row.get("duid").replace(":", "");
     if (state == 1 || client.length() < 6) {
-      return; // declined: an end of the address, told of no client
+      return; // declined: ends the lease and names no client
     }
     String link = linkOfSubnet.get(Long.parseLong(row.get("subnet_id")));
     Binding binding = bindings.computeIfAbsent(client + "@" + link, k -> new Binding(client, link));
     if (cltt >= binding.cltt) {
       binding.cltt = cltt;
-      takeRelays(binding, row.getOrDefault("user_context", ""));
+      applyRelays(binding, row.getOrDefault("user_context", ""));
     }
     if (state == 0 && valid > 0) {
       binding.leases.put(
@@ -138,7 +137,7 @@ final class KeaOracle {
     }
   }
 
-  private static void takeRelays(Binding binding, String escaped) throws IOException {
+  private static void applyRelays(Binding binding, String escaped) throws IOException {
     binding.relayData = "";
     if (escaped.isEmpty()) {
       return;
@@ -152,16 +151,16 @@ final class KeaOracle {
     binding.remoteIds = new TreeSet<>();
     byte[] message = new byte[0];
     for (int i = relays.size() - 1; i >= 0; i--) {
-      message = takeHop(binding, relays.get(i), message);
+      message = applyHop(binding, relays.get(i), message);
     }
     byte[] source = InetAddress.getByName(relays.get(0).path("link").asText("::")).getAddress();
     binding.relayData = HEX.formatHex(source) + HEX.formatHex(message);
   }
 
-  private static byte[] takeHop(Binding binding, JsonNode hop, byte[] inner) throws IOException {
+  private static byte[] applyHop(Binding binding, JsonNode hop, byte[] inner) throws IOException {
     String text = hop.path("options").asText("");
     byte[] options = HEX.parseHex(text.startsWith("0x") ? text.substring(2) : text);
-    for (WireOption option : WireOption.parse(options, 0, options.length)) {
+    for (RawDhcpOption option : RawDhcpOption.parse(options, 0, options.length)) {
       if (option.code() == 53) {
         binding.relayIds.add(HEX.formatHex(option.data()));
       } else if (option.code() == 37) {
@@ -181,28 +180,27 @@ final class KeaOracle {
     return out.toByteArray();
   }
 
-  /** Kea's escape: {@code &#x} and two digits, no semicolon. */
+  /** Decodes Kea's escapes: {@code &#x} and two hex digits, with no semicolon. */
   private static String unescape(String text) {
     StringBuilder plain = new StringBuilder(text.length());
-    int at = 0;
-    while (at < text.length()) {
-      if (text.startsWith("&#x", at)) {
-        plain.append((char) Integer.parseInt(text.substring(at + 3, at + 5), 16));
-        at += 5;
+    int position = 0;
+    while (position < text.length()) {
+      if (text.startsWith("&#x", position)) {
+        plain.append((char) Integer.parseInt(text.substring(position + 3, position + 5), 16));
+        position += 5;
       } else {
-        plain.append(text.charAt(at++));
+        plain.append(text.charAt(position++));
       }
     }
     return plain.toString();
   }
 
-  /** Every binding that has a live lease. */
+  /** Returns every binding that has a live lease. */
   List<Binding> bindings() {
     return List.copyOf(bindings.values());
   }
 
-  /** Those of them that meet a condition. */
-  List<Binding> where(Predicate<Binding> condition) {
+  List<Binding> bindingsWhere(Predicate<Binding> condition) {
     return bindings.values().stream().filter(condition).toList();
   }
 
@@ -210,14 +208,14 @@ final class KeaOracle {
     return List.copyOf(links.values());
   }
 
-  /** All relay-IDs of bindings, in hexadecimal. */
+  /** Returns the relay-IDs of all bindings, in hexadecimal. */
   SortedSet<String> relayIds() {
     SortedSet<String> all = new TreeSet<>();
     bindings.values().forEach(binding -> all.addAll(binding.relayIds));
     return all;
   }
 
-  /** All remote-IDs of bindings, in hexadecimal with their enterprise number. */
+  /** Returns the remote-IDs of all bindings, in hexadecimal and including the enterprise number. */
   SortedSet<String> remoteIds() {
     SortedSet<String> all = new TreeSet<>();
     bindings.values().forEach(binding -> all.addAll(binding.remoteIds));

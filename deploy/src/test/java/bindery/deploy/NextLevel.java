@@ -15,12 +15,14 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The program that will be released some day: it knows one level more, of which the IAID of a lease
- * stands in its row as a varint instead of four octets. Made of the store's sources by a few edits,
- * so that the test is of the very means by which a level is added.
+ * Builds a simulated future release that supports one more cluster level, for upgrade tests. At
+ * that level a row stores a lease's IAID as a varint instead of four bytes.
+ *
+ * <p>The release is built by patching the store's sources, so the test exercises the real procedure
+ * for adding a level.
  */
 final class NextLevel {
-  /** What is read instead of what, in a file of the store. */
+  /** A text replacement in one source file of the store. */
   private record Edit(String file, String before, String after) {}
 
   private static final List<Edit> EDITS =
@@ -44,26 +46,26 @@ final class NextLevel {
 
   private NextLevel() {}
 
-  /** Makes a copy of the packaged program in {@code folder} that knows the next level. */
-  static PackagedProgram build(Path folder) throws IOException, InterruptedException {
+  /** Builds a copy of the packaged program in {@code directory} that supports the next level. */
+  static PackagedProgram build(Path directory) throws IOException, InterruptedException {
     PackagedProgram program =
-        PackagedProgram.unpack(folder, "bindery-next", Installation.builtTar());
-    Path sources = Files.createDirectories(folder.resolve("next-sources"));
+        PackagedProgram.unpack(directory, "bindery-next", PackageInstaller.builtTar());
+    Path sources = Files.createDirectories(directory.resolve("next-sources"));
     copy(Path.of(System.getProperty("bindery.store.sources")), sources);
     for (Edit edit : EDITS) {
-      apply(edit, sources.resolve("bindery").resolve("store").resolve(edit.file()));
+      apply(edit, sources.resolve("bindery/store/row").resolve(edit.file()));
     }
-    Path classes = Files.createDirectories(folder.resolve("next-classes"));
+    Path classes = Files.createDirectories(directory.resolve("next-classes"));
     compile(sources, program.lib(), classes);
-    replaceClasses(classes, only(program.lib(), "store-"));
-    Installation.archiveClasses(program.home());
+    replaceClasses(classes, findJar(program.lib(), "bindery-rocksdb-"));
+    PackageInstaller.archiveClasses(program.home());
     return program;
   }
 
   private static void apply(Edit edit, Path file) throws IOException {
     String text = Files.readString(file);
-    int at = text.indexOf(edit.before());
-    if (at < 0 || text.indexOf(edit.before(), at + 1) >= 0) {
+    int index = text.indexOf(edit.before());
+    if (index < 0 || text.indexOf(edit.before(), index + 1) >= 0) {
       throw new IllegalStateException(
           file
               + " does not hold exactly once (the edits are to follow the store): "
@@ -73,14 +75,14 @@ final class NextLevel {
   }
 
   private static void compile(Path sources, Path lib, Path classes) throws IOException {
-    List<Path> path = new ArrayList<>(files(lib, ".jar"));
+    List<Path> classpath = new ArrayList<>(files(lib, ".jar"));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
-      boolean isDone =
+      boolean isCompiled =
           compiler
               .getTask(
-                  said,
+                  diagnostics,
                   manager,
                   null,
                   List.of(
@@ -93,12 +95,12 @@ final class NextLevel {
                       "-classpath",
                       String.join(
                           System.getProperty("path.separator"),
-                          path.stream().map(Path::toString).toList())),
+                          classpath.stream().map(Path::toString).toList())),
                   null,
                   manager.getJavaFileObjectsFromPaths(files(sources, ".java")))
               .call();
-      if (!isDone) {
-        throw new IllegalStateException("the next level does not compile: " + said);
+      if (!isCompiled) {
+        throw new IllegalStateException("the next level does not compile: " + diagnostics);
       }
     }
   }
@@ -117,18 +119,18 @@ final class NextLevel {
     }
   }
 
-  private static List<Path> files(Path folder, String end) throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
+  private static List<Path> files(Path directory, String suffix) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
-          .filter(file -> file.toString().endsWith(end))
+          .filter(file -> file.toString().endsWith(suffix))
           .toList();
     }
   }
 
-  private static Path only(Path lib, String name) throws IOException {
+  private static Path findJar(Path lib, String prefix) throws IOException {
     return files(lib, ".jar").stream()
-        .filter(file -> file.getFileName().toString().startsWith(name))
+        .filter(file -> file.getFileName().toString().startsWith(prefix))
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("no " + name + "*.jar in " + lib));
+        .orElseThrow(() -> new IllegalStateException("no " + prefix + "*.jar in " + lib));
   }
 }

@@ -9,81 +9,84 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The program as unpacked from its tar into a folder of the test's. */
+/** Runs {@code bindery} commands from a copy of the packaged program in a test's directory. */
 public final class PackagedProgram {
-  /** How long any one command of a test may take before it counts as hanging. */
-  private static final long COMMAND_SECONDS_MAX = 240;
+  /** A command that takes longer than this is considered hung. */
+  private static final long COMMAND_TIMEOUT_SECONDS = 240;
 
   private final Path home;
-  private final Path folder;
+  private final Path directory;
 
-  private PackagedProgram(Path home, Path folder) {
+  private PackagedProgram(Path home, Path directory) {
     this.home = home;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  /** Unpacks the tar that the build made. Other tests share its {@link #lib}. */
-  public static PackagedProgram unpack(Path folder) throws IOException, InterruptedException {
-    Path home = folder.toAbsolutePath().resolve("bindery");
-    Installation.copyBuilt(home);
-    return new PackagedProgram(home, folder);
+  /**
+   * Installs the tarball that the build produced. Its {@link #lib} directory is shared with other
+   * tests.
+   */
+  public static PackagedProgram unpack(Path directory) throws IOException, InterruptedException {
+    Path home = directory.toAbsolutePath().resolve("bindery");
+    PackageInstaller.copyBuilt(home);
+    return new PackagedProgram(home, directory);
   }
 
-  /** Unpacks a tar beside that one, under another name, without an archive of its classes yet. */
-  static PackagedProgram unpack(Path folder, String name, Path tar)
+  /** Extracts another tarball under the given name, without creating its class archive. */
+  static PackagedProgram unpack(Path directory, String name, Path tar)
       throws IOException, InterruptedException {
-    Path home = folder.toAbsolutePath().resolve(name);
-    Installation.extract(tar, home);
-    return new PackagedProgram(home, folder);
+    Path home = directory.toAbsolutePath().resolve(name);
+    PackageInstaller.extract(tar, home);
+    return new PackagedProgram(home, directory);
   }
 
-  /** The folder it was unpacked into. */
+  /** Returns the installation directory. */
   Path home() {
     return home;
   }
 
-  /** The folder of its command, as an operator puts it on the path. */
-  public Path commands() {
+  /** Returns the directory to put on the PATH. */
+  public Path binDirectory() {
     return home.resolve("bin");
   }
 
-  /** Where its jars are. */
+  /** Returns the directory of the jars. */
   Path lib() {
     return home.resolve("lib");
   }
 
-  /** What a command did. */
-  public record Outcome(int exit, String out, String err) {
-    /** The lines of its standard output. */
+  /** The exit code, standard output and standard error of a command. */
+  public record CommandResult(int exitCode, String out, String err) {
+    /** Returns the lines of standard output. */
     List<String> lines() {
       return out.lines().toList();
     }
   }
 
-  /** Runs {@code bindery ARGUMENTS} to its end. */
-  public Outcome run(String... arguments) {
-    return runWith("", arguments);
+  /** Runs {@code bindery ARGUMENTS} and waits for it to exit. */
+  public CommandResult run(String... arguments) {
+    return runWithInput("", arguments);
   }
 
-  /** Runs {@code bindery ARGUMENTS} to its end with the given standard input. */
-  Outcome runWith(String input, String... arguments) {
+  /** Runs {@code bindery ARGUMENTS} with the given standard input and waits for it to exit. */
+  CommandResult runWithInput(String input, String... arguments) {
     try {
-      Path in = Files.createTempFile(folder, "in", "");
-      Path out = Files.createTempFile(folder, "out", "");
-      Path err = Files.createTempFile(folder, "err", "");
+      Path in = Files.createTempFile(directory, "in", "");
+      Path out = Files.createTempFile(directory, "out", "");
+      Path err = Files.createTempFile(directory, "err", "");
       Files.writeString(in, input);
       Process process =
-          new ProcessBuilder(command(arguments))
+          new ProcessBuilder(commandLine(arguments))
               .redirectInput(in.toFile())
               .redirectOutput(out.toFile())
               .redirectError(err.toFile())
               .start();
-      if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new AssertionError(
             "hangs: bindery " + String.join(" ", arguments) + "\n" + Files.readString(err));
       }
-      return new Outcome(
+      return new CommandResult(
           process.exitValue(),
           Files.readString(out, StandardCharsets.UTF_8),
           Files.readString(err, StandardCharsets.UTF_8));
@@ -94,47 +97,56 @@ public final class PackagedProgram {
     }
   }
 
-  /** Runs it to its end; fails unless that is 0. */
-  Outcome ok(String... arguments) {
-    Outcome outcome = run(arguments);
-    if (outcome.exit() != 0) {
+  /** Runs {@code bindery ARGUMENTS} and fails unless it exits with 0. */
+  CommandResult runSuccessfully(String... arguments) {
+    CommandResult result = run(arguments);
+    if (result.exitCode() != 0) {
       throw new AssertionError(
-          "bindery " + String.join(" ", arguments) + ": " + outcome.exit() + ", " + outcome.err());
+          "bindery "
+              + String.join(" ", arguments)
+              + ": "
+              + result.exitCode()
+              + ", "
+              + result.err());
     }
-    return outcome;
+    return result;
   }
 
-  /** Starts {@code bindery ARGUMENTS}, its output appended to a file. */
+  /** Starts {@code bindery ARGUMENTS} and appends its output to a file. */
   Process start(Path log, List<String> environment, String... arguments) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(command(arguments))
+        new ProcessBuilder(commandLine(arguments))
             .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     for (String pair : environment) {
       int equals = pair.indexOf('=');
       String name = pair.substring(0, equals);
-      // Options of Java come behind those that the build gives to all tests.
+      // Append to the JVM options that the build sets for all tests.
       builder
           .environment()
           .merge(
               name,
               pair.substring(equals + 1),
-              (given, own) -> name.equals("BINDERY_JAVA_OPTS") ? given + " " + own : own);
+              (inherited, added) ->
+                  name.equals("BINDERY_JAVA_OPTS") ? inherited + " " + added : added);
     }
     return builder.start();
   }
 
-  /** Starts {@code bindery ARGUMENTS} that reads from the test, its output appended to a file. */
-  Process startReading(Path log, String... arguments) throws IOException {
-    return new ProcessBuilder(command(arguments))
+  /**
+   * Starts {@code bindery ARGUMENTS} with a pipe as standard input, and appends its output to a
+   * file.
+   */
+  Process startWithPipedInput(Path log, String... arguments) throws IOException {
+    return new ProcessBuilder(commandLine(arguments))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .redirectErrorStream(true)
         .start();
   }
 
-  /** The words that start {@code bindery ARGUMENTS}. */
-  public List<String> command(String... arguments) {
+  /** Returns the command line for {@code bindery ARGUMENTS}. */
+  public List<String> commandLine(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(home.resolve("bin").resolve("bindery").toString());
     command.addAll(List.of(arguments));

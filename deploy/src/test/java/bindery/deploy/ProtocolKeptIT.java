@@ -15,37 +15,36 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The API, the grammar of the log and what members say to each other, as released programs have
- * them, beside today's: whatever was there still is, and means the same.
+ * Tests that the API, Raft log and peer protos are backward compatible with those of every release.
  */
 final class ProtocolKeptIT {
   private static final Path RELEASED =
       Path.of("..", "server", "src", "test", "resources", "released");
-  private static final Path TODAY = Path.of("..", "proto", "src", "main", "protobuf");
+  private static final Path CURRENT = Path.of("..", "proto", "src", "main", "protobuf");
 
-  @TempDir private Path folder = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
-  /** The .proto files of each released program. */
+  /** Returns the proto directory of each release. */
   static List<Path> released() throws IOException {
     try (Stream<Path> levels = Files.list(RELEASED)) {
       return levels.map(level -> level.resolve("proto")).filter(Files::isDirectory).toList();
     }
   }
 
-  private SortedSet<String> goneFrom(Path today, Path kept) throws Exception {
-    SortedSet<String> gone = new TreeSet<>(ProtocolFacts.of(kept, folder));
-    assertThat(gone).hasSizeGreaterThan(100);
-    gone.removeAll(ProtocolFacts.of(today, folder));
-    return gone;
+  private SortedSet<String> missingLines(Path current, Path baseline) throws Exception {
+    SortedSet<String> missing = new TreeSet<>(ProtoSchemaListing.list(baseline, directory));
+    assertThat(missing).hasSizeGreaterThan(100);
+    missing.removeAll(ProtoSchemaListing.list(current, directory));
+    return missing;
   }
 
   @ParameterizedTest
   @MethodSource("released")
-  void protocol_ofAReleasedProgram_isUnderstoodStill(Path kept) throws Exception {
-    assertThat(goneFrom(TODAY, kept)).isEmpty();
+  void releasedProtocol_isStillSupported(Path baseline) throws Exception {
+    assertThat(missingLines(CURRENT, baseline)).isEmpty();
   }
 
-  /** Each change to feed.proto beside the one fact that is gone by it. */
+  /** Each row has an incompatible change to feed.proto and the one schema line that it removes. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -61,17 +60,16 @@ final class ProtocolKeptIT {
           rpc Stream(stream FeedRequest)  | rpc Stream(FeedRequest)         | bindery.v1.Feed/Stream: stream .bindery.v1.FeedRequest to stream .bindery.v1.FeedResponse
           rpc DeleteLink(                 | rpc RemoveLink(                 | bindery.v1.Feed/DeleteLink: .bindery.v1.DeleteLinkRequest to .bindery.v1.DeleteLinkResponse
           """)
-  void protocol_thatBreaksAPromise_lacksIt(String before, String after, String gone)
-      throws Exception {
+  void incompatibleChange_isDetected(String before, String after, String missing) throws Exception {
     Path file = Path.of("bindery", "v1", "feed.proto");
-    String text = Files.readString(TODAY.resolve(file));
+    String text = Files.readString(CURRENT.resolve(file));
     assertThat(text).contains(before);
-    Path kept = Files.createDirectory(folder.resolve("kept"));
-    Path changed = Files.createDirectory(folder.resolve("changed"));
-    Files.writeString(kept.resolve("feed.proto"), text);
+    Path baseline = Files.createDirectory(directory.resolve("kept"));
+    Path changed = Files.createDirectory(directory.resolve("changed"));
+    Files.writeString(baseline.resolve("feed.proto"), text);
     Files.writeString(changed.resolve("feed.proto"), text.replace(before, after));
 
-    assertThat(goneFrom(changed, kept)).containsExactly(gone);
-    assertThat(goneFrom(kept, kept)).isEmpty();
+    assertThat(missingLines(changed, baseline)).containsExactly(missing);
+    assertThat(missingLines(baseline, baseline)).isEmpty();
   }
 }

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The example client of the package, run by Debian's Python with messages that protoc made of the
- * package's own feed.proto.
+ * Runs the packaged Python example feeder, with message classes generated from the packaged
+ * feed.proto.
  */
 final class PythonFeeder implements AutoCloseable {
-  // Debian's own: another Python before it in the path has not what the packages install.
+  // Debian's interpreter: another Python earlier in the PATH would not see the Debian packages.
   private static final String PYTHON = "/usr/bin/python3";
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final Process process;
   private final Path log;
@@ -34,16 +34,16 @@ final class PythonFeeder implements AutoCloseable {
     this.out = out;
   }
 
-  /** Generates the messages; fails by the name of the package that is missing. */
-  static void generate(PackagedProgram program, Path folder) throws Exception {
-    need(
+  /** Generates the message classes. On failure, names the Debian package that is missing. */
+  static void generateMessages(PackagedProgram program, Path directory) throws Exception {
+    runPrerequisite(
         "python3-grpcio",
-        folder,
+        directory,
         List.of(
             PYTHON, "-c", "import sys, grpc, google.protobuf; assert sys.version_info >= (3, 11)"));
-    need(
+    runPrerequisite(
         "protobuf-compiler",
-        folder,
+        directory,
         List.of(
             "protoc",
             "-I",
@@ -53,22 +53,22 @@ final class PythonFeeder implements AutoCloseable {
             "bindery/v1/feed.proto"));
   }
 
-  private static void need(String debianPackage, Path folder, List<String> command)
+  private static void runPrerequisite(String debianPackage, Path directory, List<String> command)
       throws IOException, InterruptedException {
-    Path said = Files.createTempFile(folder, "said", ".txt");
-    String fault;
+    Path output = Files.createTempFile(directory, "said", ".txt");
+    String error;
     try {
       Process process =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
-              .redirectOutput(said.toFile())
+              .redirectOutput(output.toFile())
               .start();
       if (process.waitFor() == 0) {
         return;
       }
-      fault = Files.readString(said);
+      error = Files.readString(output);
     } catch (IOException e) {
-      fault = String.valueOf(e.getMessage());
+      error = String.valueOf(e.getMessage());
     }
     throw new AssertionError(
         "the example client cannot be run (expected: apt-get install "
@@ -76,42 +76,42 @@ final class PythonFeeder implements AutoCloseable {
             + ", as deploy/verify does): "
             + String.join(" ", command)
             + ": "
-            + fault);
+            + error);
   }
 
-  /** Starts it, with the words behind the nodes that it may choose from. */
+  /** Starts the feeder with a {@code --node} option for each node, followed by the arguments. */
   static PythonFeeder start(
-      PackagedProgram program, Path folder, List<String> nodes, String... arguments)
+      PackagedProgram program, Path directory, List<String> nodes, String... arguments)
       throws IOException {
     return start(
         List.of(PYTHON, program.home().resolve("examples/feeder.py").toString()),
-        folder,
+        directory,
         nodes,
         arguments);
   }
 
-  /** Starts one that sends items of any size. */
-  static PythonFeeder startCareless(
-      PackagedProgram program, Path folder, List<String> nodes, String... arguments)
+  /** Starts a feeder whose item size limit is disabled. */
+  static PythonFeeder startWithoutSizeLimit(
+      PackagedProgram program, Path directory, List<String> nodes, String... arguments)
       throws IOException {
-    String careless =
+    String script =
         "import os, sys; sys.path.insert(0, sys.argv.pop(1)); import feeder;"
             + " feeder.ITEM_OCTETS_MAX = 1 << 30; os._exit(feeder.main())";
     return start(
-        List.of(PYTHON, "-c", careless, program.home().resolve("examples").toString()),
-        folder,
+        List.of(PYTHON, "-c", script, program.home().resolve("examples").toString()),
+        directory,
         nodes,
         arguments);
   }
 
   private static PythonFeeder start(
-      List<String> program, Path folder, List<String> nodes, String... arguments)
+      List<String> program, Path directory, List<String> nodes, String... arguments)
       throws IOException {
     List<String> command = new ArrayList<>(program);
     nodes.forEach(node -> command.addAll(List.of("--node", node)));
     command.addAll(List.of(arguments));
-    Path log = Files.createTempFile(folder, "python", ".log");
-    Path out = Files.createTempFile(folder, "python", ".json");
+    Path log = Files.createTempFile(directory, "python", ".log");
+    Path out = Files.createTempFile(directory, "python", ".json");
     Process process =
         new ProcessBuilder(command)
             .redirectError(log.toFile())
@@ -120,8 +120,8 @@ final class PythonFeeder implements AutoCloseable {
     return new PythonFeeder(process, log, out);
   }
 
-  /** What it is told as it runs. */
-  void tell(String lines) throws IOException {
+  /** Writes event lines to the feeder's standard input. */
+  void send(String lines) throws IOException {
     OutputStream in = process.getOutputStream();
     in.write(lines.getBytes(StandardCharsets.UTF_8));
     in.flush();
@@ -131,26 +131,26 @@ final class PythonFeeder implements AutoCloseable {
     return Files.readString(log);
   }
 
-  /** Waits until it has said so, so many times. */
-  void awaitSaid(String what, int times) {
+  /** Waits until at least {@code times} log lines contain the text. */
+  void awaitLogged(String text, int times) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
-                assertThat(log().lines().filter(line -> line.contains(what)).count())
+                assertThat(log().lines().filter(line -> line.contains(text)).count())
                     .as(log())
                     .isGreaterThanOrEqualTo(times));
   }
 
-  /** Ends its input, waits for its end, and returns what it counted. */
-  JsonNode finish(int exit) throws IOException, InterruptedException {
+  /** Closes the feeder's input, checks its exit code, and returns the counters that it printed. */
+  JsonNode finish(int expectedExitCode) throws IOException, InterruptedException {
     process.getOutputStream().close();
-    assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
-    assertThat(process.exitValue()).as(log()).isEqualTo(exit);
+    assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
+    assertThat(process.exitValue()).as(log()).isEqualTo(expectedExitCode);
     return new ObjectMapper().readTree(out.toFile());
   }
 
-  /** Ends it as a power cut would. */
+  /** Kills the feeder with SIGKILL. */
   void kill9() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

@@ -3,7 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.PackagedProgram.Outcome;
+import bindery.deploy.PackagedProgram.CommandResult;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,31 +32,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The example client of the package, in another language and from feed.proto alone: what it fed is
- * what every node answers, whatever dies meanwhile.
+ * Tests the packaged Python example feeder, which is written from feed.proto alone. Every node must
+ * return what it fed, even when nodes or the feeder are killed.
  */
 final class PythonFeederIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int WINDOW = 64;
-  private static final int CUTS = 4;
+  private static final int MAX_DISCONNECTS = 4;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static PackagedProgram program;
-  private static DevRun cluster;
+  private static DevClusterProcess cluster;
 
   @BeforeAll
   static void start() throws Exception {
-    program = PackagedProgram.unpack(folder);
-    PythonFeeder.generate(program, folder);
-    cluster = DevRun.start(program, folder.resolve("cluster"));
+    program = PackagedProgram.unpack(directory);
+    PythonFeeder.generateMessages(program, directory);
+    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
     String subnets =
         IntStream.rangeClosed(1, 6)
             .mapToObj(link -> "{\"id\":%d,\"subnet\":\"%s::/64\"}".formatted(link, subnet(link)))
             .collect(Collectors.joining(","));
-    Path links = folder.resolve("links.json");
+    Path links = directory.resolve("links.json");
     Files.writeString(links, "{\"Dhcp6\":{\"subnet6\":[" + subnets + "]}}");
-    program.ok(
-        "link", "import-kea", links.toString(), "--source", "any", "--server", cluster.api(1));
+    program.runSuccessfully(
+        "link",
+        "import-kea",
+        links.toString(),
+        "--source",
+        "any",
+        "--server",
+        cluster.apiAddress(1));
   }
 
   @AfterAll
@@ -69,11 +75,11 @@ final class PythonFeederIT {
   }
 
   private static List<String> nodes() {
-    return List.of(cluster.api(1), cluster.api(2), cluster.api(3));
+    return List.of(cluster.apiAddress(1), cluster.apiAddress(2), cluster.apiAddress(3));
   }
 
-  /** A feeder of its own source, whose leases the file {@code held-LINK} has. */
-  private static PythonFeeder feeder(int link, List<String> nodes, String... further)
+  /** Starts a feeder with its own source, whose lease list is the file {@code held-LINK}. */
+  private static PythonFeeder startFeeder(int link, List<String> nodes, String... extraArguments)
       throws IOException {
     List<String> arguments =
         new ArrayList<>(
@@ -81,145 +87,153 @@ final class PythonFeederIT {
                 "--source",
                 "python-" + link,
                 "--state",
-                folder.resolve("state-" + link).toString(),
+                directory.resolve("state-" + link).toString(),
                 "--held",
-                heldFile(link).toString(),
+                leaseListFile(link).toString(),
                 "--window-items",
                 String.valueOf(WINDOW)));
-    arguments.addAll(List.of(further));
-    return PythonFeeder.start(program, folder, nodes, arguments.toArray(new String[0]));
+    arguments.addAll(List.of(extraArguments));
+    return PythonFeeder.start(program, directory, nodes, arguments.toArray(new String[0]));
   }
 
-  private static Path heldFile(int link) {
-    return folder.resolve("held-" + link);
+  private static Path leaseListFile(int link) {
+    return directory.resolve("held-" + link);
   }
 
-  private static SortedSet<String> toldBy(int node, int link) throws Exception {
+  private static SortedSet<String> bindingsAt(int node, int link) throws Exception {
     byte[] address = InetAddress.getByName(subnet(link) + "::1").getAddress();
-    return ExampleServer.told(
-        RawRequestor.ask(cluster.leasequeryPort(node), RawRequestor.byLink(address, true)));
+    return SimulatedDhcpServer.formatBindings(
+        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(address, true)));
   }
 
-  private static void assertToldByEveryNode(int link, SortedSet<String> expected) throws Exception {
+  private static void assertEveryNodeReturns(int link, SortedSet<String> expected)
+      throws Exception {
     for (int node = 1; node <= 3; node++) {
-      SortedSet<String> told = toldBy(node, link);
-      assertThat(told.stream().filter(line -> !expected.contains(line)).limit(3))
+      SortedSet<String> actual = bindingsAt(node, link);
+      assertThat(actual.stream().filter(line -> !expected.contains(line)).limit(3))
           .as("by n%d alone", node)
           .isEmpty();
-      assertThat(expected.stream().filter(line -> !told.contains(line)).limit(3))
+      assertThat(expected.stream().filter(line -> !actual.contains(line)).limit(3))
           .as("not by n%d", node)
           .isEmpty();
     }
   }
 
-  private static void assertNodesHoldTheSame() {
-    program.ok(
-        "hash", "--server", cluster.api(1), "--server", cluster.api(2), "--server", cluster.api(3));
+  private static void assertHashesMatch() {
+    program.runSuccessfully(
+        "hash",
+        "--server",
+        cluster.apiAddress(1),
+        "--server",
+        cluster.apiAddress(2),
+        "--server",
+        cluster.apiAddress(3));
   }
 
   @Test
-  void feed_nodeItFeedsIsKilled_everyNodeTellsWhatWasFed() throws Exception {
-    ExampleServer server = new ExampleServer(subnet(1));
-    Files.writeString(heldFile(1), server.held(0, 40));
-    ScheduledExecutorService teller = Executors.newSingleThreadScheduledExecutor();
+  void feed_connectedNodeKilled_losesNothing() throws Exception {
+    SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(1));
+    Files.writeString(leaseListFile(1), server.leaseList(0, 40));
+    ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger next = new AtomicInteger(40);
-    try (PythonFeeder feeder = feeder(1, nodes(), "--alive", "true", "--alive-every", "0.5")) {
+    try (PythonFeeder feeder = startFeeder(1, nodes(), "--alive", "true", "--alive-every", "0.5")) {
       var unused =
-          teller.scheduleWithFixedDelay(
-              () -> tellOne(feeder, server, next), 0, 3, TimeUnit.MILLISECONDS);
-      feeder.awaitSaid("opened at " + cluster.api(1), 1);
-      await().atMost(PATIENCE).until(() -> toldBy(2, 1).size() > 200);
-      feeder.awaitSaid("alive", 2);
+          sender.scheduleWithFixedDelay(
+              () -> sendNextClient(feeder, server, next), 0, 3, TimeUnit.MILLISECONDS);
+      feeder.awaitLogged("opened at " + cluster.apiAddress(1), 1);
+      await().atMost(TIMEOUT).until(() -> bindingsAt(2, 1).size() > 200);
+      feeder.awaitLogged("alive", 2);
 
       cluster.kill9(1);
-      feeder.awaitSaid("lost " + cluster.api(1), 1);
-      feeder.awaitSaid("opened at ", 2);
-      int toldBefore = next.get();
-      await().atMost(PATIENCE).until(() -> next.get() > toldBefore + 300);
-      teller.shutdown();
-      assertThat(teller.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+      feeder.awaitLogged("lost " + cluster.apiAddress(1), 1);
+      feeder.awaitLogged("opened at ", 2);
+      int sentBefore = next.get();
+      await().atMost(TIMEOUT).until(() -> next.get() > sentBefore + 300);
+      sender.shutdown();
+      assertThat(sender.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
       JsonNode counts = feeder.finish(0);
       assertThat(counts.get("rejected").asInt() + counts.get("stale").asInt()).isZero();
     } finally {
-      teller.shutdownNow();
+      sender.shutdownNow();
     }
-    cluster.startAgain(1);
+    cluster.restart(1);
     cluster.awaitReady(1);
-    assertToldByEveryNode(1, server.expected(0, next.get()));
-    assertNodesHoldTheSame();
+    assertEveryNodeReturns(1, server.expectedBindings(0, next.get()));
+    assertHashesMatch();
     byte[] relay = HexFormat.of().parseHex("0003000102005e1000cc");
     assertThat(
-            ExampleServer.told(
-                RawRequestor.ask(
-                    cluster.leasequeryPort(1), RawRequestor.byRelay(relay, new byte[16], true))))
+            SimulatedDhcpServer.formatBindings(
+                SocketRequestor.send(
+                    cluster.leasequeryPort(1), SocketRequestor.byRelay(relay, new byte[16], true))))
         .isEqualTo(
-            server.expected(0, next.get()).stream()
+            server.expectedBindings(0, next.get()).stream()
                 .filter(line -> line.endsWith("1000cc"))
                 .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  private static void tellOne(PythonFeeder feeder, ExampleServer server, AtomicInteger next) {
+  private static void sendNextClient(
+      PythonFeeder feeder, SimulatedDhcpServer server, AtomicInteger next) {
     try {
-      feeder.tell(String.join("", server.events(next.get())));
+      feeder.send(String.join("", server.events(next.get())));
       next.incrementAndGet();
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // ends the telling; its exit code says why
+      throw new UncheckedIOException(e); // stops sending; the exit code shows why
     }
   }
 
   @Test
-  void resync_namesLess_letsGoOfTheRestOnceItIsComplete() throws Exception {
-    ExampleServer server = new ExampleServer(subnet(2));
-    Files.writeString(heldFile(2), server.held(0, 30));
-    try (PythonFeeder feeder = feeder(2, nodes(), "--alive", "true", "--alive-every", "0.5")) {
-      feeder.awaitSaid("resync complete", 1);
-      assertToldByEveryNode(2, server.expected(0, 30));
+  void resync_withFewerLeases_removesTheRestOnlyWhenComplete() throws Exception {
+    SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(2));
+    Files.writeString(leaseListFile(2), server.leaseList(0, 30));
+    try (PythonFeeder feeder = startFeeder(2, nodes(), "--alive", "true", "--alive-every", "0.5")) {
+      feeder.awaitLogged("resync complete", 1);
+      assertEveryNodeReturns(2, server.expectedBindings(0, 30));
 
-      Files.writeString(heldFile(2), server.held(0, 20) + "not a lease\n");
-      feeder.tell("{\"event\":\"resync\"}\n");
-      feeder.awaitSaid("resync incomplete", 1);
-      assertToldByEveryNode(2, server.expected(0, 30));
+      Files.writeString(leaseListFile(2), server.leaseList(0, 20) + "not a lease\n");
+      feeder.send("{\"event\":\"resync\"}\n");
+      feeder.awaitLogged("resync incomplete", 1);
+      assertEveryNodeReturns(2, server.expectedBindings(0, 30));
 
-      Files.writeString(heldFile(2), server.held(0, 20));
-      feeder.tell("{\"event\":\"resync\"}\n");
-      feeder.awaitSaid("resync complete", 2);
+      Files.writeString(leaseListFile(2), server.leaseList(0, 20));
+      feeder.send("{\"event\":\"resync\"}\n");
+      feeder.awaitLogged("resync complete", 2);
       await()
-          .atMost(PATIENCE)
-          .untilAsserted(() -> assertToldByEveryNode(2, server.expected(0, 20)));
-      feeder.awaitSaid("alive", 2);
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertEveryNodeReturns(2, server.expectedBindings(0, 20)));
+      feeder.awaitLogged("alive", 2);
       assertThat(feeder.finish(8).get("unreadable").asInt()).isEqualTo(1);
     }
   }
 
   @Test
-  void feed_clusterStops_keepsNoMoreThanItsWindowAndLosesNothing() throws Exception {
-    ExampleServer server = new ExampleServer(subnet(3));
-    Files.writeString(heldFile(3), "");
+  void feed_clusterDown_buffersAtMostOneWindowAndLosesNothing() throws Exception {
+    SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(3));
+    Files.writeString(leaseListFile(3), "");
     StringBuilder lines = new StringBuilder();
     for (int client = 0; client < 1_000; client++) {
       server.events(client).forEach(lines::append);
     }
-    try (PythonFeeder feeder = feeder(3, nodes(), "--window-octets", "8192")) {
-      feeder.awaitSaid("resync complete", 1);
+    try (PythonFeeder feeder = startFeeder(3, nodes(), "--window-octets", "8192")) {
+      feeder.awaitLogged("resync complete", 1);
       for (int node = 1; node <= 3; node++) {
         cluster.kill9(node);
       }
-      CompletableFuture<Void> telling =
+      CompletableFuture<Void> sending =
           CompletableFuture.runAsync(
               () -> {
                 try {
-                  feeder.tell(lines.toString());
+                  feeder.send(lines.toString());
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
               });
-      feeder.awaitSaid("window full", 1);
-      feeder.awaitSaid("lost ", 6);
-      assertThat(telling.isDone()).isFalse(); // it does not read on
+      feeder.awaitLogged("window full", 1);
+      feeder.awaitLogged("lost ", 6);
+      assertThat(sending.isDone()).isFalse(); // the feeder has stopped reading
       for (int node = 1; node <= 3; node++) {
-        cluster.startAgain(node);
+        cluster.restart(node);
       }
-      telling.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      sending.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       JsonNode counts = feeder.finish(0);
       assertThat(counts.get("most_items").asInt()).isBetween(2, WINDOW);
       assertThat(counts.get("most_octets").asInt()).isBetween(1, 8_192);
@@ -228,62 +242,64 @@ final class PythonFeederIT {
     for (int node = 1; node <= 3; node++) {
       cluster.awaitReady(node);
     }
-    assertToldByEveryNode(3, server.expected(0, 1_000));
-    assertNodesHoldTheSame();
+    assertEveryNodeReturns(3, server.expectedBindings(0, 1_000));
+    assertHashesMatch();
   }
 
-  // Over paths that are cut, so that what became of a batch is not known, to either process.
+  // The proxies drop connections, so neither feeder process knows the outcome of some batches.
   @Test
-  void restart_ofTheFeeder_goesOnWhereItWasUnderItsEpoch() throws Exception {
-    ExampleServer server = new ExampleServer(subnet(4));
-    Files.writeString(heldFile(4), "");
-    Path journal = Files.createFile(folder.resolve("journal-4"));
+  void feederRestart_resumesInSameEpoch() throws Exception {
+    SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(4));
+    Files.writeString(leaseListFile(4), "");
+    Path journal = Files.createFile(directory.resolve("journal-4"));
     long seed = System.nanoTime();
-    int alive;
-    try (CuttingProxy one = path(1, seed);
-        CuttingProxy two = path(2, seed);
-        CuttingProxy three = path(3, seed)) {
-      List<String> paths = List.of(one.address(), two.address(), three.address());
+    int heartbeats;
+    try (DisconnectingProxy proxy1 = startProxy(1, seed);
+        DisconnectingProxy proxy2 = startProxy(2, seed);
+        DisconnectingProxy proxy3 = startProxy(3, seed)) {
+      List<String> proxyAddresses = List.of(proxy1.address(), proxy2.address(), proxy3.address());
       try (PythonFeeder feeder =
-          feeder(4, paths, "--events", journal.toString(), "--follow", "--alive", "true")) {
+          startFeeder(
+              4, proxyAddresses, "--events", journal.toString(), "--follow", "--alive", "true")) {
         append(journal, server, 0, 1_500);
-        await().atMost(PATIENCE).until(() -> toldBy(1, 4).size() > 100);
+        await().atMost(TIMEOUT).until(() -> bindingsAt(1, 4).size() > 100);
         feeder.kill9();
         assertThat(feeder.log()).contains("resync complete");
-        alive = (int) feeder.log().lines().filter(line -> line.equals("alive")).count();
+        heartbeats = (int) feeder.log().lines().filter(line -> line.equals("alive")).count();
       }
       append(journal, server, 1_500, 100);
-      try (PythonFeeder feeder = feeder(4, paths, "--events", journal.toString())) {
+      try (PythonFeeder feeder = startFeeder(4, proxyAddresses, "--events", journal.toString())) {
         JsonNode counts = feeder.finish(0);
         assertThat(counts.get("rejected").asInt() + counts.get("stale").asInt())
             .as("seed %d: %s", seed, feeder.log())
             .isZero();
         assertThat(feeder.log()).doesNotContain("resync").doesNotContain("last sequence 0");
       }
-      assertThat(one.cuts() + two.cuts() + three.cuts()).isPositive();
+      assertThat(proxy1.disconnects() + proxy2.disconnects() + proxy3.disconnects()).isPositive();
     }
-    assertToldByEveryNode(4, server.expected(0, 1_600));
-    // Each event has one number, and so have the two of the resync and each alive item; one more if
-    // the first process ended right before it said so.
+    assertEveryNodeReturns(4, server.expectedBindings(0, 1_600));
+    // Each event uses one sequence number, as do the two resync items and each heartbeat. There is
+    // one more if the first process died just before it logged a heartbeat.
     int events = Files.readAllLines(journal).size();
-    assertThat(lastSequence(4)).isBetween(events + 2 + alive, events + 3 + alive);
+    assertThat(lastSequence(4)).isBetween(events + 2 + heartbeats, events + 3 + heartbeats);
   }
 
   private static int lastSequence(int link) {
-    Matcher shown =
+    Matcher matcher =
         Pattern.compile("python-" + link + " +example@(\\d+) ")
-            .matcher(program.ok("source", "list", "--server", cluster.api(1)).out());
-    assertThat(shown.find()).isTrue();
-    return Integer.parseInt(shown.group(1));
+            .matcher(
+                program.runSuccessfully("source", "list", "--server", cluster.apiAddress(1)).out());
+    assertThat(matcher.find()).isTrue();
+    return Integer.parseInt(matcher.group(1));
   }
 
-  private static CuttingProxy path(int node, long seed) throws IOException {
-    String api = cluster.api(node);
-    return new CuttingProxy(
-        Integer.parseInt(api.substring(api.lastIndexOf(':') + 1)), CUTS, seed + node);
+  private static DisconnectingProxy startProxy(int node, long seed) throws IOException {
+    String api = cluster.apiAddress(node);
+    return new DisconnectingProxy(
+        Integer.parseInt(api.substring(api.lastIndexOf(':') + 1)), MAX_DISCONNECTS, seed + node);
   }
 
-  private static void append(Path journal, ExampleServer server, int first, int count)
+  private static void append(Path journal, SimulatedDhcpServer server, int first, int count)
       throws IOException {
     StringBuilder lines = new StringBuilder();
     for (int client = first; client < first + count; client++) {
@@ -293,52 +309,53 @@ final class PythonFeederIT {
   }
 
   @Test
-  void gapAndThenRestoredCluster_itFillsTheOneAndTellsAllToTheOther() throws Exception {
-    ExampleServer server = new ExampleServer(subnet(5));
-    Files.writeString(heldFile(5), server.held(0, 400));
-    Path journal = Files.createFile(folder.resolve("journal-5"));
+  void feed_sequenceGapThenRestoredCluster_resendsThenResyncs() throws Exception {
+    SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(5));
+    Files.writeString(leaseListFile(5), server.leaseList(0, 400));
+    Path journal = Files.createFile(directory.resolve("journal-5"));
     append(journal, server, 0, 400);
-    try (TamperingPath path = new TamperingPath(cluster.api(2));
-        PythonFeeder feeder = feeder(5, List.of(path.address()), "--events", journal.toString())) {
+    try (TamperingFeedProxy proxy = new TamperingFeedProxy(cluster.apiAddress(2));
+        PythonFeeder feeder =
+            startFeeder(5, List.of(proxy.address()), "--events", journal.toString())) {
       JsonNode counts = feeder.finish(0);
       assertThat(counts.get("rejected").asInt()).isZero();
       assertThat(feeder.log())
           .containsSubsequence("ABORTED: a gap", "anew: restored", "resync complete");
     }
-    assertToldByEveryNode(5, server.expected(0, 400));
+    assertEveryNodeReturns(5, server.expectedBindings(0, 400));
   }
 
   @Test
-  void itemAboveTheLimitOfAMessage_endsItWithTheLimit() throws Exception {
-    Files.writeString(heldFile(7), "");
-    try (PythonFeeder careless =
-        PythonFeeder.startCareless(
+  void feed_itemAboveMessageLimit_exitsAndReportsLimit() throws Exception {
+    Files.writeString(leaseListFile(7), "");
+    try (PythonFeeder unlimited =
+        PythonFeeder.startWithoutSizeLimit(
             program,
-            folder,
+            directory,
             nodes(),
             "--source",
             "python-7",
             "--state",
-            folder.resolve("state-7").toString(),
+            directory.resolve("state-7").toString(),
             "--held",
-            heldFile(7).toString())) {
-      careless.awaitSaid("resync complete", 1);
-      careless.tell(
+            leaseListFile(7).toString())) {
+      unlimited.awaitLogged("resync complete", 1);
+      unlimited.send(
           "{\"event\":\"confirm\",\"client\":\"0003000102005e200007\",\"cltt\":1764000000,\"options\":\""
               + "00".repeat(2 << 20)
               + "\"}\n");
-      careless.awaitSaid("ended: RESOURCE_EXHAUSTED: a request of more than 1048576 octets", 1);
-      careless.finish(5);
+      unlimited.awaitLogged("ended: RESOURCE_EXHAUSTED: a request of more than 1048576 octets", 1);
+      unlimited.finish(5);
     }
   }
 
   @Test
-  void second_ofOneName_endsTheFirst() throws Exception {
-    Files.writeString(heldFile(6), "");
-    try (PythonFeeder first = feeder(6, nodes())) {
-      first.awaitSaid("resync complete", 1);
-      Outcome second =
-          program.runWith(
+  void secondFeederWithSameName_fencesTheFirst() throws Exception {
+    Files.writeString(leaseListFile(6), "");
+    try (PythonFeeder first = startFeeder(6, nodes())) {
+      first.awaitLogged("resync complete", 1);
+      CommandResult second =
+          program.runWithInput(
               "",
               "feed",
               "json",
@@ -348,10 +365,10 @@ final class PythonFeederIT {
               "--feeder",
               "example",
               "--server",
-              cluster.api(3));
-      assertThat(second.exit()).as(second.err()).isZero();
-      first.tell(String.join("", new ExampleServer(subnet(6)).events(1)));
-      first.awaitSaid("ended: FAILED_PRECONDITION", 1);
+              cluster.apiAddress(3));
+      assertThat(second.exitCode()).as(second.err()).isZero();
+      first.send(String.join("", new SimulatedDhcpServer(subnet(6)).events(1)));
+      first.awaitLogged("ended: FAILED_PRECONDITION", 1);
       assertThat(first.log()).contains("held epoch");
       first.finish(5);
     }

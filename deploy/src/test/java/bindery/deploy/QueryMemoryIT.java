@@ -17,26 +17,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code bindery query} in a heap that none of the answers would fit: what grew with the answer
- * would end it. {@code -Dquery.leases=10000000} makes the answers as large as one likes.
+ * Tests that {@code bindery query} handles answers larger than its heap. Any structure that grows
+ * with the answer would exhaust the heap. Use {@code -Dquery.leases=10000000} for larger answers.
  */
 final class QueryMemoryIT {
   private static final long LEASES = Long.getLong("query.leases", 400_000);
-  private static final long DISK_LEASES_MAX = 2_000_000; // 700 MB of files
-  private static final int DISK_SHARE = 2;
-  private static final long MINUTES_MAX = 20;
+  private static final long MAX_DISK_LEASES = 2_000_000; // 700 MB of files
+  private static final int DISK_LEASES_DIVISOR = 2;
+  private static final long TIMEOUT_MINUTES = 20;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static PackagedProgram program;
 
   @BeforeAll
   static void unpack() throws Exception {
-    program = PackagedProgram.unpack(folder);
+    program = PackagedProgram.unpack(directory);
   }
 
-  /** Starts a query for everything behind one relay. */
-  private static Process start(String heap, String servers, String... options) throws IOException {
+  /** Starts a query for all bindings of one relay. */
+  private static Process startQuery(String heap, String servers, String... options)
+      throws IOException {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -49,24 +50,24 @@ final class QueryMemoryIT {
                 servers));
     arguments.addAll(List.of(options));
     ProcessBuilder builder =
-        new ProcessBuilder(program.command(arguments.toArray(String[]::new)))
+        new ProcessBuilder(program.commandLine(arguments.toArray(String[]::new)))
             .redirectErrorStream(true);
     builder.environment().put("BINDERY_JAVA_OPTS", heap);
-    builder.environment().put("TMPDIR", folder.toString());
+    builder.environment().put("TMPDIR", directory.toString());
     return builder.start();
   }
 
-  private static String end(Process process) throws IOException, InterruptedException {
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as(said).isZero();
-    return said;
+  private static String awaitOutput(Process process) throws IOException, InterruptedException {
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.exitValue()).as(output).isZero();
+    return output;
   }
 
   @Test
-  void stream_moreThanTheHeapHolds_isWrittenLineByLine() throws Exception {
-    try (StreamingServer server = StreamingServer.start(LEASES)) {
-      Process process = start("-Xmx20m", server.address(), "-o", "json");
+  void stream_largerThanHeap_isWrittenLineByLine() throws Exception {
+    try (FakeLeasequeryServer server = FakeLeasequeryServer.start(LEASES)) {
+      Process process = startQuery("-Xmx20m", server.address(), "-o", "json");
       long lines = 0;
       try (InputStream out = process.getInputStream()) {
         byte[] buffer = new byte[64 * 1_024];
@@ -78,36 +79,39 @@ final class QueryMemoryIT {
           }
         }
       }
-      assertThat(process.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)).isTrue();
       assertThat(process.exitValue()).isZero();
-      assertThat(lines).isEqualTo(LEASES + 1); // and the sums
+      assertThat(lines).isEqualTo(LEASES + 1); // plus the summary line
     }
   }
 
   @Test
-  void stream_outputNobodyReads_stopsTheServer() throws Exception {
-    try (StreamingServer server = StreamingServer.start(LEASES)) {
-      Process process = start("-Xmx20m", server.address(), "-o", "json");
+  void stream_outputNotRead_appliesBackpressure() throws Exception {
+    try (FakeLeasequeryServer server = FakeLeasequeryServer.start(LEASES)) {
+      Process process = startQuery("-Xmx20m", server.address(), "-o", "json");
       AtomicLong before = new AtomicLong(-1);
       await()
           .atMost(Duration.ofSeconds(60))
           .pollInterval(Duration.ofSeconds(1))
-          .until(() -> server.told() > 0 && server.told() == before.getAndSet(server.told()));
-      assertThat(server.told()).isLessThan(LEASES * 3 / 4); // the rest waits behind full buffers
+          .until(
+              () ->
+                  server.sentCount() > 0
+                      && server.sentCount() == before.getAndSet(server.sentCount()));
+      assertThat(server.sentCount()).isLessThan(LEASES * 3 / 4); // blocked by full buffers
 
-      assertThat(end(process).lines().count()).isEqualTo(LEASES + 1);
+      assertThat(awaitOutput(process).lines().count()).isEqualTo(LEASES + 1);
     }
   }
 
   @Test
-  void merge_moreThanTheHeapHolds_goesByTheDisk() throws Exception {
-    long leases = Math.min(LEASES / DISK_SHARE, DISK_LEASES_MAX);
-    try (StreamingServer first = StreamingServer.start(leases);
-        StreamingServer second = StreamingServer.start(leases)) {
+  void merge_largerThanHeap_spillsToDisk() throws Exception {
+    long leases = Math.min(LEASES / DISK_LEASES_DIVISOR, MAX_DISK_LEASES);
+    try (FakeLeasequeryServer first = FakeLeasequeryServer.start(leases);
+        FakeLeasequeryServer second = FakeLeasequeryServer.start(leases)) {
       String servers = first.address() + "," + second.address();
 
-      String merged = end(start("-Xmx96m", servers, "--all", "--count"));
-      String compared = end(start("-Xmx96m", servers, "--diff", "--slack", "10m"));
+      String merged = awaitOutput(startQuery("-Xmx96m", servers, "--all", "--count"));
+      String compared = awaitOutput(startQuery("-Xmx96m", servers, "--diff", "--slack", "10m"));
 
       assertThat(merged).contains("prefixes " + leases);
       assertThat(compared).contains(leases + " leases compared, 0 differ");

@@ -9,29 +9,29 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first command of the README, on the package that the build has just made. */
+/** Runs the README's quickstart script on the package that the build produced. */
 final class QuickstartIT {
-  private static final int MINUTES_MAX = 5;
+  private static final int TIMEOUT_MINUTES = 5;
 
   @Test
-  void once_onThePackage_showsThatAllNodesAnswerAlike(@TempDir Path folder) throws Exception {
+  void quickstart_once_reportsSameAnswerFromAllNodes(@TempDir Path directory) throws Exception {
     Path quickstart = Path.of(System.getProperty("bindery.sample")).resolveSibling("quickstart");
-    Path said = folder.resolve("said");
+    Path output = directory.resolve("said");
     ProcessBuilder builder =
         new ProcessBuilder(quickstart.toString(), "--once")
             .redirectErrorStream(true)
-            .redirectOutput(said.toFile());
-    builder.environment().put("BINDERY_QUICKSTART_PACKAGE", Installation.builtTar().toString());
+            .redirectOutput(output.toFile());
+    builder.environment().put("BINDERY_QUICKSTART_PACKAGE", PackageInstaller.builtTar().toString());
     builder
         .environment()
-        .put("BINDERY_QUICKSTART_BASE_PORT", String.valueOf(DevRun.freeBasePort()));
+        .put("BINDERY_QUICKSTART_BASE_PORT", String.valueOf(DevClusterProcess.freeBasePort()));
     Process process = builder.start();
-    if (!process.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
-      process.destroy(); // it stops its nodes
-      throw new AssertionError("hangs: " + Files.readString(said, StandardCharsets.UTF_8));
+    if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+      process.destroy(); // the script stops its nodes
+      throw new AssertionError("hangs: " + Files.readString(output, StandardCharsets.UTF_8));
     }
 
-    String text = Files.readString(said, StandardCharsets.UTF_8);
+    String text = Files.readString(output, StandardCharsets.UTF_8);
     assertThat(process.exitValue()).as(text).isZero();
     assertThat(text)
         .contains("== by relay-ID", "== by link", "== by remote-ID")

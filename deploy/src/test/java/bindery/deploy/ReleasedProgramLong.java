@@ -9,39 +9,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of a released program that is upgraded to this one, node by node, while it is fed and
- * asked; {@code deploy/upgrade} builds that program and names its tar.
+ * Tests a rolling upgrade from a released version to this build, under feed and query load. {@code
+ * deploy/upgrade} builds the release and passes the path of its tarball.
  */
 final class ReleasedProgramLong {
   @Test
-  void upgrade_fromAReleasedProgram_failsNoQueryAndLosesNothing(@TempDir Path folder)
-      throws Exception {
+  void upgrade_fromRelease_failsNoQueryAndLosesNothing(@TempDir Path directory) throws Exception {
     PackagedProgram released =
         PackagedProgram.unpack(
-            folder, "bindery-released", Path.of(System.getProperty("released.package")));
-    Installation.archiveClasses(released.home());
-    PackagedProgram today = PackagedProgram.unpack(folder);
+            directory, "bindery-released", Path.of(System.getProperty("released.package")));
+    PackageInstaller.archiveClasses(released.home());
+    PackagedProgram current = PackagedProgram.unpack(directory);
 
-    try (MixedCluster cluster = MixedCluster.start(released, folder)) {
-      cluster.whileFed(() -> cluster.restart(1, today));
-      cluster.assertNothingLost(); // one of today's beside two released ones
-      cluster.whileFed(() -> cluster.restart(2, today));
-      cluster.assertNothingLost(); // two of today's beside a released one
-      cluster.whileFed(
+    try (MixedVersionCluster cluster = MixedVersionCluster.start(released, directory)) {
+      cluster.whileFeeding(() -> cluster.restart(1, current));
+      cluster.assertNothingLost(); // one new node, two old ones
+      cluster.whileFeeding(() -> cluster.restart(2, current));
+      cluster.assertNothingLost(); // two new nodes, one old one
+      cluster.whileFeeding(
           () -> {
-            cluster.restart(2, released); // nothing is settled yet: it can be taken back
-            cluster.restart(2, today);
-            cluster.restart(3, today);
+            cluster.restart(2, released); // not finalized yet, so rollback works
+            cluster.restart(2, current);
+            cluster.restart(3, current);
           });
       cluster.assertNothingLost();
 
-      cluster.whileAsked(
+      cluster.whileQuerying(
           IntStream.of(1, 2, 3),
           () ->
-              cluster.whileFed(
+              cluster.whileFeeding(
                   () ->
-                      await() // a level at a time
-                          .atMost(MixedCluster.PATIENCE)
+                      await() // one level per call
+                          .atMost(MixedVersionCluster.TIMEOUT)
                           .untilAsserted(
                               () ->
                                   assertThat(cluster.finalizeUpgrade())

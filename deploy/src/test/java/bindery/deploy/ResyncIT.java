@@ -3,7 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.RawRequestor.Answer;
+import bindery.deploy.SocketRequestor.Answer;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,22 +14,25 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Full resyncs and links put late, from the commands to the answers of every node. */
+/**
+ * Tests full resyncs and re-homing onto a newly added link, from the commands to the answers of
+ * every node.
+ */
 final class ResyncIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** More than one step of a job walks over. */
+  /** More bindings than one job step processes. */
   private static final int MANY = 12_000;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevRun cluster;
+  private static DevClusterProcess cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
-    program = PackagedProgram.unpack(folder);
-    cluster = DevRun.start(program, folder.resolve("cluster"));
+    program = PackagedProgram.unpack(directory);
+    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
   }
 
   @AfterAll
@@ -53,56 +56,56 @@ final class ResyncIT {
     return lines.toString();
   }
 
-  private static PackagedProgram.Outcome run(String input, int node, String... arguments) {
+  private static PackagedProgram.CommandResult run(String input, int node, String... arguments) {
     String[] all = new String[arguments.length + 2];
     System.arraycopy(arguments, 0, all, 0, arguments.length);
     all[arguments.length] = "--server";
-    all[arguments.length + 1] = cluster.api(node);
-    PackagedProgram.Outcome outcome = program.runWith(input, all);
-    assertThat(outcome.exit()).as(String.join(" ", arguments) + ": " + outcome.err()).isZero();
-    return outcome;
+    all[arguments.length + 1] = cluster.apiAddress(node);
+    PackagedProgram.CommandResult result = program.runWithInput(input, all);
+    assertThat(result.exitCode()).as(String.join(" ", arguments) + ": " + result.err()).isZero();
+    return result;
   }
 
   private static Set<String> clientsAt(int node, String link) throws Exception {
     byte[] address = InetAddress.getByName(link).getAddress();
     Answer answer =
-        RawRequestor.ask(cluster.leasequeryPort(node), RawRequestor.byLink(address, false));
+        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(address, false));
     Set<String> clients = new TreeSet<>();
-    answer.data().forEach(data -> assertThat(clients.add(data.client())).isTrue());
+    answer.clientData().forEach(data -> assertThat(clients.add(data.client())).isTrue());
     return clients;
   }
 
-  private static void awaitAtAll(String link, int count) {
+  private static void awaitClientCountOnAllNodes(String link, int count) {
     for (int node = 1; node <= 3; node++) {
-      int at = node;
+      int nodeNumber = node;
       await()
-          .atMost(PATIENCE)
-          .ignoreExceptions() // a link that is being moved is answered QueryTerminated
-          .untilAsserted(() -> assertThat(clientsAt(at, link)).hasSize(count));
+          .atMost(TIMEOUT)
+          .ignoreExceptions() // QueryTerminated during re-homing
+          .untilAsserted(() -> assertThat(clientsAt(nodeNumber, link)).hasSize(count));
     }
   }
 
   @Test
-  void sync_thatTellsLess_endsTheRestAtEveryNode() {
+  void resync_withFewerLeases_removesTheRestOnEveryNode() {
     run("", 1, "link", "put", "resync", "2001:db8:e::/64");
     run(lines("2001:db8:e", 30), 1, "feed", "json", "-", "--sync", "--source", "r");
-    awaitAtAll("2001:db8:e::1", 30);
+    awaitClientCountOnAllNodes("2001:db8:e::1", 30);
     run(lines("2001:db8:e", 20), 2, "feed", "json", "-", "--sync", "--source", "r");
-    awaitAtAll("2001:db8:e::1", 20);
+    awaitClientCountOnAllNodes("2001:db8:e::1", 20);
     assertThat(run("", 3, "source", "list").out()).contains("r ").contains("fed");
     run("", 3, "source", "remove", "r");
-    awaitAtAll("2001:db8:e::1", 0);
+    awaitClientCountOnAllNodes("2001:db8:e::1", 0);
     assertThat(run("", 2, "source", "list").out()).doesNotContain("r ");
   }
 
   @Test
-  void link_putAfterItsBindings_takesThemInStepsAtEveryNode() {
+  void link_addedAfterItsBindings_rehomesThemInStepsOnEveryNode() {
     run(lines("2001:db8:f", MANY), 1, "feed", "json", "-", "--source", "late");
-    PackagedProgram.Outcome put = run("", 2, "link", "put", "late", "2001:db8:f::/64");
+    PackagedProgram.CommandResult put = run("", 2, "link", "put", "late", "2001:db8:f::/64");
     assertThat(put.err()).contains("bindings moved so far; the rest follows in steps");
-    awaitAtAll("2001:db8:f::1", MANY);
+    awaitClientCountOnAllNodes("2001:db8:f::1", MANY);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(run("", 3, "status", "-o", "json").out()).contains("\"jobs\":[]"));
   }

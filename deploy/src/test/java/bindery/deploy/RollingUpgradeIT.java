@@ -15,25 +15,25 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes stopped and started again one after the other, by the same program and by one of the next
- * level, while a feeder feeds and requestors ask the nodes that are up.
+ * Tests a rolling restart and a rolling upgrade to the next cluster level, while a feeder sends
+ * updates and requestors query the running nodes.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RollingUpgradeIT {
   private static final int RENEWED = 100;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static PackagedProgram old;
   private static PackagedProgram next;
-  private static MixedCluster cluster;
-  private static DevRun nodes;
+  private static MixedVersionCluster cluster;
+  private static DevClusterProcess nodes;
 
   @BeforeAll
   static void startCluster() throws Exception {
-    old = PackagedProgram.unpack(folder);
-    next = NextLevel.build(folder);
-    cluster = MixedCluster.start(old, folder);
+    old = PackagedProgram.unpack(directory);
+    next = NextLevel.build(directory);
+    cluster = MixedVersionCluster.start(old, directory);
     nodes = cluster.nodes();
   }
 
@@ -43,13 +43,13 @@ final class RollingUpgradeIT {
   }
 
   private static String client(int number) {
-    return PutLine.CLIENT.formatted(number);
+    return JsonPutLines.DUID_FORMAT.formatted(number);
   }
 
   @Test
   @Order(1)
-  void restart_ofOneNodeAfterTheOther_failsNoQueryAndLosesNothing() throws Exception {
-    cluster.whileFed(
+  void rollingRestart_failsNoQueryAndLosesNothing() throws Exception {
+    cluster.whileFeeding(
         () -> {
           for (int node = 1; node <= 3; node++) {
             cluster.restart(node, old);
@@ -59,10 +59,10 @@ final class RollingUpgradeIT {
     assertLogged("event=leadership_handed_over", 1, 2, 3);
   }
 
-  /** One of those nodes has logged it. */
-  private static void assertLogged(String event, int... among) throws Exception {
+  /** Asserts that at least one of these nodes logged the text. */
+  private static void assertLogged(String event, int... candidates) throws Exception {
     boolean isLogged = false;
-    for (int node : among) {
+    for (int node : candidates) {
       isLogged |= nodes.log(node).contains(event);
     }
     assertThat(isLogged).as(event).isTrue();
@@ -70,85 +70,92 @@ final class RollingUpgradeIT {
 
   @Test
   @Order(2)
-  void upgrade_ofOneNodeAfterTheOther_failsNoQueryAndLosesNothing() throws Exception {
-    cluster.whileFed(
+  void rollingUpgrade_failsNoQueryAndLosesNothing() throws Exception {
+    cluster.whileFeeding(
         () -> {
           cluster.restart(3, next);
-          cluster.restart(3, old); // nothing is settled yet: it can be taken back
+          cluster.restart(3, old); // not finalized yet, so rollback works
           cluster.restart(1, next);
           cluster.restart(2, next);
-          cluster.assertAlike(); // old and new side by side
-          assertRefusedFor("member n3 supports level 4");
+          cluster.assertHashesMatch(); // old and new side by side
+          assertFinalizeRefused("member n3 supports level 4");
           cluster.restart(3, next);
         });
     cluster.assertNothingLost();
   }
 
-  private static void assertRefusedFor(String obstacle) {
-    PackagedProgram.Outcome refused =
-        old.run("upgrade", "finalize", "--server", nodes.api(1), "--server", nodes.api(2));
-    assertThat(refused.exit()).as(refused.err()).isEqualTo(5);
-    assertThat(refused.err()).contains("the cluster stays at level 4", obstacle);
+  private static void assertFinalizeRefused(String reason) {
+    PackagedProgram.CommandResult refused =
+        old.run(
+            "upgrade",
+            "finalize",
+            "--server",
+            nodes.apiAddress(1),
+            "--server",
+            nodes.apiAddress(2));
+    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(5);
+    assertThat(refused.err()).contains("the cluster stays at level 4", reason);
   }
 
   @Test
   @Order(3)
-  void finalize_allMembersUpgraded_writesInTheNewFormatFromThenOn() throws Exception {
-    int before = cluster.fed();
-    cluster.whileAsked(
+  void finalize_allMembersUpgraded_writesLaterRowsInNewFormat() throws Exception {
+    int before = cluster.clientCount();
+    cluster.whileQuerying(
         IntStream.of(1, 2, 3),
         () ->
-            cluster.whileFed(
+            cluster.whileFeeding(
                 () ->
                     await()
-                        .atMost(MixedCluster.PATIENCE)
+                        .atMost(MixedVersionCluster.TIMEOUT)
                         .untilAsserted(
                             () ->
                                 assertThat(cluster.finalizeUpgrade()).contains("now at level 5"))));
-    int fed = cluster.fed();
+    int clientCount = cluster.clientCount();
     StringBuilder renewals = new StringBuilder();
     for (int client = 1; client <= RENEWED; client++) {
-      renewals.append(PutLine.of(client, PutLine.CLTT + 600));
+      renewals.append(JsonPutLines.of(client, JsonPutLines.CLTT + 600));
     }
     nodes.feed(1, renewals.toString());
     cluster.assertNothingLost();
 
     assertThat(nodes.stop(3)).isZero();
-    Map<String, Integer> formats = RowFormats.of(nodes.data(3));
-    assertThat(formats).hasSize(fed);
+    Map<String, Integer> formats = RowFormatReader.read(nodes.dataDirectory(3));
+    assertThat(formats).hasSize(clientCount);
     for (int client = 1; client <= before; client++) {
       assertThat(formats).containsEntry(client(client), client <= RENEWED ? 2 : 1);
     }
-    assertThat(formats).containsEntry(client(fed), 2);
+    assertThat(formats).containsEntry(client(clientCount), 2);
   }
 
   @Test
   @Order(4)
-  void start_rowsLostAtTheNewLevel_fetchesACopyOfBothFormats() throws Exception {
-    deleteAll(nodes.data(3).resolve("store")); // of n3, which is stopped since its rows were read
-    nodes.startAgain(3, next);
+  void start_storeLostAtNewLevel_fetchesCheckpointWithBothFormats() throws Exception {
+    deleteRecursively(
+        nodes.dataDirectory(3).resolve("store")); // n3 is still stopped from the previous test
+    nodes.restart(3, next);
     nodes.awaitReady(3);
 
     assertLogged("event=checkpoint-fetched", 3);
     cluster.assertNothingLost();
   }
 
-  private static void deleteAll(Path path) throws Exception {
+  private static void deleteRecursively(Path path) throws Exception {
     Process process = new ProcessBuilder("rm", "-rf", path.toString()).inheritIO().start();
     assertThat(process.waitFor()).isZero();
   }
 
   @Test
   @Order(5)
-  void start_oldProgramOnDataOfTheNewLevel_refusesByName() throws Exception {
+  void start_oldVersionOnNewLevelData_failsAndNamesTheLevel() throws Exception {
     nodes.stop(2);
-    nodes.startAgain(2, old);
+    nodes.restart(2, old);
 
-    await().atMost(MixedCluster.PATIENCE).until(() -> !nodes.again(2).isAlive());
-    assertThat(nodes.again(2).exitValue()).isEqualTo(1);
+    await().atMost(MixedVersionCluster.TIMEOUT).until(() -> !nodes.restartedProcess(2).isAlive());
+    assertThat(nodes.restartedProcess(2).exitValue()).isEqualTo(1);
     assertLogged("is of level 5 (this program knows up to 4)", 2);
 
-    nodes.startAgain(2, next);
+    nodes.restart(2, next);
     nodes.awaitReady(2);
     cluster.assertNothingLost();
   }

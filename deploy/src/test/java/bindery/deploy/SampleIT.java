@@ -6,14 +6,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All tests that only ask nodes which hold the sample, on one cluster. */
+/** Runs all read-only tests of the sample data against one shared cluster. */
 final class SampleIT {
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static SampleCluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SampleCluster.start(folder);
+    cluster = SampleCluster.start(directory);
   }
 
   @AfterAll
@@ -22,16 +22,16 @@ final class SampleIT {
   }
 
   @Nested
-  final class Answers extends SampleAnswers {
+  final class Answers extends SampleAnswerChecks {
     Answers() {
-      super(cluster, folder);
+      super(cluster, directory);
     }
   }
 
   @Nested
-  final class Queries extends SampleQueries {
+  final class Queries extends SampleQueryCommandChecks {
     Queries() {
-      super(cluster, folder);
+      super(cluster, directory);
     }
   }
 }

@@ -3,7 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.RawRequestor.Answer;
+import bindery.deploy.SocketRequestor.Answer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -24,23 +24,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The thin thread: a line of JSON to an answer at every node, with nodes dying in between. */
+/**
+ * Tests the end-to-end path from a JSON input line to a leasequery answer on each of three nodes,
+ * while nodes are killed and restarted.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ThreeNodesIT {
-  /** Bindings of a large answer: well above what socket buffers hold. */
-  private static final int LARGE = 40_000;
+  /** The number of bindings in a large answer, far more than socket buffers hold. */
+  private static final int LARGE_ANSWER_BINDINGS = 40_000;
 
-  private static final String FOLLOWED = "0003000102005e1000cc";
+  private static final String FOLLOWED_RELAY_ID = "0003000102005e1000cc";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevRun cluster;
+  private static DevClusterProcess cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
-    program = PackagedProgram.unpack(folder);
-    cluster = DevRun.start(program, folder.resolve("cluster"));
+    program = PackagedProgram.unpack(directory);
+    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
   }
 
   @AfterAll
@@ -49,89 +52,90 @@ final class ThreeNodesIT {
   }
 
   private static void feed(int node, int first, int count) {
-    PackagedProgram.Outcome fed =
-        program.runWith(
-            PutLine.of(first, count),
+    PackagedProgram.CommandResult fed =
+        program.runWithInput(
+            JsonPutLines.of(first, count),
             "feed",
             "json",
             "-",
             "--server",
-            cluster.api(node),
+            cluster.apiAddress(node),
             "--server",
-            cluster.api(node % 3 + 1));
-    assertThat(fed.exit()).as(fed.err()).isZero();
+            cluster.apiAddress(node % 3 + 1));
+    assertThat(fed.exitCode()).as(fed.err()).isZero();
   }
 
   private static Set<String> clientsAt(int node) throws Exception {
     byte[] link = InetAddress.getByName("2001:db8:a::77").getAddress();
     Answer answer =
-        RawRequestor.ask(cluster.leasequeryPort(node), RawRequestor.byLink(link, false));
+        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(link, false));
     Set<String> clients = new TreeSet<>();
-    answer.data().forEach(data -> clients.add(data.client()));
+    answer.clientData().forEach(data -> clients.add(data.client()));
     return clients;
   }
 
-  private static Set<String> expected(int count) {
+  private static Set<String> expectedClients(int count) {
     Set<String> clients = new TreeSet<>();
     for (int i = 1; i <= count; i++) {
-      clients.add(PutLine.CLIENT.formatted(i));
+      clients.add(JsonPutLines.DUID_FORMAT.formatted(i));
     }
     return clients;
   }
 
   @Test
   @Order(1)
-  void query_storeNeverFed_isTerminatedAtEveryNode() throws Exception {
-    byte[] client = HexFormat.of().parseHex(PutLine.CLIENT.formatted(1));
+  void query_storeNeverFed_isTerminatedOnEveryNode() throws Exception {
+    byte[] client = HexFormat.of().parseHex(JsonPutLines.DUID_FORMAT.formatted(1));
     for (int node = 1; node <= 3; node++) {
       Answer answer =
-          RawRequestor.ask(
-              cluster.leasequeryPort(node), RawRequestor.byClient(client, new byte[16], false));
+          SocketRequestor.send(
+              cluster.leasequeryPort(node), SocketRequestor.byClient(client, new byte[16], false));
       assertThat(answer.status()).isEqualTo(11); // QueryTerminated, V-26
     }
   }
 
   @Test
   @Order(2)
-  void feed_oneLine_isAnsweredByLinkAtEveryNode() throws Exception {
-    PackagedProgram.Outcome put =
-        program.run("link", "put", "access", "2001:db8:a::/64", "--server", cluster.api(2));
-    assertThat(put.exit()).as(put.err()).isZero();
+  void feed_oneLine_isFoundByLinkOnEveryNode() throws Exception {
+    PackagedProgram.CommandResult put =
+        program.run("link", "put", "access", "2001:db8:a::/64", "--server", cluster.apiAddress(2));
+    assertThat(put.exitCode()).as(put.err()).isZero();
 
     feed(3, 1, 1);
 
     for (int node = 1; node <= 3; node++) {
-      assertThat(clientsAt(node)).isEqualTo(expected(1));
+      assertThat(clientsAt(node)).isEqualTo(expectedClients(1));
     }
   }
 
   @Test
   @Order(3)
-  void kill9_anyNode_othersTakeUpdatesAndItAnswersAlikeAfterRestart() throws Exception {
+  void kill9_anyNode_othersAcceptUpdatesAndItCatchesUpAfterRestart() throws Exception {
     int fed = 1;
     for (int node = 1; node <= 3; node++) {
       cluster.kill9(node);
       int survivor = node % 3 + 1;
       feed(survivor, fed + 1, 50);
       fed += 50;
-      assertThat(clientsAt(survivor)).isEqualTo(expected(fed));
+      assertThat(clientsAt(survivor)).isEqualTo(expectedClients(fed));
 
-      cluster.startAgain(node);
+      cluster.restart(node);
       cluster.awaitServing(node);
-      int want = fed;
-      int asked = node;
+      int expectedCount = fed;
+      int queriedNode = node;
       await()
           .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
-          .untilAsserted(() -> assertThat(clientsAt(asked)).isEqualTo(expected(want)));
+          .untilAsserted(
+              () -> assertThat(clientsAt(queriedNode)).isEqualTo(expectedClients(expectedCount)));
     }
   }
 
   @Test
   @Order(4)
-  void query_byTheCommand_agreesAtEveryNode() {
+  void queryCommand_returnsAllBindingsOnEveryNode() {
     for (int node = 1; node <= 3; node++) {
-      PackagedProgram.Outcome answer =
+      PackagedProgram.CommandResult answer =
           program.run(
               "query",
               "relay",
@@ -139,17 +143,17 @@ final class ThreeNodesIT {
               "-o",
               "json",
               "--server",
-              cluster.leasequery(node));
-      assertThat(answer.exit()).as(answer.err()).isZero();
+              cluster.leasequeryAddress(node));
+      assertThat(answer.exitCode()).as(answer.err()).isZero();
       assertThat(answer.lines()).hasSize(151);
     }
   }
 
   @Test
   @Order(5)
-  void kill9_duringALargeAnswerOfAnotherNode_leavesThatAnswerAsItWas() throws Exception {
+  void kill9_duringLargeAnswerFromAnotherNode_doesNotAffectAnswer() throws Exception {
     StringBuilder lines = new StringBuilder();
-    for (int i = 0; i < LARGE; i++) {
+    for (int i = 0; i < LARGE_ANSWER_BINDINGS; i++) {
       lines.append(
           """
           {"op":"put","client":"0003000102005f%06x","prefix":"3fff:%x:%x00::/56","iaid":1,\
@@ -158,78 +162,82 @@ final class ThreeNodesIT {
           """
               .formatted(i, i >>> 8, i & 0xff, i));
     }
-    PackagedProgram.Outcome put =
-        program.run("link", "put", "large", "2001:db8:b::/64", "--server", cluster.api(1));
-    assertThat(put.exit()).as(put.err()).isZero();
-    PackagedProgram.Outcome fed =
-        program.runWith(lines.toString(), "feed", "json", "-", "--server", cluster.api(1));
-    assertThat(fed.exit()).as(fed.err()).isZero();
+    PackagedProgram.CommandResult put =
+        program.run("link", "put", "large", "2001:db8:b::/64", "--server", cluster.apiAddress(1));
+    assertThat(put.exitCode()).as(put.err()).isZero();
+    PackagedProgram.CommandResult fed =
+        program.runWithInput(
+            lines.toString(), "feed", "json", "-", "--server", cluster.apiAddress(1));
+    assertThat(fed.exitCode()).as(fed.err()).isZero();
     byte[] query =
-        RawRequestor.byRelay(HexFormat.of().parseHex("0003000102005e1000bb"), new byte[16], true);
-    List<String> undisturbed = content(RawRequestor.ask(cluster.leasequeryPort(1), query));
-    assertThat(undisturbed).hasSize(LARGE);
+        SocketRequestor.byRelay(
+            HexFormat.of().parseHex("0003000102005e1000bb"), new byte[16], true);
+    List<String> baseline = content(SocketRequestor.send(cluster.leasequeryPort(1), query));
+    assertThat(baseline).hasSize(LARGE_ANSWER_BINDINGS);
 
     for (int node = 1; node <= 3; node++) {
-      int dying = node;
-      int asked = node % 3 + 1;
+      int killedNode = node;
+      int queriedNode = node % 3 + 1;
       Answer answer =
-          RawRequestor.ask(
-              cluster.leasequeryPort(asked),
+          SocketRequestor.send(
+              cluster.leasequeryPort(queriedNode),
               query,
               10,
               () -> {
                 try {
-                  cluster.kill9(dying);
+                  cluster.kill9(killedNode);
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
               });
-      assertThat(content(answer)).isEqualTo(undisturbed);
-      feed(asked, 1, 1); // the two that are left go on taking updates
-      cluster.startAgain(node);
+      assertThat(content(answer)).isEqualTo(baseline);
+      feed(queriedNode, 1, 1); // the two survivors still accept updates
+      cluster.restart(node);
       cluster.awaitServing(node);
       await()
           .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .untilAsserted(
               () ->
-                  assertThat(content(RawRequestor.ask(cluster.leasequeryPort(dying), query)))
-                      .isEqualTo(undisturbed));
+                  assertThat(
+                          content(SocketRequestor.send(cluster.leasequeryPort(killedNode), query)))
+                      .isEqualTo(baseline));
     }
   }
 
-  // Each node dies once, the one that tells among them.
+  // Each node is killed once, including the one that serves the subscription.
   @Test
   @Order(6)
-  void follow_whileNodesDie_tellsEveryChange() throws Exception {
-    feedFollowed(1, 1, 10);
-    Path said = folder.resolve("followed");
-    List<String> command = new ArrayList<>(List.of("query", "relay", FOLLOWED, "--follow"));
+  void follow_whileNodesAreKilled_printsEveryChange() throws Exception {
+    feedFollowedRelay(1, 1, 10);
+    Path output = directory.resolve("followed");
+    List<String> command =
+        new ArrayList<>(List.of("query", "relay", FOLLOWED_RELAY_ID, "--follow"));
     command.addAll(List.of("-o", "json"));
     for (int node = 1; node <= 3; node++) {
-      command.addAll(List.of("--server", cluster.leasequery(node)));
+      command.addAll(List.of("--server", cluster.leasequeryAddress(node)));
     }
-    Process follower = program.start(said, List.of(), command.toArray(new String[0]));
+    Process subscriber = program.start(output, List.of(), command.toArray(new String[0]));
     try {
-      awaitTold(said, 10);
+      awaitClientsPrinted(output, 10);
       int fed = 10;
       for (int node = 1; node <= 3; node++) {
         int survivor = node % 3 + 1;
-        feedFollowed(node, fed + 1, 20);
+        feedFollowedRelay(node, fed + 1, 20);
         cluster.kill9(node);
-        feedFollowed(survivor, fed + 21, 20);
+        feedFollowedRelay(survivor, fed + 21, 20);
         fed += 40;
-        awaitTold(said, fed);
-        cluster.startAgain(node);
+        awaitClientsPrinted(output, fed);
+        cluster.restart(node);
         cluster.awaitServing(node);
       }
     } finally {
-      follower.destroy();
+      subscriber.destroy();
     }
-    assertThat(follower.waitFor()).isEqualTo(143); // SIGTERM
+    assertThat(subscriber.waitFor()).isEqualTo(143); // SIGTERM
   }
 
-  private static void feedFollowed(int node, int first, int count) {
+  private static void feedFollowedRelay(int node, int first, int count) {
     StringBuilder lines = new StringBuilder();
     for (int i = first; i < first + count; i++) {
       lines.append(
@@ -238,27 +246,27 @@ final class ThreeNodesIT {
           "preferred":4294967295,"valid":4294967295,"cltt":1764000000,"relays":[{"hop":0,\
           "link":"2001:db8:b::1","peer":"fe80::2","options":"0035000a%s"}]}
           """
-              .formatted(i, i, FOLLOWED));
+              .formatted(i, i, FOLLOWED_RELAY_ID));
     }
-    PackagedProgram.Outcome fed =
-        program.runWith(
+    PackagedProgram.CommandResult fed =
+        program.runWithInput(
             lines.toString(),
             "feed",
             "json",
             "-",
             "--server",
-            cluster.api(node),
+            cluster.apiAddress(node),
             "--server",
-            cluster.api(node % 3 + 1));
-    assertThat(fed.exit()).as(fed.err()).isZero();
+            cluster.apiAddress(node % 3 + 1));
+    assertThat(fed.exitCode()).as(fed.err()).isZero();
   }
 
-  private static void awaitTold(Path said, int clients) {
+  private static void awaitClientsPrinted(Path output, int clients) {
     await()
         .atMost(Duration.ofMinutes(2))
         .untilAsserted(
             () -> {
-              try (Stream<String> lines = Files.lines(said)) {
+              try (Stream<String> lines = Files.lines(output)) {
                 assertThat(
                         lines
                             .filter(line -> line.startsWith("{"))
@@ -269,50 +277,54 @@ final class ThreeNodesIT {
             });
   }
 
-  /** All that an answer tells, in its order, but for elapsed seconds. */
+  /** Returns the content of an answer in order, without the CLT ages. */
   private static List<String> content(Answer answer) {
-    return answer.data().stream()
+    return answer.clientData().stream()
         .map(data -> data.client() + " " + data.leases() + " " + data.relayData())
         .toList();
   }
 
   @Test
   @Order(7)
-  void node_toldToStop_endsWithZeroAndComesBack() throws Exception {
-    cluster.again(3).destroy(); // SIGTERM
-    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.again(3).isAlive());
-    assertThat(cluster.again(3).exitValue()).isZero();
+  void node_sigterm_exitsWithZeroAndRestarts() throws Exception {
+    cluster.restartedProcess(3).destroy(); // SIGTERM
+    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.restartedProcess(3).isAlive());
+    assertThat(cluster.restartedProcess(3).exitValue()).isZero();
     assertThat(cluster.log(3)).contains("event=stopped");
 
-    cluster.startAgain(3);
+    cluster.restart(3);
     cluster.awaitServing(3);
   }
 
   @Test
   @Order(8)
-  void node_emptiedFolderUnderItsOldName_refusesToStart() throws Exception {
+  void node_emptyDataDirectoryUnderOldName_refusesToStart() throws Exception {
     cluster.kill9(2);
-    deleteAll(cluster.data(2));
-    cluster.startAgain(2);
+    deleteRecursively(cluster.dataDirectory(2));
+    cluster.restart(2);
 
-    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.again(2).isAlive());
-    assertThat(cluster.again(2).exitValue()).isEqualTo(1);
+    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.restartedProcess(2).isAlive());
+    assertThat(cluster.restartedProcess(2).exitValue()).isEqualTo(1);
     assertThat(cluster.log(2)).contains("must not vote again under its old name");
-    assertThat(clientsAt(1)).isEqualTo(expected(151));
+    assertThat(clientsAt(1)).isEqualTo(expectedClients(151));
   }
 
-  private static void deleteAll(Path path) throws Exception {
+  private static void deleteRecursively(Path path) throws Exception {
     Process process = new ProcessBuilder("rm", "-rf", path.toString()).inheritIO().start();
     assertThat(process.waitFor()).isZero();
   }
 
   @Test
   @Order(8)
-  void dev_portsOfAnotherCluster_isRefusedBeforeAnythingStarts() {
-    PackagedProgram.Outcome second =
+  void dev_portsInUse_failsBeforeStartingNodes() {
+    PackagedProgram.CommandResult second =
         program.run(
-            "dev", "--dir", folder.resolve("second").toString(), "--base-port", cluster.basePort());
-    assertThat(second.exit()).isEqualTo(1);
+            "dev",
+            "--dir",
+            directory.resolve("second").toString(),
+            "--base-port",
+            cluster.basePort());
+    assertThat(second.exitCode()).isEqualTo(1);
     assertThat(second.err()).contains("is in use").contains("--base-port").doesNotContain("ready");
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import bindery.cli.Commands;
-import bindery.cli.Invocation;
+import bindery.command.Invocation;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
@@ -17,11 +17,11 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.Result;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
-import bindery.query.FedStore;
+import bindery.query.QueryStoreFixture;
 import bindery.raft.Replica;
-import bindery.raft.ReplicaOptions;
-import bindery.store.StoreOptions;
+import bindery.raft.model.ReplicaOptions;
 import bindery.store.StoreView;
+import bindery.store.rocks.StoreOptions;
 import bindery.v1.AdminGrpc;
 import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;
@@ -63,10 +63,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The service of a real node that is its whole cluster, with a program that knows level 2. */
+/** Tests the admin service on a real single-node cluster whose software supports level 2. */
 final class AdminServiceTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final Settings SEEDS = Settings.newBuilder().setRetainEndedSeconds(86_400).build();
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Settings INITIAL_SETTINGS =
+      Settings.newBuilder().setRetainEndedSeconds(86_400).build();
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final Replica replica;
@@ -75,18 +76,19 @@ final class AdminServiceTest {
   private final ManagedChannel channel;
   private final AdminGrpc.AdminBlockingStub node;
 
-  AdminServiceTest(@TempDir Path folder) throws IOException {
+  AdminServiceTest(@TempDir Path directory) throws IOException {
     Member self = new Member("n1", freeAddress());
-    // Founded by the program before, which knows level 1 alone.
-    try (Replica before = Replica.start(options(folder, self, 1), failures::add)) {
-      await().atMost(PATIENCE).until(() -> level(before) == 1);
+    // Bootstrapped by a previous version, which supports only level 1.
+    try (Replica before = Replica.start(options(directory, self, 1), failures::add)) {
+      await().atMost(TIMEOUT).until(() -> level(before) == 1);
     }
-    replica = Replica.start(options(folder, self, 2), failures::add);
-    Settings given = Settings.newBuilder().setRetainEndedSeconds(172_800).build();
+    replica = Replica.start(options(directory, self, 2), failures::add);
+    Settings configured = Settings.newBuilder().setRetainEndedSeconds(172_800).build();
     service =
         new AdminService(
             replica,
-            new NodeFacts("n1", "test", () -> 0, () -> 0, new FixedReadiness(), List::of, given));
+            new NodeInfo(
+                "n1", "test", () -> 0, () -> 0, new FakeReadiness(), List::of, configured));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(service)
@@ -96,14 +98,15 @@ final class AdminServiceTest {
     node = AdminGrpc.newBlockingStub(channel);
   }
 
-  private static ReplicaOptions options(Path folder, Member self, int level) {
+  private static ReplicaOptions options(Path directory, Member self, int level) {
     return new ReplicaOptions(
-        new ReplicaOptions.Seat("test", "n1", folder, self.address(), List.of(self), false),
+        new ReplicaOptions.MemberIdentity(
+            "test", "n1", directory, self.address(), List.of(self), false),
         new ReplicaOptions.Timing(Duration.ofMillis(300), Duration.ofSeconds(30)),
         new ReplicaOptions.Snapshots(64L << 20, Duration.ofMinutes(5), 100),
         0,
         new StoreOptions(8L << 20, 1L << 20, level),
-        SEEDS,
+        INITIAL_SETTINGS,
         Optional.empty());
   }
 
@@ -120,8 +123,8 @@ final class AdminServiceTest {
   }
 
   @BeforeEach
-  void awaitFounded() {
-    await().atMost(PATIENCE).until(() -> status().getLevel() == 1);
+  void awaitBootstrap() {
+    await().atMost(TIMEOUT).until(() -> status().getLevel() == 1);
   }
 
   @AfterEach
@@ -156,7 +159,7 @@ final class AdminServiceTest {
   }
 
   @Test
-  void changeMembers_nonsense_isInvalid() {
+  void changeMembers_invalidRequest_isRejected() {
     assertThatThrownBy(() -> node.changeMembers(ChangeMembersRequest.getDefaultInstance()))
         .hasMessageContaining("INVALID_ARGUMENT: no change");
     assertThatThrownBy(
@@ -168,7 +171,7 @@ final class AdminServiceTest {
   }
 
   @Test
-  void status_configuredOtherwise_showsWhatIsInForceAndWarns() {
+  void status_configDiffersFromCluster_showsEffectiveSettingsAndWarns() {
     StatusResponse status = status();
 
     assertThat(status.getSettingsMap())
@@ -193,7 +196,7 @@ final class AdminServiceTest {
   }
 
   @Test
-  void setSettings_outOfRangeOrNone_isRefusedByName() {
+  void setSettings_outOfRangeOrEmpty_isRejected() {
     for (SetSettingsRequest.Builder wrong :
         List.of(
             SetSettingsRequest.newBuilder(),
@@ -207,26 +210,26 @@ final class AdminServiceTest {
   }
 
   @Test
-  void hash_ofWhatWasBegun_isOfThatRevision_andOtherwiseNotFound() {
-    BeginHashResponse begun = node.beginHash(BeginHashRequest.getDefaultInstance());
+  void hash_onlyForAPinnedRevision_succeeds() {
+    BeginHashResponse first = node.beginHash(BeginHashRequest.getDefaultInstance());
     BeginHashResponse later = node.beginHash(BeginHashRequest.getDefaultInstance());
-    assertThat(later.getRevision()).isGreaterThan(begun.getRevision());
+    assertThat(later.getRevision()).isGreaterThan(first.getRevision());
 
-    HashResponse told = hash(begun.getToken(), begun.getRevision());
-    assertThat(told.getNode()).isEqualTo("n1");
-    assertThat(told.getRevision()).isEqualTo(begun.getRevision());
-    assertThat(told.getHash().size()).isEqualTo(32);
-    assertThat(hash(later.getToken(), later.getRevision()).getHash()).isEqualTo(told.getHash());
+    HashResponse result = hash(first.getToken(), first.getRevision());
+    assertThat(result.getNode()).isEqualTo("n1");
+    assertThat(result.getRevision()).isEqualTo(first.getRevision());
+    assertThat(result.getHash().size()).isEqualTo(32);
+    assertThat(hash(later.getToken(), later.getRevision()).getHash()).isEqualTo(result.getHash());
 
-    StatusRuntimeException gone =
+    StatusRuntimeException notFound =
         catchThrowableOfType(
-            StatusRuntimeException.class, () -> hash(begun.getToken(), later.getRevision()));
-    assertThat(gone.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-    assertThat(gone.getMessage()).contains("node n1 keeps no snapshot of revision");
+            StatusRuntimeException.class, () -> hash(first.getToken(), later.getRevision()));
+    assertThat(notFound.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(notFound.getMessage()).contains("node n1 keeps no snapshot of revision");
   }
 
   @Test
-  void finalizeUpgrade_programKnowsTheNext_raisesOnce() {
+  void finalizeUpgrade_nextLevelSupported_raisesOnce() {
     FinalizeUpgradeResponse raised =
         node.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
     assertThat(raised.getRaised()).isTrue();
@@ -265,14 +268,14 @@ final class AdminServiceTest {
     assertThat(result.getApply().getGroups(0).getItemsList()).isEmpty();
   }
 
-  /** A put of 2001:db8::NUMBER, told without relays, on a subnet that nobody has put. */
+  /** Returns a put of 2001:db8::NUMBER without relays, on an unknown subnet. */
   private static Item put(int client, int number, long cltt) {
     return Item.newBuilder()
         .setExchange(
-            FedStore.exchange(client, "")
+            QueryStoreFixture.exchange(client, "")
                 .setCltt(cltt)
                 .setSubnetId(17)
-                .addLeases(FedStore.address("2001:db8::%x".formatted(number), 60, -1)))
+                .addLeases(QueryStoreFixture.address("2001:db8::%x".formatted(number), 60, -1)))
         .build();
   }
 
@@ -288,7 +291,7 @@ final class AdminServiceTest {
   }
 
   @Test
-  void status_somethingIsTheMatterWithSources_warnsAndSaysWhatToDo() {
+  void status_sourceProblems_warnWithRemedies() {
     long cltt = System.currentTimeMillis() / 1_000 - 60;
     long kea = open("kea");
     long old = open("old");
@@ -300,7 +303,7 @@ final class AdminServiceTest {
         SetSettingsRequest.newBuilder().setSourceSilentAfterSeconds(1).build();
     assertThat(node.setSettings(soon).getRevision()).isPositive();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               var unused = propose(Command.newBuilder().setBarrier(Barrier.getDefaultInstance()));
@@ -326,7 +329,7 @@ final class AdminServiceTest {
   }
 
   @Test
-  void status_feederMissesSomething_saysSinceWhen() {
+  void status_feederReportsAGap_showsItsStartTime() {
     Alive.Builder missing = Alive.newBuilder().setMissingSince(1_800_000_000).setUnreported(true);
     feed("pair", open("pair"), 1, List.of(Item.newBuilder().setAlive(missing).build()));
 

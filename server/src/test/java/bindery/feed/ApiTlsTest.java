@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import bindery.api.ApiException;
-import bindery.api.ApiSecurity;
-import bindery.api.LinkClient;
-import bindery.api.ServerList;
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiSecurity;
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.model.HostPort;
-import bindery.tls.LiveTls;
-import bindery.tls.LogLines;
+import bindery.tls.CapturedLog;
+import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import bindery.v1.FeedGrpc;
@@ -44,28 +44,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what at the API, and what each wrong certificate is told, over real connections. */
+/** Tests API authorization and the errors for invalid certificates, over real connections. */
 final class ApiTlsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Link LINK = Link.newBuilder().setName("a").build();
 
-  @TempDir private static Path folder = Path.of("");
+  @TempDir private static Path directory = Path.of("");
   private static TestCertificates edge;
   private static TestCertificates other;
 
   private final FakeLog log = new FakeLog();
-  private final LogLines refusals = LogLines.ofRefusals();
-  private Api api;
+  private final CapturedLog refusals = CapturedLog.ofTlsRejections();
+  private FeedServerFixture api;
 
   @BeforeAll
-  static void make() throws Exception {
-    edge = new TestCertificates(folder.resolve("edge"), "edge");
-    other = new TestCertificates(folder.resolve("other"), "other");
+  static void createCas() throws Exception {
+    edge = new TestCertificates(directory.resolve("edge"), "edge");
+    other = new TestCertificates(directory.resolve("other"), "other");
   }
 
   @BeforeEach
   void start() throws Exception {
-    api = Api.before(log, LiveTls.open(edge.node("n1", "127.0.0.1")));
+    api = FeedServerFixture.start(log, ReloadingTls.open(edge.node("n1", "127.0.0.1")));
   }
 
   @AfterEach
@@ -78,33 +78,35 @@ final class ApiTlsTest {
     void run(ServerList servers) throws Exception;
   }
 
-  private void asked(HostPort address, @Nullable TlsFiles files, Call call) throws Exception {
+  private void withClient(HostPort address, @Nullable TlsFiles files, Call call) throws Exception {
     try (ServerList servers =
         new ServerList(
-            List.of(address), files == null ? null : ApiSecurity.ofHosts(LiveTls.open(files)))) {
+            List.of(address),
+            files == null ? null : ApiSecurity.verifyingHostNames(ReloadingTls.open(files)))) {
       call.run(servers);
     }
   }
 
-  private ApiException refused(@Nullable TlsFiles files) throws Exception {
-    return refused(api.address(), files);
+  private ApiException callExpectingError(@Nullable TlsFiles files) throws Exception {
+    return callExpectingError(api.address(), files);
   }
 
-  private static @Nullable ApiException failure(ServerList servers) {
+  private static @Nullable ApiException tryDeleteLink(ServerList servers) {
     return catchThrowableOfType(
         ApiException.class,
-        () -> new LinkClient(servers, PATIENCE).delete("nowhere", OptionalLong.empty()));
+        () -> new LinkClient(servers, TIMEOUT).delete("nowhere", OptionalLong.empty()));
   }
 
-  private ApiException refused(HostPort address, @Nullable TlsFiles files) throws Exception {
+  private ApiException callExpectingError(HostPort address, @Nullable TlsFiles files)
+      throws Exception {
     ApiException[] caught = new ApiException[1];
-    asked(address, files, servers -> caught[0] = failure(servers));
+    withClient(address, files, servers -> caught[0] = tryDeleteLink(servers));
     return caught[0];
   }
 
-  private void assertWritten(String... says) {
+  private void assertRefusalLogged(String... fragments) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(refusals.lines())
@@ -112,16 +114,16 @@ final class ApiTlsTest {
                         line ->
                             assertThat(line)
                                 .startsWith("WARN event=tls_refused port=api")
-                                .contains(says)));
+                                .contains(fragments)));
   }
 
   @Test
   void operator_mayDoEverything() throws Exception {
-    asked(
+    withClient(
         api.address(),
         edge.client("alice", Role.OPERATOR),
         servers -> {
-          assertThat(failure(servers)).isNull();
+          assertThat(tryDeleteLink(servers)).isNull();
           feed(servers, "kea7");
         });
     assertThat(log.applied("kea7/f1")).hasSize(1);
@@ -129,34 +131,34 @@ final class ApiTlsTest {
   }
 
   @Test
-  void node_thatIsNoMember_isRefusedByName() throws Exception {
-    ApiException refused = refused(edge.node("n9", "127.0.0.1"));
+  void nonMemberNode_isRefusedWithTheReason() throws Exception {
+    ApiException refused = callExpectingError(edge.node("n9", "127.0.0.1"));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(refused)
         .hasMessageContaining("node n9 is no member of cluster edge")
         .hasMessageContaining("expected the certificate of a member, or of an operator");
-    assertWritten("node n9 is no member");
+    assertRefusalLogged("node n9 is no member");
   }
 
   private static FeedStream open(ServerList servers, String source) throws Exception {
     return FeedStream.open(
         servers,
         new FeederId(source, "f1", 1),
-        FeedOptions.DEFAULT.withGiveUpAfter(PATIENCE),
+        FeedOptions.DEFAULT.withGiveUpAfter(TIMEOUT),
         acked -> {});
   }
 
   private static void feed(ServerList servers, String source) throws Exception {
     try (FeedStream stream = open(servers, source)) {
-      stream.put(Fed.items(1, 1).get(0));
-      stream.finish();
+      stream.put(FeedItems.items(1, 1).get(0));
+      stream.flush();
     }
   }
 
   @Test
-  void feeder_feedsAsItsOwnSourcesAlone() throws Exception {
+  void feeder_mayFeedOnlyItsOwnSources() throws Exception {
     TlsFiles files = edge.client("kea-1", Role.FEEDER, "kea1", "kea2");
-    asked(
+    withClient(
         api.address(),
         files,
         servers -> {
@@ -169,86 +171,87 @@ final class ApiTlsTest {
         });
     assertThat(log.applied("kea2/f1")).hasSize(1);
     assertThat(log.applied("kea3/f1")).isEmpty();
-    assertWritten("may not feed as source kea3", "from=127.0.0.1:");
+    assertRefusalLogged("may not feed as source kea3", "from=127.0.0.1:");
   }
 
   @Test
-  void feeder_doesNotOperate() throws Exception {
-    ApiException refused = refused(edge.client("kea-1", Role.FEEDER, "kea1"));
+  void feeder_operatorCall_isDenied() throws Exception {
+    ApiException refused = callExpectingError(edge.client("kea-1", Role.FEEDER, "kea1"));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(refused)
         .hasMessageContaining(
             "feeder kea-1 of kea1 may not DeleteLink (expected a certificate of the role operator)");
-    assertWritten("may not DeleteLink");
+    assertRefusalLogged("may not DeleteLink");
   }
 
   @Test
-  void viewer_readsAndChangesNothing() throws Exception {
-    asked(
+  void viewer_mayReadButNotWrite() throws Exception {
+    withClient(
         api.address(),
         edge.client("wall", Role.VIEWER),
         servers -> {
           ApiException put =
               catchThrowableOfType(
                   ApiException.class,
-                  () -> new LinkClient(servers, PATIENCE).put(LINK, OptionalLong.empty()));
+                  () -> new LinkClient(servers, TIMEOUT).put(LINK, OptionalLong.empty()));
           assertThat(put.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(put)
               .hasMessageContaining("viewer wall may not PutLink (expected a certificate");
-          // It gets as far as to a store, which this API is without.
+          // The call is authorized, and fails only because this server has no store.
           ApiException read =
               catchThrowableOfType(
-                  ApiException.class, () -> new LinkClient(servers, PATIENCE).list());
+                  ApiException.class, () -> new LinkClient(servers, TIMEOUT).list());
           assertThat(read).hasMessageContaining("no barrier here");
         });
-    assertWritten("viewer wall may not PutLink");
+    assertRefusalLogged("viewer wall may not PutLink");
   }
 
   @Test
-  void certificate_thatNamesNobodyHere_isRefusedByName() throws Exception {
-    ApiException unnamed = refused(edge.unnamed("plain"));
+  void certificate_withoutPrincipal_isRefusedWithTheReason() throws Exception {
+    ApiException unnamed = callExpectingError(edge.unnamed("plain"));
     assertThat(unnamed.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(unnamed)
         .hasMessageContaining("CN=plain")
         .hasMessageContaining("expected a name such as bindery:edge/operator/NAME");
-    assertWritten("names nobody in cluster edge");
+    assertRefusalLogged("names nobody in cluster edge");
   }
 
   @Test
-  void clientOfAnotherAuthority_isRefused_andToldByBothSides() throws Exception {
+  void clientFromAnotherCa_isRefused_andBothSidesReportIt() throws Exception {
     TlsFiles files = other.client("mallory", Role.OPERATOR);
-    ApiException refused = refused(new TlsFiles(bundle(), files.certificate(), files.key()));
+    ApiException refused =
+        callExpectingError(new TlsFiles(bundle(), files.certificate(), files.key()));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("the node refused this certificate")
         .hasMessageContaining("CN=mallory")
         .hasMessageContaining("signed by")
         .hasMessageContaining("event=tls_refused");
-    assertWritten(
+    assertRefusalLogged(
         "CN=mallory", "is signed by", "authority of other", "whose certificate is not in");
   }
 
-  // Both authorities, as while one takes the other's place.
+  // Both CAs, as during a CA rotation.
   private static Path bundle() throws Exception {
     return Files.writeString(
-        folder.resolve("both.crt"), Files.readString(edge.ca()) + Files.readString(other.ca()));
+        directory.resolve("both.crt"), Files.readString(edge.ca()) + Files.readString(other.ca()));
   }
 
   @Test
-  void nodeOfAnotherAuthority_isNotTrusted() throws Exception {
+  void nodeFromAnotherCa_isNotTrusted() throws Exception {
     TlsFiles files = other.client("alice", Role.OPERATOR);
-    ApiException refused = refused(files);
+    ApiException refused = callExpectingError(files);
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("CN=n1")
         .hasMessageContaining("whose certificate is not in " + files.ca());
-    assertWritten("the other end refused this node's certificate");
+    assertRefusalLogged("the other end refused this node's certificate");
   }
 
   @Test
-  void nodeByAnotherHost_isNotTrusted() throws Exception {
+  void nodeWithWrongHostName_isNotTrusted() throws Exception {
     ApiException refused =
-        refused(
+        callExpectingError(
             new HostPort("localhost", api.address().port()), edge.client("alice", Role.OPERATOR));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
@@ -256,7 +259,7 @@ final class ApiTlsTest {
         .hasMessageContaining("is for 127.0.0.1, not for localhost:" + api.address().port());
   }
 
-  /** A call by a program that does not look at its own certificate. */
+  /** Makes a call with a client that does not validate its own certificate. */
   private void callRaw(@Nullable TlsFiles files) throws Exception {
     SslContextBuilder tls =
         GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
@@ -274,7 +277,7 @@ final class ApiTlsTest {
                   StatusRuntimeException.class,
                   () ->
                       FeedGrpc.newBlockingStub(channel)
-                          .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                          .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                           .listLinks(ListLinksRequest.getDefaultInstance())))
           .isNotNull();
     } finally {
@@ -285,49 +288,51 @@ final class ApiTlsTest {
   @Test
   void expiredClient_isRefused() throws Exception {
     callRaw(edge.expired("late"));
-    assertWritten("CN=late", "expired on", "bindery cert renew");
+    assertRefusalLogged("CN=late", "expired on", "bindery cert renew");
   }
 
   @Test
-  void clientOfTomorrow_isRefused() throws Exception {
+  void notYetValidClient_isRefused() throws Exception {
     callRaw(edge.notYetValid("early"));
-    assertWritten("CN=early", "is not valid before", "clock");
+    assertRefusalLogged("CN=early", "is not valid before", "clock");
   }
 
   @Test
   void clientWithoutCertificate_isRefused() throws Exception {
     callRaw(null);
-    assertWritten("no certificate was shown", "from=127.0.0.1:");
+    assertRefusalLogged("no certificate was shown", "from=127.0.0.1:");
   }
 
   @Test
-  void clientWithoutTls_isToldByBothSides() throws Exception {
-    ApiException refused = refused(null);
+  void clientWithoutTls_isReportedByBothSides() throws Exception {
+    ApiException refused = callExpectingError(null);
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("closed at once (if that node speaks TLS: --ca, --cert and --key)");
-    assertWritten("what came is no TLS");
+    assertRefusalLogged("what came is no TLS");
   }
 
   @Test
-  void clientWithTls_whereThereIsNone_isTold() throws Exception {
-    try (Api plain = Api.before(log)) {
-      ApiException refused = refused(plain.address(), edge.client("alice", Role.OPERATOR));
+  void clientWithTls_plaintextServer_reportsTheMismatch() throws Exception {
+    try (FeedServerFixture plain = FeedServerFixture.start(log)) {
+      ApiException refused =
+          callExpectingError(plain.address(), edge.client("alice", Role.OPERATOR));
       assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
       assertThat(refused).hasMessageContaining("does not speak TLS");
     }
   }
 
-  // A stream is no call that comes again: its connection has to end.
+  // A stream is authorized only once, so its connection must be closed.
   @Test
   void revokedClient_isRefused_alsoOnAConnectionThatIsOpen() throws Exception {
-    TestCertificates made = new TestCertificates(folder.resolve("revoking"), "edge");
-    made.revoke();
-    LiveTls node = LiveTls.open(made.node("n1", "127.0.0.1").withCrl(Optional.of(made.crl())));
-    TlsFiles files = made.client("kea-1", Role.FEEDER, "kea1");
-    TlsFiles alice = made.client("alice", Role.OPERATOR);
-    try (Api live = Api.before(log, node)) {
-      asked(
+    TestCertificates ca = new TestCertificates(directory.resolve("revoking"), "edge");
+    ca.revoke();
+    ReloadingTls node =
+        ReloadingTls.open(ca.node("n1", "127.0.0.1").withCrl(Optional.of(ca.crl())));
+    TlsFiles files = ca.client("kea-1", Role.FEEDER, "kea1");
+    TlsFiles alice = ca.client("alice", Role.OPERATOR);
+    try (FeedServerFixture live = FeedServerFixture.start(log, node)) {
+      withClient(
           live.address(),
           files,
           servers -> {
@@ -337,29 +342,29 @@ final class ApiTlsTest {
                     new FeederId("kea1", "f1", 1),
                     FeedOptions.DEFAULT.withGiveUpAfter(Duration.ofSeconds(10)),
                     acked -> {});
-            stream.put(Fed.items(1, 1).get(0));
-            await().atMost(PATIENCE).until(() -> log.applied("kea1/f1").size() == 1);
+            stream.put(FeedItems.items(1, 1).get(0));
+            await().atMost(TIMEOUT).until(() -> log.applied("kea1/f1").size() == 1);
 
-            made.revoke("kea-1");
-            node.look();
+            ca.revoke("kea-1");
+            node.reloadIfChanged();
 
-            assertWritten("CN=kea-1", "is revoked by its authority");
-            ApiException over =
+            assertRefusalLogged("CN=kea-1", "is revoked by its authority");
+            ApiException error =
                 catchThrowableOfType(
                     ApiException.class,
                     () -> {
-                      stream.put(Fed.items(2, 2).get(0));
-                      stream.finish();
+                      stream.put(FeedItems.items(2, 2).get(0));
+                      stream.flush();
                     });
-            assertThat(over).isNotNull();
+            assertThat(error).isNotNull();
             assertThat(log.applied("kea1/f1")).hasSize(1);
             stream.close();
           });
-      asked(live.address(), alice, servers -> assertThat(failure(servers)).isNull());
-      // With a new certificate it is let in again.
-      asked(
+      withClient(live.address(), alice, servers -> assertThat(tryDeleteLink(servers)).isNull());
+      // A new certificate is accepted again.
+      withClient(
           live.address(),
-          made.client("kea-1", Role.FEEDER, "kea1"),
+          ca.client("kea-1", Role.FEEDER, "kea1"),
           servers -> feed(servers, "kea1"));
     }
   }
@@ -375,22 +380,23 @@ final class ApiTlsTest {
               if (connected[0] != null) {
                 connected[0].close();
               }
-              LiveTls own =
-                  LiveTls.open(edge.expiringFeeder("kea-3", "kea1", Duration.ofSeconds(4)));
-              expiry[0] = own.until();
-              connected[0] = new ServerList(List.of(api.address()), ApiSecurity.ofHosts(own));
+              ReloadingTls own =
+                  ReloadingTls.open(edge.expiringFeeder("kea-3", "kea1", Duration.ofSeconds(4)));
+              expiry[0] = own.expiry();
+              connected[0] =
+                  new ServerList(List.of(api.address()), ApiSecurity.verifyingHostNames(own));
               open(connected[0], "kea1").close();
             });
     try (ServerList servers = connected[0]) {
       await().until(() -> Instant.now().isAfter(expiry[0].plusSeconds(1)));
       FutureTask<FeedStream> opening = new FutureTask<>(() -> openAsService(servers, "kea1"));
       new Thread(opening, "feeder").start();
-      assertWritten("the certificate is not valid any more");
+      assertRefusalLogged("the certificate is not valid any more");
 
       edge.client("kea-3", Role.FEEDER, "kea1");
       try (FeedStream stream = opening.get(2, TimeUnit.MINUTES)) {
-        stream.put(Fed.items(1, 1).get(0));
-        stream.finish();
+        stream.put(FeedItems.items(1, 1).get(0));
+        stream.flush();
       }
     }
     assertThat(log.applied("kea1/f1")).hasSize(1);
@@ -402,8 +408,8 @@ final class ApiTlsTest {
   }
 
   @Test
-  void wrongCertificate_endsAOneTimeFeeder_andAWrongSourceEndsAService() throws Exception {
-    asked(
+  void wrongCertificate_failsAOneTimeFeeder_andAWrongSourceFailsAService() throws Exception {
+    withClient(
         api.address(),
         edge.node("n9", "127.0.0.1"),
         servers -> {
@@ -411,7 +417,7 @@ final class ApiTlsTest {
           assertThat(e.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(e).hasMessageContaining("node n9 is no member");
         });
-    asked(
+    withClient(
         api.address(),
         edge.client("kea-4", Role.FEEDER, "kea1"),
         servers -> {
@@ -424,42 +430,44 @@ final class ApiTlsTest {
 
   // The two certificates have different rights, which shows which of them a call uses.
   @Test
-  void renewedCertificate_onAnOpenConnection_isShownFromTheNextCallOn() throws Exception {
-    LiveTls own = LiveTls.open(edge.client("kea-2", Role.FEEDER, "kea1"));
-    try (ServerList servers = new ServerList(List.of(api.address()), ApiSecurity.ofHosts(own));
+  void renewedCertificate_onAnOpenConnection_isUsedForTheNextCall() throws Exception {
+    ReloadingTls own = ReloadingTls.open(edge.client("kea-2", Role.FEEDER, "kea1"));
+    try (ServerList servers =
+            new ServerList(List.of(api.address()), ApiSecurity.verifyingHostNames(own));
         FeedStream before = open(servers, "kea1")) {
       edge.client("kea-2", Role.FEEDER, "kea2");
 
       await()
-          .atMost(PATIENCE)
-          .ignoreException(ApiException.class) // the files are looked at once a second
+          .atMost(TIMEOUT)
+          .ignoreException(ApiException.class) // the files are polled once a second
           .untilAsserted(() -> feed(servers, "kea2"));
-      before.put(Fed.items(1, 1).get(0));
-      before.finish();
+      before.put(FeedItems.items(1, 1).get(0));
+      before.flush();
     }
     assertThat(log.applied("kea2/f1")).hasSize(1);
     assertThat(log.applied("kea1/f1")).as("the stream that was open goes on").hasSize(1);
   }
 
   @Test
-  void renewedCertificates_areTakenByBothSidesWithoutARestart() throws Exception {
-    Path renewed = folder.resolve("renewed");
+  void renewedCertificates_areReloadedByBothSidesWithoutARestart() throws Exception {
+    Path renewed = directory.resolve("renewed");
     TestCertificates first = new TestCertificates(renewed, "edge");
-    LiveTls node = LiveTls.open(first.node("n1", "127.0.0.1"));
-    LiveTls alice = LiveTls.open(first.client("alice", Role.OPERATOR));
+    ReloadingTls node = ReloadingTls.open(first.node("n1", "127.0.0.1"));
+    ReloadingTls alice = ReloadingTls.open(first.client("alice", Role.OPERATOR));
     X509Certificate before = alice.certificate();
-    try (Api live = Api.before(log, node)) {
-      // Another authority takes the place of the first, under the same names.
+    try (FeedServerFixture live = FeedServerFixture.start(log, node)) {
+      // A new CA replaces the first, under the same file names.
       TestCertificates next = new TestCertificates(renewed, "edge");
       next.node("n1", "127.0.0.1");
       next.client("alice", Role.OPERATOR);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 try (ServerList fresh =
-                    new ServerList(List.of(live.address()), ApiSecurity.ofHosts(alice))) {
-                  assertThat(failure(fresh)).isNull();
+                    new ServerList(
+                        List.of(live.address()), ApiSecurity.verifyingHostNames(alice))) {
+                  assertThat(tryDeleteLink(fresh)).isNull();
                 }
                 assertThat(alice.certificate()).isNotEqualTo(before);
               });

@@ -10,14 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Coverage-guided fuzzing by Jazzer, each target in a process of its own: a number of inputs in
- * every run of the tests, however busy the machine is; as long as one likes by {@code deploy/fuzz}.
+ * Runs each fuzz target with Jazzer in its own process. A normal test run uses a fixed number of
+ * inputs, regardless of machine load; {@code deploy/fuzz} runs for a chosen time.
  *
- * <p>{@code -Dfuzz.seconds=N} says how long a target runs instead, {@code -Dfuzz.corpus=DIR} where
- * its inputs are kept from run to run, a folder of the build if left out.
+ * <p>{@code -Dfuzz.seconds=N} runs each target for that time instead. {@code -Dfuzz.corpus=DIR}
+ * keeps the corpus between runs; the default is in the build directory.
  */
 final class FuzzTest {
-  private static final int SECONDS = Integer.getInteger("fuzz.seconds", 0); // 0: by inputs
+  // 0: use the input count
+  private static final int SECONDS = Integer.getInteger("fuzz.seconds", 0);
   private static final int SEED = 20_261_128;
   private static final String CORPUS = System.getProperty("fuzz.corpus", "target/fuzz");
   private static final int START_SECONDS_MAX = 240;
@@ -25,7 +26,7 @@ final class FuzzTest {
 
   @ParameterizedTest
   @MethodSource("bindery.fuzz.Target#all")
-  void target_anyOctets_areReadOrRefusedByName(Target target) throws Exception {
+  void target_fuzzedInputs_causeNoFailure(Target target) throws Exception {
     Path home = Path.of(CORPUS).toAbsolutePath().resolve(target.toString());
     Path corpus = Files.createDirectories(home.resolve("corpus"));
     for (int i = 0; i < target.seeds().size(); i++) {
@@ -44,7 +45,7 @@ final class FuzzTest {
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + target.type().getName(),
                 "--instrumentation_includes=bindery.**",
-                // Netty works with memory by itself, which this hook takes for a fault.
+                // Netty manages memory itself, which this sanitizer reports as an error.
                 "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.UnsafeSanitizer",
                 "--reproducer_path=" + home,
                 "-artifact_prefix=" + home + "/",
@@ -52,7 +53,7 @@ final class FuzzTest {
                 "-rss_limit_mb=2048",
                 "-print_final_stats=1",
                 "-max_total_time=" + SECONDS,
-                "-runs=" + (isCounted ? target.inputs() : -1),
+                "-runs=" + (isCounted ? target.inputCount() : -1),
                 "-seed=" + (isCounted ? SEED : 0),
                 corpus.toString())
             .directory(home.toFile())
@@ -64,19 +65,20 @@ final class FuzzTest {
     } finally {
       jazzer.destroyForcibly();
     }
-    String said = Files.readString(log, StandardCharsets.UTF_8);
-    String tail = said.substring(Math.max(0, said.length() - TAIL_CHARS));
+    String output = Files.readString(log, StandardCharsets.UTF_8);
+    String tail = output.substring(Math.max(0, output.length() - TAIL_CHARS));
     assertThat(jazzer.exitValue()).as("%s, in %s:%n%s", target, home, tail).isZero();
     long inputs =
-        said.lines()
+        output
+            .lines()
             .filter(line -> line.startsWith("stat::number_of_executed_units:"))
             .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':', 6) + 1).strip()))
             .sum();
-    assertThat(inputs).as(tail).isGreaterThanOrEqualTo(isCounted ? target.inputs() : 1);
+    assertThat(inputs).as(tail).isGreaterThanOrEqualTo(isCounted ? target.inputCount() : 1);
     System.out.println(target + ": " + inputs + " inputs, nothing found");
   }
 
-  // Surefire starts tests from a jar that only names the others.
+  // Surefire runs tests from a manifest-only jar.
   private static String classPath() {
     return System.getProperty(
         "surefire.test.class.path", System.getProperty("java.class.path", ""));

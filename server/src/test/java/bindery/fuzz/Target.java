@@ -2,10 +2,10 @@ package bindery.fuzz;
 
 import bindery.leasequery.FrameDecoderFuzz;
 import bindery.model.Bytes;
-import bindery.store.RowCodecFuzz;
-import bindery.store.RowSeeds;
+import bindery.store.row.RowCodecFuzz;
+import bindery.store.row.RowSeeds;
 import bindery.wire.QueryDecoderFuzz;
-import bindery.wire.Vectors;
+import bindery.wire.WireVectors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,27 +16,25 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What is fuzzed.
+ * Describes one fuzz target and its seed inputs.
  *
  * @param type the class that Jazzer calls
- * @param once runs one input
- * @param seeds what it begins with: rows, the vectors, every input that once failed, and those that
- *     reach what no other does ({@code fuzz/TYPE.txt}: why in a line that begins with #, then the
- *     octets in a line)
- * @param inputs how many it is given in every run of the tests
+ * @param runner runs one input
+ * @param seeds rows, test vectors, past failures, and inputs that add coverage. The last two are in
+ *     {@code fuzz/TYPE.txt}, each as a # comment line and a line of hexadecimal
+ * @param inputCount the number of inputs in a normal test run
  */
-record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inputs) {
+record Target(Class<?> type, Consumer<byte[]> runner, List<byte[]> seeds, int inputCount) {
   private static final List<String> NAMES =
       List.of("Q1", "Q2", "Q3", "Q4", "Q5", "R1", "R3", "A1", "A4");
 
-  /** All of them. */
   static Stream<Target> all() throws IOException {
     List<byte[]> messages = new ArrayList<>();
     List<byte[]> streams = new ArrayList<>();
     for (String name : NAMES) {
-      messages.add(Vectors.message(name));
-      // Segments of 1, 60 and 3 octets in turn, and all in one.
-      String frames = Vectors.frame(name) + "" + Vectors.frame("Q1");
+      messages.add(WireVectors.message(name));
+      // Segments of 1, 60 and 3 bytes in turn, and then a single segment.
+      String frames = WireVectors.frame(name) + "" + WireVectors.frame("Q1");
       streams.add(Bytes.parseHex("03013c03" + frames).toArray());
       streams.add(Bytes.parseHex("00" + frames).toArray());
     }
@@ -46,7 +44,8 @@ record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inpu
         of(RowCodecFuzz.class, RowCodecFuzz::fuzzerTestOneInput, RowSeeds.all(), 380_000));
   }
 
-  private static Target of(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inputs)
+  private static Target of(
+      Class<?> type, Consumer<byte[]> runner, List<byte[]> seeds, int inputCount)
       throws IOException {
     List<byte[]> all = new ArrayList<>(seeds);
     String findings = "/fuzz/" + type.getSimpleName() + ".txt";
@@ -56,7 +55,7 @@ record Target(Class<?> type, Consumer<byte[]> once, List<byte[]> seeds, int inpu
           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
           .forEach(line -> all.add(Bytes.parseHex(line.replace(" ", "")).toArray()));
     }
-    return new Target(type, once, all, inputs);
+    return new Target(type, runner, all, inputCount);
   }
 
   @Override

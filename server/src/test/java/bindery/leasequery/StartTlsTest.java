@@ -2,16 +2,16 @@ package bindery.leasequery;
 
 import static bindery.leasequery.RawRequestor.frame;
 import static bindery.leasequery.RawRequestor.option;
-import static bindery.query.FedStore.address;
-import static bindery.query.FedStore.exchange;
+import static bindery.query.QueryStoreFixture.address;
+import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.cli.cert.TestCertificates;
 import bindery.leasequery.RawRequestor.Message;
-import bindery.query.FedStore;
-import bindery.tls.Authenticator;
-import bindery.tls.LiveTls;
+import bindery.query.QueryStoreFixture;
+import bindery.tls.CertificateAuthenticator;
+import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import io.netty.handler.ssl.JdkSslContext;
@@ -32,59 +32,60 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way of a plain connection to TLS (RFC 7653 8.2, 9.1), by sockets of the JDK. */
+/** Tests upgrading a plain connection with STARTTLS (RFC 7653 8.2, 9.1), using JDK sockets. */
 final class StartTlsTest {
   private static final int START_TLS = 23;
   private static final int TLS_REPLY = 7;
-  private static final int READ_MILLIS_MAX = 20_000;
+  private static final int READ_TIMEOUT_MILLIS = 20_000;
   private static final String ACTIVE = frame(22, 5, option(1, RawRequestor.REQUESTOR));
 
   @TempDir private static Path files = Path.of("");
   private static TestCertificates edge;
 
-  private FedStore store;
-  private Front front;
+  private QueryStoreFixture store;
+  private LeasequeryFixture fixture;
 
   @BeforeAll
-  static void make() throws Exception {
+  static void createCertificates() throws Exception {
     edge = new TestCertificates(files.resolve("edge"), "edge");
   }
 
   @BeforeEach
-  void start(@TempDir Path folder) throws Exception {
+  void start(@TempDir Path directory) throws Exception {
     store =
-        FedStore.open(folder)
+        QueryStoreFixture.open(directory)
             .link("a", List.of("2001:db8:a::/64"), List.of())
             .feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)));
-    LiveTls node = LiveTls.open(edge.node("n1", "127.0.0.1"));
-    front = new Front(store);
-    front.active = ActiveOptions.of(ActiveOptions.Offer.TLS, 10, true);
-    front.secure =
+    ReloadingTls node = ReloadingTls.open(edge.node("n1", "127.0.0.1"));
+    fixture = new LeasequeryFixture(store);
+    fixture.active = ActiveQueryOptions.of(ActiveQueryOptions.Offer.TLS, 10, true);
+    fixture.tls =
         Optional.of(
-            new SecureListen(
+            new LeasequeryTlsOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                new Authenticator(node, "edge", name -> name.matches("n[1-3]"))));
-    front.start();
+                new CertificateAuthenticator(node, "edge", name -> name.matches("n[1-3]"))));
+    fixture.start();
   }
 
   @AfterEach
   void close() {
-    front.close();
+    fixture.close();
     store.close();
   }
 
   private Socket connect() throws IOException {
     Socket plain = new Socket();
-    plain.setSoTimeout(READ_MILLIS_MAX);
-    plain.connect(front.address());
+    plain.setSoTimeout(READ_TIMEOUT_MILLIS);
+    plain.connect(fixture.address());
     return plain;
   }
 
-  private static RawRequestor secure(Socket plain, @Nullable TlsFiles own) throws IOException {
+  private static RawRequestor upgrade(Socket plain, @Nullable TlsFiles clientFiles)
+      throws IOException {
     SslContextBuilder builder =
         SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(edge.ca().toFile());
-    if (own != null) {
-      builder.keyManager(own.certificate().toFile(), own.key().toFile());
+    if (clientFiles != null) {
+      builder.keyManager(clientFiles.certificate().toFile(), clientFiles.key().toFile());
     }
     SSLSocket socket =
         (SSLSocket)
@@ -104,7 +105,7 @@ final class StartTlsTest {
     assertThat(agreed.transactionId()).isEqualTo(4);
     assertThat(agreed.has(13)).isFalse();
 
-    try (RawRequestor requestor = secure(plain, edge.client("relay", Role.VIEWER))) {
+    try (RawRequestor requestor = upgrade(plain, edge.client("relay", Role.VIEWER))) {
       Message reply = requestor.send(ACTIVE).read();
 
       assertThat(reply.type()).isEqualTo(RawRequestor.REPLY);
@@ -113,13 +114,13 @@ final class StartTlsTest {
   }
 
   @Test
-  void startTls_withoutACertificate_endsTheConnection() throws IOException {
+  void startTls_withoutACertificate_closesConnection() throws IOException {
     Socket plain = connect();
     var unused = new RawRequestor(plain).send(frame(START_TLS, 4, "")).read();
 
     assertThatThrownBy(
             () -> {
-              try (RawRequestor requestor = secure(plain, null)) {
+              try (RawRequestor requestor = upgrade(plain, null)) {
                 requestor.send(ACTIVE).read();
               }
             })
@@ -127,9 +128,9 @@ final class StartTlsTest {
   }
 
   @Test
-  void startTls_behindAnotherMessage_isRefusedAndTheConnectionStays() throws IOException {
+  void startTls_afterAnotherMessage_isRefused() throws IOException {
     try (RawRequestor requestor = new RawRequestor(connect())) {
-      requestor.send(RawRequestor.query(1, 4, "20010db8000a00000000000000000000", "")).answer();
+      requestor.send(RawRequestor.query(1, 4, "20010db8000a00000000000000000000", "")).readAnswer();
 
       assertThat(requestor.send(frame(START_TLS, 4, "")).read().status()).isEqualTo(15);
     }

@@ -7,13 +7,14 @@ import static org.awaitility.Awaitility.await;
 import bindery.cli.cert.TestCertificates;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
-import bindery.raft.MemberChange;
-import bindery.raft.PeerTls;
+import bindery.node.config.TlsConfig;
 import bindery.raft.Replica;
-import bindery.raft.ReplicaOptions;
-import bindery.raft.ReplicaStatus;
-import bindery.store.StoreOptions;
-import bindery.tls.LogLines;
+import bindery.raft.model.MemberChange;
+import bindery.raft.model.PeerTls;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.rocks.StoreOptions;
+import bindery.tls.CapturedLog;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
@@ -37,21 +38,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real replicas that know each other by their certificates. */
+/** Tests certificate authentication between three real replicas. */
 final class MemberTlsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir private Path folder = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
-  private final LogLines refusals = LogLines.ofRefusals();
+  private final CapturedLog refusals = CapturedLog.ofTlsRejections();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-  private final List<AutoCloseable> open = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<Member> members = new ArrayList<>();
   private TestCertificates edge;
 
   @BeforeEach
-  void make() throws Exception {
-    edge = new TestCertificates(folder.resolve("ca"), "edge");
+  void createCaAndMembers() throws Exception {
+    edge = new TestCertificates(directory.resolve("ca"), "edge");
     List<ServerSocket> sockets = new ArrayList<>();
     for (String name : List.of("n1", "n2", "n3")) {
       ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -66,28 +67,27 @@ final class MemberTlsTest {
   @AfterEach
   void stop() throws Exception {
     refusals.close();
-    for (AutoCloseable each : open) {
+    for (AutoCloseable each : resources) {
       each.close();
     }
   }
 
-  private PeerTls of(TlsFiles files, String name) throws IOException {
+  private PeerTls peerTls(TlsFiles files, String name) throws IOException {
     NodeTls tls = NodeTls.start(files, "edge", name);
-    open.add(tls);
-    return tls.peers();
+    resources.add(tls);
+    return tls.peerTls();
   }
 
-  // Members stay connected for longer than a certificate lasts, and show the next one only when
-  // they connect anew.
+  // A connection can outlast a certificate, and a member presents its new one only on reconnect.
   @Test
-  void certificate_thatEndsWhileAMemberIsConnected_stillNamesIt() throws Exception {
-    PeerTls tls = of(edge.node("n1", "127.0.0.1"), "n1");
-    X509Certificate ended = certificate(edge.expired("n2", "127.0.0.1"));
-    assertThat(tls.nodeIn(ended)).isEqualTo("n2");
+  void certificate_expiresWhileConnected_stillIdentifiesTheMember() throws Exception {
+    PeerTls tls = peerTls(edge.node("n1", "127.0.0.1"), "n1");
+    X509Certificate expired = certificate(edge.expired("n2", "127.0.0.1"));
+    assertThat(tls.nodeName(expired)).isEqualTo("n2");
     assertThatThrownBy(
             () ->
-                tls.trust(end -> Set.of())
-                    .checkClientTrusted(new X509Certificate[] {ended}, "UNKNOWN"))
+                tls.trustManager(endpoint -> Set.of())
+                    .checkClientTrusted(new X509Certificate[] {expired}, "UNKNOWN"))
         .isInstanceOf(CertificateException.class);
   }
 
@@ -109,8 +109,8 @@ final class MemberTlsTest {
     Replica replica =
         Replica.start(
             new ReplicaOptions(
-                new ReplicaOptions.Seat(
-                    "edge", name, folder.resolve(name), self.address(), known, joins),
+                new ReplicaOptions.MemberIdentity(
+                    "edge", name, directory.resolve(name), self.address(), known, joins),
                 new ReplicaOptions.Timing(Duration.ofMillis(500), Duration.ofSeconds(30)),
                 new ReplicaOptions.Snapshots(64L << 20, Duration.ofMinutes(5), 100),
                 0,
@@ -121,29 +121,29 @@ final class MemberTlsTest {
     return replica;
   }
 
-  private Replica kept(Replica replica) {
-    open.add(0, replica);
+  private Replica closeLater(Replica replica) {
+    resources.add(0, replica);
     return replica;
   }
 
   private static void awaitBarrier(Replica replica) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() -> replica.barrier().get(5, TimeUnit.SECONDS) != null);
   }
 
-  private static long heard(Replica by, String member) {
-    return by.status().members().stream()
+  private static long lastSeenMillis(Replica observer, String member) {
+    return observer.status().members().stream()
         .filter(status -> status.member().name().equals(member))
-        .mapToLong(ReplicaStatus.MemberStatus::heardMillis)
+        .mapToLong(ReplicaStatus.MemberStatus::lastSeenMillis)
         .findFirst()
         .orElse(-1);
   }
 
-  private void assertWritten(String... says) {
+  private void assertRefusalLogged(String... fragments) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(refusals.lines())
@@ -151,31 +151,33 @@ final class MemberTlsTest {
                         line ->
                             assertThat(line)
                                 .startsWith("WARN event=tls_refused port=raft")
-                                .contains(says)));
+                                .contains(fragments)));
   }
 
-  // No host at all in the first two: members are known by name, whatever their address.
+  // The first two certificates name a wrong host: members are identified by name, not by address.
   @Test
-  void members_areTheNodesOfThoseNamesAlone_andTheOthersGoOn() throws Exception {
-    Replica one = kept(start("n1", Optional.of(of(edge.node("n1", "elsewhere.example"), "n1"))));
-    Replica two = kept(start("n2", Optional.of(of(edge.node("n2", "elsewhere.example"), "n2"))));
+  void member_withWrongCertificateOrNoTls_isRejectedWhileOthersContinue() throws Exception {
+    Replica one =
+        closeLater(start("n1", Optional.of(peerTls(edge.node("n1", "elsewhere.example"), "n1"))));
+    Replica two =
+        closeLater(start("n2", Optional.of(peerTls(edge.node("n2", "elsewhere.example"), "n2"))));
     awaitBarrier(one);
     awaitBarrier(two);
     assertThat(refusals.lines()).isEmpty();
 
-    // Of this cluster, and vouched for, but not of the name it goes by.
-    try (Replica three = start("n3", Optional.of(of(edge.node("n9", "127.0.0.1"), "n9")))) {
-      assertWritten("answers the node with the certificate of n9 (expected that of n3");
-      assertWritten("the node with the certificate of n9 calls itself n3");
+    // Signed by this cluster's CA, but for another node name.
+    try (Replica three = start("n3", Optional.of(peerTls(edge.node("n9", "127.0.0.1"), "n9")))) {
+      assertRefusalLogged("answers the node with the certificate of n9 (expected that of n3");
+      assertRefusalLogged("the node with the certificate of n9 calls itself n3");
       assertThat(three.status().leader()).isEmpty();
     }
-    try (LogLines exchange = LogLines.of("bindery.raft.MemberExchange");
+    try (CapturedLog heartbeatLog = CapturedLog.of("bindery.raft.peer.PeerHeartbeats");
         Replica three = start("n3", Optional.empty())) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(exchange.lines())
+                  assertThat(heartbeatLog.lines())
                       .anySatisfy(
                           line ->
                               assertThat(line)
@@ -183,62 +185,70 @@ final class MemberTlsTest {
                                   .contains("not an SSL/TLS record")));
       assertThat(three.status().leader()).isEmpty();
     }
-    assertThat(heard(one, "n3")).isEqualTo(-1);
-    assertThat(heard(two, "n3")).isEqualTo(-1);
+    assertThat(lastSeenMillis(one, "n3")).isEqualTo(-1);
+    assertThat(lastSeenMillis(two, "n3")).isEqualTo(-1);
     assertThat(failures).isEmpty();
   }
 
-  // By the way that a key is changed which somebody may have read: a new one, then the old revoked.
+  // Follows the procedure for a compromised key: revoke the certificate and issue a new one.
   @Test
-  void member_whoseCertificateIsRevoked_isShutOut_andComesBackByANewOne() throws Exception {
+  void member_certificateRevoked_isExcludedUntilItHasANewOne() throws Exception {
     edge.revoke();
     Optional<Path> crl = Optional.of(edge.crl());
     Replica one =
-        kept(start("n1", Optional.of(of(edge.node("n1", "127.0.0.1").withCrl(crl), "n1"))));
+        closeLater(
+            start("n1", Optional.of(peerTls(edge.node("n1", "127.0.0.1").withCrl(crl), "n1"))));
     Replica two =
-        kept(start("n2", Optional.of(of(edge.node("n2", "127.0.0.1").withCrl(crl), "n2"))));
-    Replica three = kept(start("n3", Optional.of(of(edge.node("n3", "127.0.0.1"), "n3"))));
+        closeLater(
+            start("n2", Optional.of(peerTls(edge.node("n2", "127.0.0.1").withCrl(crl), "n2"))));
+    Replica three =
+        closeLater(start("n3", Optional.of(peerTls(edge.node("n3", "127.0.0.1"), "n3"))));
     for (Replica each : List.of(one, two, three)) {
       awaitBarrier(each);
     }
 
     edge.revoke("n3");
 
-    assertWritten("the certificate of CN=n3", "is revoked by its authority");
+    assertRefusalLogged("the certificate of CN=n3", "is revoked by its authority");
     await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(heard(three, "n1")).isGreaterThan(3_000));
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(lastSeenMillis(three, "n1")).isGreaterThan(3_000));
     awaitBarrier(one);
     awaitBarrier(two);
 
     edge.node("n3", "127.0.0.1");
-    await().atMost(PATIENCE).until(() -> heard(three, "n1") < 3_000);
+    await().atMost(TIMEOUT).until(() -> lastSeenMillis(three, "n1") < 3_000);
     awaitBarrier(three);
     assertThat(failures).isEmpty();
   }
 
-  // A machine that got a new disk, and with it a new name and certificate.
+  // A machine with a new disk, and therefore a new name and certificate.
   @Test
-  void replace_memberAtItsOwnAddress_isDoneByTheNewcomersCertificate() throws Exception {
-    Replica one = kept(start("n1", Optional.of(of(edge.node("n1", "127.0.0.1"), "n1"))));
-    Replica two = kept(start("n2", Optional.of(of(edge.node("n2", "127.0.0.1"), "n2"))));
-    start("n3", Optional.of(of(edge.node("n3", "127.0.0.1"), "n3"))).close();
+  void replace_atTheSameAddress_acceptsTheNewCertificate() throws Exception {
+    Replica one = closeLater(start("n1", Optional.of(peerTls(edge.node("n1", "127.0.0.1"), "n1"))));
+    Replica two = closeLater(start("n2", Optional.of(peerTls(edge.node("n2", "127.0.0.1"), "n2"))));
+    start("n3", Optional.of(peerTls(edge.node("n3", "127.0.0.1"), "n3"))).close();
     awaitBarrier(one);
     awaitBarrier(two);
-    Member newcomer = new Member("n4", members.get(2).address());
-    List<Member> known = List.of(members.get(0), members.get(1), newcomer);
+    Member replacement = new Member("n4", members.get(2).address());
+    List<Member> known = List.of(members.get(0), members.get(1), replacement);
     Replica four =
-        kept(start(newcomer, known, true, Optional.of(of(edge.node("n4", "127.0.0.1"), "n4"))));
+        closeLater(
+            start(
+                replacement,
+                known,
+                true,
+                Optional.of(peerTls(edge.node("n4", "127.0.0.1"), "n4"))));
 
-    one.change(new MemberChange.Replace("n3", "n4", newcomer.address()))
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    one.changeMembers(new MemberChange.Replace("n3", "n4", replacement.address()))
+        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
     awaitBarrier(four);
     assertThat(one.isMember("n3")).isFalse();
   }
 
   @Test
-  void problems_ofTheNodesOwnFiles_areToldByName() throws Exception {
+  void problems_wrongNodeCertificate_areReported() throws Exception {
     assertThat(TlsConfig.problems(edge.node("n2", "127.0.0.1"), "edge", "n1"))
         .singleElement()
         .asString()

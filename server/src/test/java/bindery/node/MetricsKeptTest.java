@@ -3,7 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.kea.ha.KeaListener;
+import bindery.kea.ha.FakeKeaHaServer;
 import bindery.released.Released;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,50 +20,51 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The metrics that a released program told of its data beside what this one tells of the same. A
- * metric that is gone cannot say so to whoever watches it, so none may go.
+ * Checks that this version still exports every metric of the released versions. A removed metric
+ * would disappear from dashboards and alerts without any error.
  */
 final class MetricsKeptTest {
   private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (\\S+ \\S+)$");
   private static final Pattern LABELS = Pattern.compile("(?m)^([a-z_]+)\\{(.*)} \\S+$");
   private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
-  /** Each name with its type, and with each of its labels. */
-  private static Set<String> facts(String page) {
-    Set<String> facts = new TreeSet<>();
-    TYPE.matcher(page).results().forEach(found -> facts.add(found.group(1)));
+  /** Returns each metric name with its type and with each of its labels. */
+  private static Set<String> signatures(String page) {
+    Set<String> signatures = new TreeSet<>();
+    TYPE.matcher(page).results().forEach(found -> signatures.add(found.group(1)));
     for (MatchResult sample : LABELS.matcher(page).results().toList()) {
       LABEL
           .matcher(sample.group(2))
           .results()
-          .forEach(label -> facts.add(sample.group(1) + " by " + label.group(1)));
+          .forEach(label -> signatures.add(sample.group(1) + " by " + label.group(1)));
     }
-    return facts;
+    return signatures;
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void metrics_ofAReleasedProgram_areToldStill(Released released, @TempDir Path folder)
+  void metrics_ofAReleasedVersion_areStillExported(Released released, @TempDir Path directory)
       throws Exception {
-    Set<String> kept = facts(Files.readString(released.file("metrics.txt")));
-    assertThat(kept).hasSizeGreaterThan(100);
-    released.unpack("data.tar.gz", folder);
+    Set<String> expected = signatures(Files.readString(released.file("metrics.txt")));
+    assertThat(expected).hasSizeGreaterThan(100);
+    released.unpack("data.tar.gz", directory);
     String listen;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       listen = "127.0.0.1:" + socket.getLocalPort();
     }
-    try (KeaListener kea = new KeaListener();
-        LoneNode node =
-            LoneNode.start(
-                folder, Map.of("kea-ha.listen", listen, "kea-ha.urls", kea.uri().toString()))) {
-      await().untilAsserted(() -> assertThat(facts(node.get("/metrics"))).containsAll(kept));
+    try (FakeKeaHaServer kea = new FakeKeaHaServer();
+        SingleNodeCluster node =
+            SingleNodeCluster.start(
+                directory, Map.of("kea-ha.listen", listen, "kea-ha.urls", kea.uri().toString()))) {
+      await()
+          .untilAsserted(() -> assertThat(signatures(node.get("/metrics"))).containsAll(expected));
     }
   }
 
   @Test
-  void facts_ofMetrics_areNamesTypesAndLabels() {
+  void signatures_areNamesTypesAndLabels() {
     assertThat(
-            facts(
+            signatures(
                 """
                 # HELP a_total Such.
                 # TYPE a_total counter

@@ -2,6 +2,7 @@ package bindery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.Checkout;
 import bindery.cli.cert.TestCertificates;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,11 +20,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The alert rules and the dashboard beside what a node tells, and the page beside the rules. */
+/**
+ * Checks the alert rules and the dashboard against a node's metrics, and the runbook against the
+ * rules.
+ */
 final class MonitoringFilesTest {
-  private static final Path ALERTS = Path.of("..", "deploy", "etc", "prometheus", "alerts.yaml");
-  private static final Path DASHBOARD = Path.of("..", "deploy", "etc", "grafana", "bindery.json");
-  private static final Path PAGE = Path.of("..", "docs", "monitor.md");
+  private static final Path ALERTS = Checkout.file("deploy", "etc", "prometheus", "alerts.yaml");
+  private static final Path DASHBOARD = Checkout.file("deploy", "etc", "grafana", "bindery.json");
+  private static final Path PAGE = Checkout.file("docs", "monitor.md");
   private static final Pattern METRIC = Pattern.compile("\\b(?:bindery|jvm|process)_[a-z0-9_]+");
   private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z][a-z0-9_]+)[ {]");
   private static final Pattern RUNBOOK = Pattern.compile("(?m)^### (Bindery[A-Za-z]+)$");
@@ -35,7 +39,7 @@ final class MonitoringFilesTest {
     return rules;
   }
 
-  private static Set<String> namedIn(Iterable<String> expressions) {
+  private static Set<String> metricNamesIn(Iterable<String> expressions) {
     Set<String> names = new TreeSet<>();
     for (String expression : expressions) {
       METRIC.matcher(expression).results().forEach(found -> names.add(found.group()));
@@ -46,16 +50,17 @@ final class MonitoringFilesTest {
   private static String metrics;
 
   @BeforeAll
-  static void scrape(@TempDir Path folder) throws Exception {
-    TestCertificates edge = new TestCertificates(folder.resolve("edge"), "bindery");
-    try (LoneNode node = LoneNode.start(folder, edge.node("n1", "127.0.0.1"))) {
-      node.open("kea");
+  static void scrape(@TempDir Path directory) throws Exception {
+    TestCertificates edge = new TestCertificates(directory.resolve("edge"), "bindery");
+    try (SingleNodeCluster node =
+        SingleNodeCluster.start(directory, edge.node("n1", "127.0.0.1"))) {
+      node.registerSource("kea");
       metrics = node.get("/metrics");
     }
   }
 
   @Test
-  void metrics_ofAlertsAndDashboard_areToldByANode() throws Exception {
+  void metrics_usedByAlertsAndDashboard_areExported() throws Exception {
     // RouteMetricsTest checks the rules for relays.
     List<String> alerts =
         rules().stream()
@@ -69,13 +74,13 @@ final class MonitoringFilesTest {
     assertThat(alerts).hasSizeGreaterThan(20);
     assertThat(panels).hasSizeGreaterThan(30);
 
-    Set<String> told = new TreeSet<>();
-    SAMPLE.matcher(metrics).results().forEach(found -> told.add(found.group(1)));
-    assertThat(told).containsAll(namedIn(alerts)).containsAll(namedIn(panels));
+    Set<String> exported = new TreeSet<>();
+    SAMPLE.matcher(metrics).results().forEach(found -> exported.add(found.group(1)));
+    assertThat(exported).containsAll(metricNamesIn(alerts)).containsAll(metricNamesIn(panels));
   }
 
   @Test
-  void metrics_ofANode_haveHelpAndKeepToTheConventions() {
+  void metrics_ofANode_haveHelpAndFollowNamingConventions() {
     for (String line : metrics.lines().filter(l -> l.startsWith("# TYPE bindery_")).toList()) {
       String[] words = line.split(" ", -1);
       String name = words[2];
@@ -89,7 +94,7 @@ final class MonitoringFilesTest {
   }
 
   @Test
-  void alerts_each_haveAParagraphThatSaysWhatToDo() throws IOException {
+  void alerts_each_haveARunbookSection() throws IOException {
     List<String> names = rules().stream().map(rule -> rule.get("alert").asText()).toList();
     String page = Files.readString(PAGE);
 

@@ -3,16 +3,16 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.api.ServerList;
-import bindery.feeder.FollowOptions;
-import bindery.feeder.Follower;
-import bindery.kea.LeaseFollower;
+import bindery.apiclient.ServerList;
+import bindery.feeder.LeaseFileTailer;
+import bindery.feeder.TailerOptions;
+import bindery.kea.KeaTailerFactory;
 import bindery.model.HostPort;
+import bindery.released.AnswerTimeNormalizer;
 import bindery.released.CommandOutput;
-import bindery.released.KeptKeys;
-import bindery.released.MovedPosition;
+import bindery.released.JsonKeyFilter;
+import bindery.released.PositionFileRelocator;
 import bindery.released.Released;
-import bindery.released.TimelessAnswer;
 import bindery.store.BindingStore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -39,37 +39,44 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What released programs left on disk, opened by this one. */
+/**
+ * Checks that this version opens the data, snapshots and tailer positions written by released
+ * versions.
+ */
 final class ReleasedDataTest {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-  /** Rows that Kea had appended when the follower was gone. */
+  /** The rows that Kea appended while the tailer was stopped. */
   private static final int APPENDED = 20;
 
-  @TempDir private Path folder = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
   private CommandOutput command(String... arguments) {
-    CommandOutput output = CommandOutput.of(folder.resolve("state"), arguments);
+    CommandOutput output = CommandOutput.run(directory.resolve("state"), arguments);
     assertThat(output.exit()).as("%s: %s", List.of(arguments), output.err()).isZero();
     return output;
   }
 
-  /** What does not hang on where and when the hash was made. */
+  /** Removes the fields that depend on where and when the hash was computed. */
   private static ObjectNode content(String line) throws IOException {
     return ((ObjectNode) MAPPER.readTree(line)).without(List.of("server", "revision"));
   }
 
-  private void assertHolds(LoneNode node, String told) throws IOException {
-    ObjectNode kept = content(told);
-    ObjectNode today = content(command("hash", "-o", "json", "--server", node.api()).out());
-    assertThat(KeptKeys.of(today, kept)).isEqualTo(kept);
+  private void assertContentHash(SingleNodeCluster node, String recorded) throws IOException {
+    ObjectNode expected = content(recorded);
+    ObjectNode actual = content(command("hash", "-o", "json", "--server", node.apiAddress()).out());
+    assertThat(JsonKeyFilter.retainKnownKeys(actual, expected)).isEqualTo(expected);
   }
 
-  private List<JsonNode> ask(LoneNode node, String query) {
-    List<String> words = new ArrayList<>(List.of("query"));
-    words.addAll(List.of(query.split(" ")));
-    words.addAll(List.of("-o", "json", "--server", node.leasequery()));
-    return command(words.toArray(new String[0])).out().lines().map(TimelessAnswer::of).toList();
+  private List<JsonNode> runQuery(SingleNodeCluster node, String query) {
+    List<String> arguments = new ArrayList<>(List.of("query"));
+    arguments.addAll(List.of(query.split(" ")));
+    arguments.addAll(List.of("-o", "json", "--server", node.leasequeryAddress()));
+    return command(arguments.toArray(new String[0]))
+        .out()
+        .lines()
+        .map(AnswerTimeNormalizer::normalize)
+        .toList();
   }
 
   private static ArrayNode answers(Released released) throws IOException {
@@ -78,63 +85,68 @@ final class ReleasedDataTest {
             new InputStreamReader(
                 new GZIPInputStream(Files.newInputStream(released.file("answers.json.gz"))),
                 StandardCharsets.UTF_8))) {
-      return MAPPER.createArrayNode().addAll(lines.lines().map(TimelessAnswer::of).toList());
+      return MAPPER
+          .createArrayNode()
+          .addAll(lines.lines().map(AnswerTimeNormalizer::normalize).toList());
     }
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
   void data_ofAKilledNode_holdsAllThatWasAcknowledged(Released released) throws Exception {
-    released.unpack("data.tar.gz", folder);
-    String told = Files.readString(released.file("hash.json"));
-    assertThat(BindingStore.peek(folder.resolve("data").resolve("store")).index())
+    released.unpack("data.tar.gz", directory);
+    String recorded = Files.readString(released.file("hash.json"));
+    assertThat(BindingStore.readAppliedIndex(directory.resolve("data").resolve("store")).index())
         .as("some of it is in the log alone")
         .isPositive()
-        .isLessThan(MAPPER.readTree(told).get("revision").longValue());
+        .isLessThan(MAPPER.readTree(recorded).get("revision").longValue());
 
-    try (LoneNode node = LoneNode.start(folder)) {
-      assertHolds(node, told);
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
+      assertContentHash(node, recorded);
       ArrayNode answers = MAPPER.createArrayNode();
       for (String query : Files.readAllLines(released.file("queries"))) {
-        answers.addAll(ask(node, query));
+        answers.addAll(runQuery(node, query));
       }
-      ArrayNode kept = answers(released);
-      assertThat(kept).hasSizeGreaterThan(500);
-      assertThat(KeptKeys.of(answers, kept)).containsExactlyElementsOf(kept);
+      ArrayNode expected = answers(released);
+      assertThat(expected).hasSizeGreaterThan(500);
+      assertThat(JsonKeyFilter.retainKnownKeys(answers, expected))
+          .containsExactlyElementsOf(expected);
     }
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void snapshot_isSoundAndFoundsACluster(Released released) throws Exception {
+  void snapshot_verifiesAndBootstrapsACluster(Released released) throws Exception {
     String snapshot = released.file("snapshot").toString();
-    List<String> told = Files.readAllLines(released.file("snapshot.txt"));
-    assertThat(command("snapshot", "verify", snapshot).out().lines()).containsAll(told);
+    List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
+    assertThat(command("snapshot", "verify", snapshot).out().lines()).containsAll(recorded);
 
-    String data = folder.resolve("data").toString();
+    String data = directory.resolve("data").toString();
     CommandOutput restored =
         command("snapshot", "restore", snapshot, "--data", data, "--node", "n1");
-    assertThat(restored.out().lines()).containsAll(told);
-    try (LoneNode node = LoneNode.start(folder)) {
-      JsonNode held = MAPPER.readTree(command("hash", "-o", "json", "--server", node.api()).out());
-      assertThat(told).contains("bindings " + held.get("bindings"), "leases " + held.get("leases"));
+    assertThat(restored.out().lines()).containsAll(recorded);
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
+      JsonNode hash =
+          MAPPER.readTree(command("hash", "-o", "json", "--server", node.apiAddress()).out());
+      assertThat(recorded)
+          .contains("bindings " + hash.get("bindings"), "leases " + hash.get("leases"));
     }
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void follower_goesOnFromItsPosition_withoutAResync(Released released) throws Exception {
-    released.unpack("data.tar.gz", folder);
-    released.unpack("follower.tar.gz", folder);
-    Path leases = folder.resolve("kea-leases6.csv");
-    Path position = folder.resolve("position");
-    MovedPosition.move(position, leases);
+  void tailer_resumesFromItsPosition_withoutAResync(Released released) throws Exception {
+    released.unpack("data.tar.gz", directory);
+    released.unpack("follower.tar.gz", directory);
+    Path leases = directory.resolve("kea-leases6.csv");
+    Path position = directory.resolve("position");
+    PositionFileRelocator.relocate(position, leases);
 
     List<String> rows = Files.readAllLines(leases);
     List<String> appended = rows.subList(rows.size() - APPENDED, rows.size());
 
-    try (LoneNode node = LoneNode.start(folder)) {
-      assertThat(follow(node, leases, position, () -> assertAnswered(node, appended)))
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
+      assertThat(tail(node, leases, position, () -> assertAnswered(node, appended)))
           .anyMatch(line -> line.startsWith("goes on from line " + (rows.size() - APPENDED) + ","))
           .last(InstanceOfAssertFactories.STRING)
           .contains("rows " + APPENDED + ", accepted " + APPENDED + ",")
@@ -142,18 +154,18 @@ final class ReleasedDataTest {
     }
   }
 
-  private void assertAnswered(LoneNode node, List<String> rows) {
+  private void assertAnswered(SingleNodeCluster node, List<String> rows) {
     for (String row : rows) {
       String lease = row.substring(0, row.indexOf(','));
-      assertThat(ask(node, "address " + lease + " --base-time")).as(row).hasSize(1);
+      assertThat(runQuery(node, "address " + lease + " --base-time")).as(row).hasSize(1);
     }
   }
 
-  /** Follows until that holds; returns what the follower said. */
-  private static List<String> follow(
-      LoneNode node, Path leases, Path position, ThrowingRunnable until) throws Exception {
-    FollowOptions options =
-        new FollowOptions(
+  /** Tails the lease file until the assertion passes; returns the tailer's messages. */
+  private static List<String> tail(
+      SingleNodeCluster node, Path leases, Path position, ThrowingRunnable until) throws Exception {
+    TailerOptions options =
+        new TailerOptions(
             "kea",
             "kea-csv",
             leases,
@@ -161,25 +173,31 @@ final class ReleasedDataTest {
             Duration.ofMillis(20),
             Optional.of(position),
             Duration.ofSeconds(10));
-    List<HostPort> api = List.of(HostPort.parse(node.api()));
-    List<String> told = new CopyOnWriteArrayList<>();
+    List<HostPort> api = List.of(HostPort.parse(node.apiAddress()));
+    List<String> messages = new CopyOnWriteArrayList<>();
     try (ServerList servers = new ServerList(api);
-        ServerList asides = new ServerList(api)) {
-      Follower follower =
-          LeaseFollower.of(options, Optional.empty(), Optional.empty(), servers, asides, told::add);
-      CompletableFuture<Void> end =
+        ServerList auxiliaryServers = new ServerList(api)) {
+      LeaseFileTailer tailer =
+          KeaTailerFactory.create(
+              options,
+              Optional.empty(),
+              Optional.empty(),
+              servers,
+              auxiliaryServers,
+              messages::add);
+      CompletableFuture<Void> finished =
           CompletableFuture.runAsync(
               () -> {
                 try {
-                  follower.run();
+                  tailer.run();
                 } catch (Exception e) {
                   throw new CompletionException(e);
                 }
               });
       await().untilAsserted(until);
-      follower.stop();
-      end.get(1, TimeUnit.MINUTES);
+      tailer.stop();
+      finished.get(1, TimeUnit.MINUTES);
     }
-    return told;
+    return messages;
   }
 }

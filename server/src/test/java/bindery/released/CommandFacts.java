@@ -1,8 +1,8 @@
 package bindery.released;
 
 import bindery.cli.Commands;
-import bindery.cli.ExitCode;
-import bindery.cli.Invocation;
+import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * What may be typed, as the program itself describes it: a line for each fact that somebody may
- * count on. Whatever is added, or allowed beside what was, adds lines; so a line that is gone is a
- * promise that was broken.
+ * Lists the program's command-line interface as one line per fact that users may rely on. A
+ * compatible change only adds lines, so a missing line is a breaking change.
  *
  * <pre>{@code
  * exit 3 UNHEALTHY
@@ -30,8 +29,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * bindery link put #0 takes NAME
  * }</pre>
  *
- * <p>Started by Java from this one file beside the jars of a released program (the script {@code
- * record}).
+ * <p>The script {@code record} runs this as a single source file against the jars of a release.
  */
 public final class CommandFacts {
   private static final Pattern VARIABLE = Pattern.compile("\\[(BINDERY_[A-Z_]+)]");
@@ -40,12 +38,11 @@ public final class CommandFacts {
 
   private CommandFacts() {}
 
-  /** Prints them for the program that is on the class path. */
+  /** Prints the facts of the program on the class path. */
   public static void main(String[] arguments) {
     ofThisProgram().forEach(System.out::println);
   }
 
-  /** Of the program that is on the class path. */
   static SortedSet<String> ofThisProgram() {
     CommandFacts all = new CommandFacts();
     for (ExitCode code : ExitCode.values()) {
@@ -55,7 +52,7 @@ public final class CommandFacts {
     return all.facts;
   }
 
-  /** Of a command and those below it. */
+  /** Returns the facts of a command and its subcommands. */
   static SortedSet<String> of(CommandLine command) {
     CommandFacts one = new CommandFacts();
     one.add(command);

@@ -1,7 +1,7 @@
 package bindery.released;
 
 import bindery.cli.Commands;
-import bindery.cli.Invocation;
+import bindery.command.Invocation;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine;
 
-/** What a command line did, run in this process. */
+/** Holds the exit code and output of a command that was run in this process. */
 public record CommandOutput(int exit, String out, String err) {
   /**
-   * Runs {@code bindery ARGUMENTS} with an empty input.
+   * Runs {@code bindery ARGUMENTS} with empty input.
    *
-   * @param state keeps what the program would keep for its user
+   * @param state the user's state directory
    */
-  public static CommandOutput of(Path state, String... arguments) {
+  public static CommandOutput run(Path state, String... arguments) {
     Map<String, String> environment = Map.of("XDG_STATE_HOME", state.toString());
     CommandLine root =
         Commands.root(new Invocation(environment, InputStream.nullInputStream(), false));

@@ -2,6 +2,7 @@ package bindery.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Commands, options and exit codes of released programs beside those of this one. */
+/**
+ * Checks that this version still supports the commands, options and exit codes of released
+ * versions.
+ */
 final class CommandsKeptTest {
   @TempDir private Path state = Path.of("");
 
@@ -35,51 +39,53 @@ final class CommandsKeptTest {
     return CommandFacts.of(new CommandLine(command));
   }
 
-  private static Set<String> gone(Set<String> kept, Set<String> today) {
-    Set<String> gone = new TreeSet<>(kept);
-    gone.removeAll(today);
-    return gone;
+  private static Set<String> removed(Set<String> recorded, Set<String> current) {
+    Set<String> removed = new TreeSet<>(recorded);
+    removed.removeAll(current);
+    return removed;
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void commands_ofAReleasedProgram_areTakenAsBefore(Released released) throws IOException {
-    Set<String> kept = new TreeSet<>(Files.readAllLines(released.file("commands.txt")));
-    Set<String> retired = Retired.all().stream().map(Retired::fact).collect(Collectors.toSet());
+  void commands_ofAReleasedVersion_areStillAccepted(Released released) throws IOException {
+    Set<String> recorded = new TreeSet<>(Files.readAllLines(released.file("commands.txt")));
+    Set<String> retired =
+        RetiredFeature.all().stream().map(RetiredFeature::fact).collect(Collectors.toSet());
 
-    assertThat(kept).hasSizeGreaterThan(1_000);
-    assertThat(gone(kept, CommandFacts.ofThisProgram()))
+    assertThat(recorded).hasSizeGreaterThan(1_000);
+    assertThat(removed(recorded, CommandFacts.ofThisProgram()))
         .as("promised by %s; what is retired on purpose stands in the file retired", released)
         .isSubsetOf(retired);
   }
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void launcher_readsTheVariablesOfAReleasedOne(Released released) throws IOException {
-    String launcher = Files.readString(Path.of("..", "deploy", "bin", "bindery"));
+  void launcher_readsTheVariablesOfReleasedVersions(Released released) throws IOException {
+    String launcher = Files.readString(Checkout.file("deploy", "bin", "bindery"));
 
     assertThat(launcher).contains(Files.readAllLines(released.file("launcher.txt")));
   }
 
   @Test
-  void commands_thatWereRetired_areAnsweredWithWhatToDo() throws IOException {
-    for (Retired each : Retired.all()) {
-      CommandOutput output = CommandOutput.of(state, each.typed().split(" "));
-      assertThat(each.isAnswered(output)).as("%s: %s", each, output).isTrue();
+  void commands_retired_printTheReplacement() throws IOException {
+    for (RetiredFeature each : RetiredFeature.all()) {
+      CommandOutput output = CommandOutput.run(state, each.arguments().split(" "));
+      assertThat(each.isReportedIn(output)).as("%s: %s", each, output).isTrue();
     }
   }
 
   @Test
-  void retired_isAnswered_byAMessageAndTheCodeForUsageAlone() {
-    Retired retired = Retired.parse("bindery --old takes NAME -> --old x -> use --new");
+  void retired_matchesOnlyAUsageErrorWithItsMessage() {
+    RetiredFeature retired =
+        RetiredFeature.parse("bindery --old takes NAME -> --old x -> use --new");
 
-    assertThat(retired.isAnswered(new CommandOutput(2, "", "Error: use --new"))).isTrue();
-    assertThat(retired.isAnswered(new CommandOutput(2, "", "Unknown option: --old"))).isFalse();
-    assertThat(retired.isAnswered(new CommandOutput(0, "", "use --new"))).isFalse();
+    assertThat(retired.isReportedIn(new CommandOutput(2, "", "Error: use --new"))).isTrue();
+    assertThat(retired.isReportedIn(new CommandOutput(2, "", "Unknown option: --old"))).isFalse();
+    assertThat(retired.isReportedIn(new CommandOutput(0, "", "use --new"))).isFalse();
   }
 
   @Test
-  void facts_ofAChangedCommand_lackWhatIsTakenNoMore() {
+  void facts_ofAChangedCommand_lackTheRemovedUsage() {
     Set<String> before =
         facts(
             CommandSpec.create()
@@ -107,7 +113,7 @@ final class CommandsKeptTest {
                 .addOption(OptionSpec.builder("--new").arity("0").build())
                 .addPositional(PositionalParamSpec.builder().index("0").required(true).build()));
 
-    assertThat(gone(before, after))
+    assertThat(removed(before, after))
         .containsExactly(
             "command shown gone",
             "shown #0 may be left out",
@@ -119,6 +125,6 @@ final class CommandsKeptTest {
             "shown -o takes FORMAT",
             "shown -o takes JSON",
             "shown -o takes TABLE");
-    assertThat(gone(before, before)).isEmpty();
+    assertThat(removed(before, before)).isEmpty();
   }
 }

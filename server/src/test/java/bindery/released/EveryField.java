@@ -26,15 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A feeder that tells exchanges which between them use every field of the API that is stored, and
- * leaves a sync open. Written against the API alone, and started by Java from this one file beside
- * the jars of a released program (the script {@code record}).
+ * Feeds exchanges that together use every stored field of the API, and leaves a resync open. It
+ * uses only the gRPC API, because the script {@code record} runs it as a single source file against
+ * the jars of a release.
  */
 public final class EveryField {
-  private static final long CLTT = 1_764_000_000; // 2025-11-24, behind any clock
-  private static final int FOR_EVER = -1; // 0xffffffff seconds
+  private static final long CLTT = 1_764_000_000; // 2025-11-24, always in the past
+  private static final int INFINITE = -1; // 0xffffffff seconds
   private static final int YEARS = (int) 3_000_000_000L; // seconds, unsigned: 95 years
-  private static final int SECONDS_MAX = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final String source;
   private final int number;
@@ -45,22 +45,22 @@ public final class EveryField {
   }
 
   /**
-   * Tells them.
+   * Sends the exchanges.
    *
    * @param arguments HOST:PORT of a node's API, the source, and a digit that keeps the addresses of
    *     two runs apart
-   * @throws Exception if anything is not accepted
+   * @throws Exception if any item is not accepted
    */
   public static void main(String[] arguments) throws Exception {
     ManagedChannel channel = NettyChannelBuilder.forTarget(arguments[0]).usePlaintext().build();
     try {
-      new EveryField(arguments[1], Integer.parseInt(arguments[2])).tell(channel);
+      new EveryField(arguments[1], Integer.parseInt(arguments[2])).feed(channel);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private void tell(ManagedChannel channel) throws Exception {
+  private void feed(ManagedChannel channel) throws Exception {
     List<Item> items =
         List.of(
             item(relayed()),
@@ -73,12 +73,12 @@ public final class EveryField {
             item(ended(4, EndReason.DECLINED)),
             item(ended(5, EndReason.EXPIRED)),
             item(ended(6, EndReason.REMOVED)),
-            item(ended(7, EndReason.RELEASED)), // of what nobody held
+            item(ended(7, EndReason.RELEASED)), // a lease that was never granted
             Item.newBuilder().setAlive(Alive.getDefaultInstance()).build(),
             Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build(),
             item(granted(8).setCopy(true)));
     CompletableFuture<FeedResponse> acked = new CompletableFuture<>();
-    StreamObserver<FeedRequest> stream = FeedGrpc.newStub(channel).stream(new Answers(acked));
+    StreamObserver<FeedRequest> stream = FeedGrpc.newStub(channel).stream(new AckObserver(acked));
     stream.onNext(
         FeedRequest.newBuilder()
             .setOpen(Open.newBuilder().setSource(source).setFeeder("every-field").setEpoch(5))
@@ -91,20 +91,20 @@ public final class EveryField {
                     .addAllItems(items)
                     .setSourceClockMillis(System.currentTimeMillis() - 1_500))
             .build());
-    FeedResponse answer = acked.get(SECONDS_MAX, TimeUnit.SECONDS);
-    if (answer.getAck().getThroughSequence() != items.size()
-        || answer.getAck().getResultsCount() > 0) {
-      throw new IllegalStateException("not accepted as it stands: " + answer);
+    FeedResponse response = acked.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    if (response.getAck().getThroughSequence() != items.size()
+        || response.getAck().getResultsCount() > 0) {
+      throw new IllegalStateException("not accepted as it stands: " + response);
     }
   }
 
   /** Completes with the first acknowledgement. */
-  private record Answers(CompletableFuture<FeedResponse> acked)
+  private record AckObserver(CompletableFuture<FeedResponse> acked)
       implements StreamObserver<FeedResponse> {
     @Override
-    public void onNext(FeedResponse answer) {
-      if (answer.hasAck()) {
-        acked.complete(answer);
+    public void onNext(FeedResponse response) {
+      if (response.hasAck()) {
+        acked.complete(response);
       }
     }
 
@@ -123,7 +123,10 @@ public final class EveryField {
     return Item.newBuilder().setExchange(exchange).build();
   }
 
-  /** Through two relays, of which the inner one tells a relay-ID, a remote-ID and its interface. */
+  /**
+   * Returns an exchange through two relays; the inner one adds a relay-ID, a remote-ID and an
+   * Interface-ID.
+   */
   private Exchange.Builder relayed() throws UnknownHostException {
     return exchange(1)
         .setLink("every-" + number)
@@ -146,7 +149,7 @@ public final class EveryField {
         .addLeases(
             put(1)
                 .setPreferred(YEARS)
-                .setValid(FOR_EVER)
+                .setValid(INFINITE)
                 .setGranted(CLTT - 60)
                 .setPoolId(11)
                 .setHostname("pc1.example.org"))
@@ -163,11 +166,11 @@ public final class EveryField {
   }
 
   private Exchange.Builder direct() throws UnknownHostException {
-    return exchange(2).setSubnetId(7).addLeases(put(2).setPreferred(0).setValid(FOR_EVER));
+    return exchange(2).setSubnetId(7).addLeases(put(2).setPreferred(0).setValid(INFINITE));
   }
 
   private Exchange.Builder granted(int client) throws UnknownHostException {
-    return exchange(client).addLeases(put(client).setPreferred(FOR_EVER).setValid(FOR_EVER));
+    return exchange(client).addLeases(put(client).setPreferred(INFINITE).setValid(INFINITE));
   }
 
   private Exchange.Builder ended(int client, EndReason reason) throws UnknownHostException {
@@ -199,7 +202,7 @@ public final class EveryField {
     return ByteString.copyFrom(InetAddress.getByName(text).getAddress());
   }
 
-  private static ByteString hex(String octets) {
-    return ByteString.copyFrom(HexFormat.of().parseHex(octets));
+  private static ByteString hex(String digits) {
+    return ByteString.copyFrom(HexFormat.of().parseHex(digits));
   }
 }

@@ -9,28 +9,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one released program left behind: a folder of its own among those in {@code released}, which
- * are found by themselves.
+ * Gives access to the files recorded from one released version. Each subdirectory of the test
+ * resource {@code released} is one version.
  */
-public record Released(Path folder) {
-  private static final Path ALL = Path.of("src", "test", "resources", "released");
+public record Released(Path directory) {
+  private static final Path ROOT = Path.of("src", "test", "resources", "released");
 
-  /** Each of them. */
   public static List<Released> all() throws IOException {
-    try (Stream<Path> folders = Files.list(ALL)) {
+    try (Stream<Path> directories = Files.list(ROOT)) {
       List<Released> found =
-          folders.filter(Files::isDirectory).sorted().map(Released::new).toList();
-      assertThat(found).as(ALL.toString()).isNotEmpty();
+          directories.filter(Files::isDirectory).sorted().map(Released::new).toList();
+      assertThat(found).as(ROOT.toString()).isNotEmpty();
       return found;
     }
   }
 
-  /** A file of its. */
   public Path file(String name) {
-    return folder.resolve(name);
+    return directory.resolve(name);
   }
 
-  /** Unpacks an archive of its into a folder. */
+  /** Extracts one of this version's archives into a directory. */
   public void unpack(String name, Path into) throws IOException, InterruptedException {
     Process tar =
         new ProcessBuilder("tar", "-xzf", file(name).toString(), "-C", into.toString())
@@ -41,6 +39,6 @@ public record Released(Path folder) {
 
   @Override
   public String toString() {
-    return folder.getFileName().toString();
+    return directory.getFileName().toString();
   }
 }

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is told of one's own files, each fault by name, and when they change. */
+/** Tests the validation errors for local TLS files, and reloading when they change. */
 final class TlsFilesTest {
-  @TempDir private Path folder = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
   private TestCertificates edge;
   private TlsFiles good;
 
   @BeforeEach
-  void make() throws Exception {
-    edge = new TestCertificates(folder.resolve("edge"), "edge");
+  void createCertificates() throws Exception {
+    edge = new TestCertificates(directory.resolve("edge"), "edge");
     good = edge.client("alice", Role.OPERATOR);
   }
 
@@ -40,43 +40,44 @@ final class TlsFilesTest {
     return files.problems(option -> "--" + option);
   }
 
-  private void assertProblem(TlsFiles files, String... says) {
-    assertThat(problems(files)).singleElement().asString().contains(says);
-    assertThatThrownBy(() -> LiveTls.open(files)).isInstanceOf(IOException.class);
+  private void assertProblem(TlsFiles files, String... fragments) {
+    assertThat(problems(files)).singleElement().asString().contains(fragments);
+    assertThatThrownBy(() -> ReloadingTls.open(files)).isInstanceOf(IOException.class);
   }
 
   @Test
-  void good_hasNone() throws Exception {
+  void validFiles_haveNoProblems() throws Exception {
     assertThat(problems(good)).isEmpty();
-    LiveTls live = LiveTls.open(good);
-    assertThat(live.warnings()).hasSize(2);
-    assertThat(live.warnings().get(0))
-        .startsWith(good.certificate() + " expires on " + live.until())
+    ReloadingTls tls = ReloadingTls.open(good);
+    assertThat(tls.warnings()).hasSize(2);
+    assertThat(tls.warnings().get(0))
+        .startsWith(good.certificate() + " expires on " + tls.expiry())
         .contains("bindery cert renew");
-    assertThat(live.warnings().get(1))
-        .startsWith(good.ca() + " expires on " + live.authorityUntil())
+    assertThat(tls.warnings().get(1))
+        .startsWith(good.ca() + " expires on " + tls.caExpiry())
         .contains("another authority in its place");
   }
 
   @Test
-  void authorityUntil_ofSeveralAuthorities_isThatOfTheOneThatVouches() throws Exception {
-    Instant own = LiveTls.open(good).authorityUntil();
-    TestCertificates old = new TestCertificates(folder.resolve("old"), "edge", Duration.ofHours(2));
-    Path both = folder.resolve("both.crt");
+  void caExpiry_withSeveralCas_isThatOfIssuer() throws Exception {
+    Instant ownCaExpiry = ReloadingTls.open(good).caExpiry();
+    TestCertificates old =
+        new TestCertificates(directory.resolve("old"), "edge", Duration.ofHours(2));
+    Path both = directory.resolve("both.crt");
     Files.writeString(both, Files.readString(old.ca()) + Files.readString(good.ca()));
 
-    LiveTls live = LiveTls.open(new TlsFiles(both, good.certificate(), good.key()));
-    assertThat(live.authorityUntil()).isEqualTo(own).isAfter(live.until().minusSeconds(3_600));
+    ReloadingTls tls = ReloadingTls.open(new TlsFiles(both, good.certificate(), good.key()));
+    assertThat(tls.caExpiry()).isEqualTo(ownCaExpiry).isAfter(tls.expiry().minusSeconds(3_600));
   }
 
   @Test
-  void missing_unreadableAndProse_areToldTogether() throws Exception {
-    Path prose = Files.writeString(folder.resolve("prose"), "no PEM at all");
-    Path missing = folder.resolve("missing.crt");
+  void severalInvalidFiles_areReportedTogether() throws Exception {
+    Path prose = Files.writeString(directory.resolve("prose"), "no PEM at all");
+    Path missing = directory.resolve("missing.crt");
     Files.setPosixFilePermissions(prose, PosixFilePermissions.fromString("rw-------"));
-    assertThat(problems(new TlsFiles(folder, missing, prose)))
+    assertThat(problems(new TlsFiles(directory, missing, prose)))
         .containsExactly(
-            "--ca: " + folder + ": a folder (expected a PEM file)",
+            "--ca: " + directory + ": a folder (expected a PEM file)",
             "--cert: " + missing + ": no such file (expected a PEM file)",
             "--key: "
                 + prose
@@ -85,9 +86,9 @@ final class TlsFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rw-r--r--", "rw-----w-", "rw-r-----", "r--------"})
-  void key_thatOthersMayRead_isRefused(String rights) throws Exception {
-    Files.setPosixFilePermissions(good.key(), PosixFilePermissions.fromString(rights));
-    if (rights.endsWith("---")) {
+  void key_thatOthersMayRead_isRefused(String permissions) throws Exception {
+    Files.setPosixFilePermissions(good.key(), PosixFilePermissions.fromString(permissions));
+    if (permissions.endsWith("---")) {
       assertThat(problems(good)).isEmpty();
     } else {
       assertProblem(good, "--key: " + good.key(), "every user of this host", "chmod 600");
@@ -103,14 +104,14 @@ final class TlsFilesTest {
   }
 
   @Test
-  void certificate_outOfItsTime_isRefused() throws Exception {
+  void certificate_outsideValidityPeriod_isRefused() throws Exception {
     assertProblem(edge.expired("late"), "--cert: ", "late.crt", "expired on", "bindery cert renew");
     assertProblem(edge.notYetValid("early"), "early.crt", "is not valid before", "clock right?");
   }
 
   @Test
-  void certificate_ofAnotherAuthority_isRefused() throws Exception {
-    TestCertificates other = new TestCertificates(folder.resolve("other"), "other");
+  void certificate_fromOtherCa_isRefused() throws Exception {
+    TestCertificates other = new TestCertificates(directory.resolve("other"), "other");
     assertProblem(
         new TlsFiles(other.ca(), good.certificate(), good.key()),
         "CN=alice",
@@ -122,7 +123,7 @@ final class TlsFilesTest {
   }
 
   @Test
-  void options_halfGiven_areToldTogether() {
+  void options_partlyGiven_areReportedTogether() {
     List<String> problems = new ArrayList<>();
     assertThat(TlsFiles.of(good.ca(), null, null, name -> "tls." + name, problems)).isNull();
     assertThat(problems)
@@ -134,7 +135,7 @@ final class TlsFilesTest {
     assertThat(problems).isEmpty();
   }
 
-  private static void put(TlsFiles from, TlsFiles to) throws IOException {
+  private static void replaceFiles(TlsFiles from, TlsFiles to) throws IOException {
     for (Path[] pair :
         new Path[][] {{from.certificate(), to.certificate()}, {from.key(), to.key()}}) {
       Path fresh = pair[1].resolveSibling("fresh");
@@ -143,9 +144,9 @@ final class TlsFilesTest {
     }
   }
 
-  private static boolean isRevoked(LiveTls live, TlsFiles files) throws IOException {
+  private static boolean isRevoked(ReloadingTls tls, TlsFiles files) throws IOException {
     try {
-      live.checkRevoked(LiveTls.open(files).certificate());
+      tls.checkRevoked(ReloadingTls.open(files).certificate());
       return false;
     } catch (CertificateException e) {
       assertThat(e).hasMessageContaining("is revoked by its authority (expected a new one");
@@ -154,8 +155,8 @@ final class TlsFilesTest {
   }
 
   @Test
-  void crl_thatIsNone_orOfAnotherAuthority_isToldOfAtTheStart() throws Exception {
-    TestCertificates other = new TestCertificates(folder.resolve("other"), "edge");
+  void crl_invalidOrFromOtherCa_isReportedAtStartup() throws Exception {
+    TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
     other.revoke();
     assertProblem(
         good.withCrl(Optional.of(other.crl())), "--crl: " + other.crl(), "of another authority");
@@ -164,57 +165,58 @@ final class TlsFilesTest {
         "--crl: "
             + good.ca()
             + ": no list of revoked certificates in it (expected PEM: -----BEGIN");
-    assertProblem(good.withCrl(Optional.of(folder.resolve("none"))), "--crl: ", "no such file");
-    Path both = folder.resolve("both.crl");
+    assertProblem(good.withCrl(Optional.of(directory.resolve("none"))), "--crl: ", "no such file");
+    Path both = directory.resolve("both.crl");
     edge.revoke("alice");
     Files.writeString(both, Files.readString(edge.crl()) + Files.readString(other.crl()));
     assertProblem(good.withCrl(Optional.of(both)), "--crl: " + both, "of another authority");
-    String whole = Files.readString(both);
+    String content = Files.readString(both);
     Path broken =
-        Files.writeString(folder.resolve("broken.crl"), whole.substring(0, whole.length() - 60));
+        Files.writeString(
+            directory.resolve("broken.crl"), content.substring(0, content.length() - 60));
     assertProblem(good.withCrl(Optional.of(broken)), "--crl: " + broken, "that breaks off");
-    Path authorities = folder.resolve("both.crt");
-    Files.writeString(authorities, Files.readString(good.ca()) + Files.readString(other.ca()));
-    TlsFiles withBoth = new TlsFiles(authorities, good.certificate(), good.key());
+    Path caFile = directory.resolve("both.crt");
+    Files.writeString(caFile, Files.readString(good.ca()) + Files.readString(other.ca()));
+    TlsFiles withBoth = new TlsFiles(caFile, good.certificate(), good.key());
     assertThat(problems(withBoth.withCrl(Optional.of(both)))).isEmpty();
-    assertThat(isRevoked(LiveTls.open(withBoth.withCrl(Optional.of(both))), good)).isTrue();
+    assertThat(isRevoked(ReloadingTls.open(withBoth.withCrl(Optional.of(both))), good)).isTrue();
   }
 
   @Test
-  void crl_changed_isPutInForce_andWhoeverKeepsConnectionsIsTold() throws Exception {
+  void crl_changed_isReloadedAndNotifiesListeners() throws Exception {
     edge.revoke();
-    LiveTls live = LiveTls.open(good.withCrl(Optional.of(edge.crl())));
+    ReloadingTls tls = ReloadingTls.open(good.withCrl(Optional.of(edge.crl())));
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
-    AtomicInteger told = new AtomicInteger();
-    live.whenRevocationsChange(told::incrementAndGet);
-    live.look();
-    assertThat(isRevoked(live, bob)).isFalse();
+    AtomicInteger notifications = new AtomicInteger();
+    tls.addRevocationListener(notifications::incrementAndGet);
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, bob)).isFalse();
     edge.revoke("bob");
-    live.look();
-    assertThat(isRevoked(live, bob)).isTrue();
-    assertThat(isRevoked(live, good)).isFalse();
-    assertThat(told).hasValue(1);
-    // A certificate that is made later is another one.
-    assertThat(isRevoked(live, edge.client("bob", Role.OPERATOR))).isFalse();
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, bob)).isTrue();
+    assertThat(isRevoked(tls, good)).isFalse();
+    assertThat(notifications).hasValue(1);
+    // A certificate that is issued later has another serial number.
+    assertThat(isRevoked(tls, edge.client("bob", Role.OPERATOR))).isFalse();
     edge.revoke("alice");
-    live.look();
-    assertThat(live.warnings())
+    tls.reloadIfChanged();
+    assertThat(tls.warnings())
         .anySatisfy(warning -> assertThat(warning).contains("own certificate is revoked"));
   }
 
   @Test
-  void crl_changedToWhatCannotBeUsed_staysAsItWas_andIsToldOnce() throws Exception {
-    TestCertificates other = new TestCertificates(folder.resolve("other"), "edge");
+  void crl_changedToInvalid_keepsPreviousAndLogsOnce() throws Exception {
+    TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
     other.revoke();
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
     edge.revoke("bob");
-    LiveTls live = LiveTls.open(good.withCrl(Optional.of(edge.crl())));
+    ReloadingTls tls = ReloadingTls.open(good.withCrl(Optional.of(edge.crl())));
     String list = Files.readString(edge.crl());
     for (String bad : List.of("", list.substring(0, 200), Files.readString(other.crl()))) {
-      try (LogLines log = LogLines.of("bindery.tls.LiveRevocations")) {
+      try (CapturedLog log = CapturedLog.of("bindery.tls.ReloadingCrls")) {
         Files.writeString(edge.crl(), bad);
         for (int i = 0; i < 3; i++) {
-          live.look();
+          tls.reloadIfChanged();
         }
         assertThat(log.lines())
             .singleElement()
@@ -222,84 +224,84 @@ final class TlsFilesTest {
             .startsWith("ERROR event=tls_revocations_refused")
             .contains("of 1 certificates, stays in force: " + edge.crl());
       }
-      assertThat(isRevoked(live, bob)).isTrue();
-      assertThat(isRevoked(live, good)).isFalse();
-      assertThat(live.warnings().get(0)).contains("changed and cannot be used", "stays in force");
+      assertThat(isRevoked(tls, bob)).isTrue();
+      assertThat(isRevoked(tls, good)).isFalse();
+      assertThat(tls.warnings().get(0)).contains("changed and cannot be used", "stays in force");
       Files.writeString(edge.crl(), list);
-      live.look();
+      tls.reloadIfChanged();
     }
     Files.delete(edge.crl());
-    live.look();
-    assertThat(isRevoked(live, bob)).isTrue();
-    assertThat(live.warnings().get(0)).contains("no such file");
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, bob)).isTrue();
+    assertThat(tls.warnings().get(0)).contains("no such file");
     Files.writeString(edge.crl(), list);
-    live.look();
-    assertThat(live.warnings()).noneMatch(warning -> warning.contains("stays in force"));
+    tls.reloadIfChanged();
+    assertThat(tls.warnings()).noneMatch(warning -> warning.contains("stays in force"));
   }
 
   @Test
-  void crl_withoutTheListOfAnAuthorityThatIsTrusted_letsNobodyInAgain() throws Exception {
-    TestCertificates other = new TestCertificates(folder.resolve("other"), "edge");
+  void crl_lackingListOfTrustedCa_keepsRevocations() throws Exception {
+    TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
     TlsFiles carol = other.client("carol", Role.OPERATOR);
     edge.revoke();
     other.revoke("carol");
-    Path authorities = folder.resolve("both.crt");
-    Files.writeString(authorities, Files.readString(good.ca()) + Files.readString(carol.ca()));
-    Path lists = folder.resolve("lists.crl");
+    Path caFile = directory.resolve("both.crt");
+    Files.writeString(caFile, Files.readString(good.ca()) + Files.readString(carol.ca()));
+    Path lists = directory.resolve("lists.crl");
     Files.writeString(lists, Files.readString(edge.crl()) + Files.readString(other.crl()));
-    LiveTls live =
-        LiveTls.open(
-            new TlsFiles(authorities, good.certificate(), good.key()).withCrl(Optional.of(lists)));
+    ReloadingTls tls =
+        ReloadingTls.open(
+            new TlsFiles(caFile, good.certificate(), good.key()).withCrl(Optional.of(lists)));
 
     Files.writeString(lists, Files.readString(edge.crl()));
-    live.look();
+    tls.reloadIfChanged();
 
-    assertThat(isRevoked(live, carol)).isTrue();
-    assertThat(live.warnings().get(0)).contains("the list of", " is missing");
+    assertThat(isRevoked(tls, carol)).isTrue();
+    assertThat(tls.warnings().get(0)).contains("the list of", " is missing");
   }
 
-  // What the certificates' own files lack does not hold up who is to be shut out.
+  // An error in the other TLS files must not delay a revocation.
   @Test
-  void crl_isRead_alsoWhileTheOtherFilesAreAtFault() throws Exception {
+  void crl_whileOtherFilesAreInvalid_isReloaded() throws Exception {
     edge.revoke();
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
-    LiveTls live = LiveTls.open(good.withCrl(Optional.of(edge.crl())));
+    ReloadingTls tls = ReloadingTls.open(good.withCrl(Optional.of(edge.crl())));
     Files.writeString(good.key(), "half a key");
     edge.revoke("bob");
-    live.look();
-    assertThat(isRevoked(live, bob)).isTrue();
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, bob)).isTrue();
   }
 
   @Test
-  void crl_whoseTimeIsOver_staysInForce_andIsToldOnce() throws Exception {
+  void crl_overdue_staysInForceAndLogsOnce() throws Exception {
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
-    Instant over = Instant.now().minusSeconds(60);
-    edge.revoke(over, "bob");
-    LiveTls live = LiveTls.open(good.withCrl(Optional.of(edge.crl())));
-    try (LogLines log = LogLines.of("bindery.tls.LiveRevocations")) {
-      live.look();
-      live.look();
+    Instant nextUpdate = Instant.now().minusSeconds(60);
+    edge.revoke(nextUpdate, "bob");
+    ReloadingTls tls = ReloadingTls.open(good.withCrl(Optional.of(edge.crl())));
+    try (CapturedLog log = CapturedLog.of("bindery.tls.ReloadingCrls")) {
+      tls.reloadIfChanged();
+      tls.reloadIfChanged();
       assertThat(log.lines())
           .singleElement()
           .asString()
           .startsWith("WARN event=tls_revocations_overdue " + edge.crl());
     }
-    assertThat(isRevoked(live, bob)).isTrue();
-    assertThat(isRevoked(live, good)).isFalse();
-    assertThat(live.warnings().get(0)).contains("followed by a newer list by", "stays in force");
-    assertThat(live.revocationsUntil()).isEqualTo(over.truncatedTo(ChronoUnit.SECONDS));
+    assertThat(isRevoked(tls, bob)).isTrue();
+    assertThat(isRevoked(tls, good)).isFalse();
+    assertThat(tls.warnings().get(0)).contains("followed by a newer list by", "stays in force");
+    assertThat(tls.crlNextUpdate()).isEqualTo(nextUpdate.truncatedTo(ChronoUnit.SECONDS));
   }
 
   @Test
-  void changed_isPutInForce() throws Exception {
-    LiveTls live = LiveTls.open(good);
+  void certificate_changed_isReloaded() throws Exception {
+    ReloadingTls tls = ReloadingTls.open(good);
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
-    try (LogLines log = new LogLines(LiveTls.class)) {
-      put(bob, good);
-      live.look();
-      assertThat(live.certificate()).isEqualTo(LiveTls.open(bob).certificate());
-      assertThat(live.keys().getCertificateChain("1")[0]).isEqualTo(live.certificate());
-      assertThat(live.keys().getCertificateChain("0")[0]).isNotEqualTo(live.certificate());
+    try (CapturedLog log = new CapturedLog(ReloadingTls.class)) {
+      replaceFiles(bob, good);
+      tls.reloadIfChanged();
+      assertThat(tls.certificate()).isEqualTo(ReloadingTls.open(bob).certificate());
+      assertThat(tls.keyManager().getCertificateChain("1")[0]).isEqualTo(tls.certificate());
+      assertThat(tls.keyManager().getCertificateChain("0")[0]).isNotEqualTo(tls.certificate());
       assertThat(log.lines())
           .singleElement()
           .asString()
@@ -309,28 +311,28 @@ final class TlsFilesTest {
   }
 
   @Test
-  void changedToWhatCannotBeUsed_changesNothing_isToldOnce_andIsMended() throws Exception {
-    LiveTls live = LiveTls.open(good);
-    var before = live.certificate();
+  void key_changedToInvalid_keepsPreviousLogsOnceAndRecovers() throws Exception {
+    ReloadingTls tls = ReloadingTls.open(good);
+    var before = tls.certificate();
     byte[] key = Files.readAllBytes(good.key());
-    try (LogLines log = new LogLines(LiveTls.class)) {
+    try (CapturedLog log = new CapturedLog(ReloadingTls.class)) {
       Files.writeString(good.key(), "half a key");
-      live.look();
-      assertThat(log.lines()).isEmpty(); // perhaps it is just being replaced
-      live.look();
-      live.look();
-      assertThat(live.certificate()).isEqualTo(before);
+      tls.reloadIfChanged();
+      assertThat(log.lines()).isEmpty(); // the file may be being replaced
+      tls.reloadIfChanged();
+      tls.reloadIfChanged();
+      assertThat(tls.certificate()).isEqualTo(before);
       assertThat(log.lines())
           .singleElement()
           .asString()
           .startsWith("ERROR event=tls_files_refused")
           .contains(good.key() + ": no private key in it");
-      assertThat(live.warnings()).singleElement().asString().contains("stays in force");
+      assertThat(tls.warnings()).singleElement().asString().contains("stays in force");
 
       Files.write(good.key(), key);
-      live.look();
-      assertThat(live.certificate()).isEqualTo(before);
-      assertThat(live.warnings()).noneMatch(warning -> warning.contains("stays in force"));
+      tls.reloadIfChanged();
+      assertThat(tls.certificate()).isEqualTo(before);
+      assertThat(tls.warnings()).noneMatch(warning -> warning.contains("stays in force"));
     }
   }
 }

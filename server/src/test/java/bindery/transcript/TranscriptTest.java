@@ -1,17 +1,17 @@
 package bindery.transcript;
 
-import static bindery.query.FedStore.address;
-import static bindery.query.FedStore.client;
-import static bindery.query.FedStore.delegated;
-import static bindery.query.FedStore.exchange;
-import static bindery.query.FedStore.hex;
+import static bindery.query.QueryStoreFixture.address;
+import static bindery.query.QueryStoreFixture.client;
+import static bindery.query.QueryStoreFixture.delegated;
+import static bindery.query.QueryStoreFixture.exchange;
+import static bindery.query.QueryStoreFixture.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Lease;
 import bindery.query.ActiveAnswer;
-import bindery.query.FedStore;
 import bindery.query.QueryScope;
+import bindery.query.QueryStoreFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each kind of answer as a file that can be read and compared: {@code transcripts/NAME.txt}. With
- * {@code -Dtranscripts.write=true} the files are written anew instead.
+ * Compares each kind of answer with a readable golden file, {@code transcripts/NAME.txt}. Run with
+ * {@code -Dtranscripts.write=true} to regenerate the files.
  */
 final class TranscriptTest {
   private static final Path FILES = Path.of("src", "test", "resources", "transcripts");
-  private static final boolean WRITES = Boolean.getBoolean("transcripts.write");
+  private static final boolean REGENERATE = Boolean.getBoolean("transcripts.write");
 
   private static final String ANY = "00".repeat(16);
   private static final String LINK_A = "20010db8000a00000000000000001000";
@@ -40,7 +40,7 @@ final class TranscriptTest {
   private static final String RELAY = "0003000102005e1000aa";
   private static final String MODEM = "000000096d6f64656d2d3137";
   private static final String RELAYED =
-      "20010db800ff00000000000000000001" // whom the server had it from
+      "20010db800ff00000000000000000001" // the relay nearest to the server
           + "0c0120010db8000a00000000000000001000fe800000000000000000000000000001"
           + option(18, "6165")
           + option(53, RELAY)
@@ -52,10 +52,10 @@ final class TranscriptTest {
                   + option(18, "67652d302f302f31")
                   + option(37, MODEM));
 
-  private final Path folder;
+  private final Path directory;
 
-  TranscriptTest(@TempDir Path folder) {
-    this.folder = folder;
+  TranscriptTest(@TempDir Path directory) {
+    this.directory = directory;
   }
 
   private static String option(int code, String data) {
@@ -82,26 +82,27 @@ final class TranscriptTest {
         .setRelayData(hex(RELAYED));
   }
 
-  private static Scene small(Scene scene) {
-    return scene
+  private static TranscriptRecorder withSampleBindings(TranscriptRecorder recorder) {
+    return recorder
         .link("a", "2001:db8:a::/64")
         .link("b", "2001:db8:b::/64")
-        .hold(
+        .addBinding(
             relayed(1, "a")
                 .setOptions(hex(option(23, "20010db8000000000000000000000053")))
                 .addLeases(address("2001:db8:a::1", 3_600, 7_200))
                 .addLeases(delegated("2001:db8:100::/56", 3_600, 7_200)))
-        .hold(relayed(2, "b").addLeases(address("2001:db8:b::2", 3_600, 7_200)))
-        .hold(exchange(2, "a").addLeases(address("2001:db8:a::2", 1_800, 3_600)));
+        .addBinding(relayed(2, "b").addLeases(address("2001:db8:b::2", 3_600, 7_200)))
+        .addBinding(exchange(2, "a").addLeases(address("2001:db8:a::2", 1_800, 3_600)));
   }
 
-  private void check(String name, String title, UnaryOperator<Scene> told) throws IOException {
+  private void check(String name, String title, UnaryOperator<TranscriptRecorder> scenario)
+      throws IOException {
     Path file = FILES.resolve(name + ".txt");
     String text;
-    try (Scene scene = new Scene(folder.resolve(name), title)) {
-      text = told.apply(scene).text();
+    try (TranscriptRecorder recorder = new TranscriptRecorder(directory.resolve(name), title)) {
+      text = scenario.apply(recorder).text();
     }
-    if (WRITES) {
+    if (REGENERATE) {
       Files.createDirectories(FILES);
       Files.writeString(file, text);
     }
@@ -112,7 +113,7 @@ final class TranscriptTest {
   }
 
   @Test
-  void everyFile_isOfATest() throws IOException {
+  void everyTranscriptFile_isUsedByATest() throws IOException {
     String tests =
         Files.readString(Path.of("src/test/java/bindery/transcript/TranscriptTest.java"));
     try (Stream<Path> files = Files.list(FILES)) {
@@ -132,7 +133,7 @@ final class TranscriptTest {
     check(
         "by-address",
         "By address: all of its client on its link",
-        s -> small(s).ask(query(1, ANY, key)));
+        s -> withSampleBindings(s).runQuery(query(1, ANY, key)));
   }
 
   // S-34, S-60
@@ -141,7 +142,10 @@ final class TranscriptTest {
     check(
         "by-client-id",
         "By client-id: on every link, and on one of them",
-        s -> small(s).ask(query(2, ANY, clientId(2))).ask(query(2, LINK_B, clientId(2))));
+        s ->
+            withSampleBindings(s)
+                .runQuery(query(2, ANY, clientId(2)))
+                .runQuery(query(2, LINK_B, clientId(2))));
   }
 
   // S-33, S-35, S-39, S-56
@@ -151,7 +155,7 @@ final class TranscriptTest {
     check(
         "by-relay-id",
         "By relay-ID, with relay data of two hops",
-        s -> small(s).ask(query(3, ANY, option(53, RELAY) + oro)));
+        s -> withSampleBindings(s).runQuery(query(3, ANY, option(53, RELAY) + oro)));
   }
 
   // S-52, S-66
@@ -160,7 +164,7 @@ final class TranscriptTest {
     check(
         "by-link-address",
         "By link-address, with an option that clients were given",
-        s -> small(s).ask(query(4, LINK_A, option(6, "0017"))));
+        s -> withSampleBindings(s).runQuery(query(4, LINK_A, option(6, "0017"))));
   }
 
   // S-60
@@ -170,9 +174,9 @@ final class TranscriptTest {
         "by-remote-id",
         "By remote-ID: everywhere, and on one link",
         s ->
-            small(s)
-                .ask(query(5, ANY, option(37, MODEM)))
-                .ask(query(5, LINK_A, option(37, MODEM))));
+            withSampleBindings(s)
+                .runQuery(query(5, ANY, option(37, MODEM)))
+                .runQuery(query(5, LINK_A, option(37, MODEM))));
   }
 
   // S-72..S-74, T-12
@@ -184,11 +188,11 @@ final class TranscriptTest {
         "time-options",
         "Base-time, a window that nothing changed in, and refusals that tell the time too",
         s ->
-            small(s)
-                .ask(query(4, LINK_B, "") + base)
-                .ask(query(4, LINK_B, "") + base + since)
-                .ask(query(4, ANY, "") + base)
-                .ask(query(9, ANY, base)));
+            withSampleBindings(s)
+                .runQuery(query(4, LINK_B, "") + base)
+                .runQuery(query(4, LINK_B, "") + base + since)
+                .runQuery(query(4, ANY, "") + base)
+                .runQuery(query(9, ANY, base)));
   }
 
   // S-42, S-43
@@ -197,7 +201,7 @@ final class TranscriptTest {
     check(
         "nothing-found",
         "Nothing found: the reply alone, without a status",
-        s -> small(s).ask(query(2, ANY, clientId(9))));
+        s -> withSampleBindings(s).runQuery(query(2, ANY, clientId(9))));
   }
 
   // S-24, S-25, S-44, V-08, V-09, V-12
@@ -207,11 +211,11 @@ final class TranscriptTest {
         "refused",
         "Refused: unknown type, required option missing, link not configured, VPN",
         s ->
-            small(s)
-                .ask(query(9, ANY, ""))
-                .ask(query(3, ANY, ""))
-                .ask(query(4, "20010db9000000000000000000000001", ""))
-                .ask(query(4, LINK_A, option(68, "00414243"))));
+            withSampleBindings(s)
+                .runQuery(query(9, ANY, ""))
+                .runQuery(query(3, ANY, ""))
+                .runQuery(query(4, "20010db9000000000000000000000001", ""))
+                .runQuery(query(4, LINK_A, option(68, "00414243"))));
   }
 
   // V-19, V-20, T-20
@@ -220,17 +224,20 @@ final class TranscriptTest {
     check(
         "not-offered",
         "Not offered: active leasequery, TLS on this port",
-        s -> s.ask(message(22, REQUESTOR)).ask(message(23, "")));
+        s -> s.runQuery(message(22, REQUESTOR)).runQuery(message(23, "")));
   }
 
   // S-26, S-53
   @Test
   void notAllowed() throws IOException {
-    QueryScope byRelayAlone = new QueryScope(Set.of(3), List.of(), Set.of(), Set.of());
+    QueryScope byRelayOnly = new QueryScope(Set.of(3), List.of(), Set.of(), Set.of());
     check(
         "not-allowed",
         "Not allowed: a query type that the requestor may not ask",
-        s -> small(s).as(byRelayAlone, "ask by type 3 alone").ask(query(4, LINK_A, "")));
+        s ->
+            withSampleBindings(s)
+                .withScope(byRelayOnly, "ask by type 3 alone")
+                .runQuery(query(4, LINK_A, "")));
   }
 
   // S-20..S-23, S-28, V-04
@@ -240,9 +247,10 @@ final class TranscriptTest {
         "discarded",
         "Discarded: nobody asks, another server is asked, not a query",
         s ->
-            s.ask(message(14, option(44, "04" + LINK_A)))
-                .ask(message(14, REQUESTOR + option(2, "00030001ffff") + option(44, "04" + LINK_A)))
-                .ask(message(15, REQUESTOR)));
+            s.runQuery(message(14, option(44, "04" + LINK_A)))
+                .runQuery(
+                    message(14, REQUESTOR + option(2, "00030001ffff") + option(44, "04" + LINK_A)))
+                .runQuery(message(15, REQUESTOR)));
   }
 
   // S-12, S-44, S-45, S-48
@@ -254,13 +262,13 @@ final class TranscriptTest {
         s -> {
           s.link("a", "2001:db8:a::/64");
           for (int number = 1; number <= 3; number++) {
-            s.hold(many(number, 1_000));
+            s.addBinding(exchangeWithLeases(number, 1_000));
           }
-          return s.ask(query(4, LINK_A, ""), 0).ask(query(4, LINK_A, ""), 1);
+          return s.runQuery(query(4, LINK_A, ""), 0).runQuery(query(4, LINK_A, ""), 1);
         });
   }
 
-  private static Exchange.Builder many(int number, int leases) {
+  private static Exchange.Builder exchangeWithLeases(int number, int leases) {
     Exchange.Builder exchange = exchange(number, "a");
     for (int lease = 1; lease <= leases; lease++) {
       exchange.addLeases(address(String.format("2001:db8:a::%x:%x", number, lease), 3_600, 7_200));
@@ -268,39 +276,48 @@ final class TranscriptTest {
     return exchange;
   }
 
-  // S-34, protocol 3.5
+  // S-34
   @Test
   void oversized() throws IOException {
     check(
         "oversized",
         "A client with more leases than one message holds",
-        s -> s.link("a", "2001:db8:a::/64").hold(many(1, 2_400)).ask(query(4, LINK_A, "")));
+        s ->
+            s.link("a", "2001:db8:a::/64")
+                .addBinding(exchangeWithLeases(1, 2_400))
+                .runQuery(query(4, LINK_A, "")));
   }
 
-  // RFC 7653: each change of what is behind a relay, a sign of life, and the end.
+  // RFC 7653: changes to a relay's bindings, a heartbeat, and termination.
   @Test
   void active() throws IOException {
     Lease address = address("2001:db8:a::1", 3_600, 7_200);
     Lease prefix = delegated("2001:db8:100::/56", 3_600, 7_200);
-    Map<String, BiConsumer<FedStore, ActiveAnswer>> steps = new LinkedHashMap<>();
+    Map<String, BiConsumer<QueryStoreFixture, ActiveAnswer>> steps = new LinkedHashMap<>();
     steps.put(
         "a prefix is delegated at 200 s",
         (store, answer) ->
             store
-                .at(FedStore.NOW + 200)
-                .feed(relayed(1, "a").setCltt(FedStore.NOW + 200).addLeases(prefix)));
+                .at(QueryStoreFixture.NOW + 200)
+                .feed(relayed(1, "a").setCltt(QueryStoreFixture.NOW + 200).addLeases(prefix)));
     steps.put(
         "it is released at 300 s",
         (store, answer) ->
             store
-                .at(FedStore.NOW + 300)
-                .feed(relayed(1, "a").setCltt(FedStore.NOW + 300).addLeases(released(prefix))));
+                .at(QueryStoreFixture.NOW + 300)
+                .feed(
+                    relayed(1, "a")
+                        .setCltt(QueryStoreFixture.NOW + 300)
+                        .addLeases(released(prefix))));
     steps.put(
         "the address is released, too, at 400 s",
         (store, answer) ->
             store
-                .at(FedStore.NOW + 400)
-                .feed(relayed(1, "a").setCltt(FedStore.NOW + 400).addLeases(released(address))));
+                .at(QueryStoreFixture.NOW + 400)
+                .feed(
+                    relayed(1, "a")
+                        .setCltt(QueryStoreFixture.NOW + 400)
+                        .addLeases(released(address))));
     steps.put("nothing happens for a minute", (store, answer) -> answer.keepAlive());
     steps.put("the node stops", (store, answer) -> answer.terminate("the node is stopping"));
     check(
@@ -308,8 +325,8 @@ final class TranscriptTest {
         "Each change of what is behind a relay",
         s ->
             s.link("a", "2001:db8:a::/64")
-                .hold(relayed(1, "a").addLeases(address))
-                .follow(
+                .addBinding(relayed(1, "a").addLeases(address))
+                .runActiveQuery(
                     message(
                         22,
                         REQUESTOR + option(44, "03" + ANY + option(53, RELAY)) + option(6, "0064")),
@@ -330,13 +347,13 @@ final class TranscriptTest {
         "over-udp",
         "By UDP: a client on two links, on one of them, and a type that is asked by TCP alone",
         s ->
-            small(s)
-                .askByUdp(query(2, ANY, clientId(2)))
-                .askByUdp(query(2, LINK_B, clientId(2)))
-                .askByUdp(query(4, LINK_A, "")));
+            withSampleBindings(s)
+                .runUdpQuery(query(2, ANY, clientId(2)))
+                .runUdpQuery(query(2, LINK_B, clientId(2)))
+                .runUdpQuery(query(4, LINK_A, "")));
   }
 
-  // S-50, S-51: what has ended is not told, nor is a client of whom all has.
+  // S-50, S-51: ended leases are omitted, and so is a client without live leases.
   @Test
   void ended() throws IOException {
     check(
@@ -344,12 +361,12 @@ final class TranscriptTest {
         "Leases that have ended, of a client and between clients",
         s ->
             s.link("a", "2001:db8:a::/64")
-                .hold(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)))
-                .hold(exchange(2, "a").addLeases(address("2001:db8:a::2", 30, 60)))
-                .hold(
+                .addBinding(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)))
+                .addBinding(exchange(2, "a").addLeases(address("2001:db8:a::2", 30, 60)))
+                .addBinding(
                     exchange(3, "a")
                         .addLeases(address("2001:db8:a::3", 30, 60))
                         .addLeases(address("2001:db8:a::4", 3_600, 7_200)))
-                .ask(query(4, LINK_A, "")));
+                .runQuery(query(4, LINK_A, "")));
   }
 }

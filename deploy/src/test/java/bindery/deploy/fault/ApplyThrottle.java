@@ -26,20 +26,20 @@ final class ApplyThrottle implements AutoCloseable {
   private final VirtualMachine node;
   private final Thread worker;
 
-  private ApplyThrottle(VirtualMachine node, ThreadReference updater, Findings findings) {
+  private ApplyThrottle(VirtualMachine node, ThreadReference updater, FaultRunReport report) {
     this.node = node;
-    worker = new Thread(() -> throttle(updater, findings), "apply-throttle");
+    worker = new Thread(() -> throttle(updater, report), "apply-throttle");
     worker.setDaemon(true);
   }
 
   /** Returns the JVM option that the node on this host must be started with. */
   static String javaOption(int host) {
     return "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=%s:%d"
-        .formatted(Network.address(host), PORT);
+        .formatted(SimulatedNetwork.address(host), PORT);
   }
 
   /** Slows down the node on a host until closed. */
-  static ApplyThrottle start(int host, Findings findings)
+  static ApplyThrottle start(int host, FaultRunReport report)
       throws IOException, IllegalConnectorArgumentsException {
     AttachingConnector connector =
         Bootstrap.virtualMachineManager().attachingConnectors().stream()
@@ -47,7 +47,7 @@ final class ApplyThrottle implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     Map<String, Connector.Argument> arguments = connector.defaultArguments();
-    Objects.requireNonNull(arguments.get("hostname")).setValue(Network.address(host));
+    Objects.requireNonNull(arguments.get("hostname")).setValue(SimulatedNetwork.address(host));
     Objects.requireNonNull(arguments.get("port")).setValue(String.valueOf(PORT));
     VirtualMachine node = connector.attach(arguments);
     ThreadReference updater =
@@ -55,12 +55,12 @@ final class ApplyThrottle implements AutoCloseable {
             .filter(thread -> thread.name().endsWith("StateMachineUpdater"))
             .findFirst()
             .orElseThrow(() -> new IOException("host " + host + " has no StateMachineUpdater"));
-    ApplyThrottle throttle = new ApplyThrottle(node, updater, findings);
+    ApplyThrottle throttle = new ApplyThrottle(node, updater, report);
     throttle.worker.start();
     return throttle;
   }
 
-  private static void throttle(ThreadReference updater, Findings findings) {
+  private static void throttle(ThreadReference updater, FaultRunReport report) {
     try {
       while (!Thread.currentThread().isInterrupted()) {
         updater.suspend();
@@ -72,7 +72,7 @@ final class ApplyThrottle implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (VMDisconnectedException e) {
       if (!Thread.currentThread().isInterrupted()) {
-        findings.violation("the slow node exited");
+        report.violation("the slow node exited");
       }
     }
   }

@@ -4,19 +4,21 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Some faults in each build, the same ones; {@code deploy/fault} puts in as many as one likes. */
+/**
+ * Injects a short, fixed sequence of faults in every build. {@code deploy/fault} runs longer ones.
+ */
 final class FaultIT {
   private static final int FAULTS = Integer.getInteger("fault.count", 15);
   private static final long SEED = Long.getLong("fault.seed", 20_261_128);
-  // Each takes seconds, or a minute where a node is replaced.
+  // A fault takes seconds, or a minute if a node is replaced.
   private static final long MINUTES_MAX = 15L + FAULTS / 2;
 
   @Test
-  void faults_allAtOnce_breakNoPromise(@TempDir Path folder) throws Exception {
-    Namespaces.run(
+  void overlappingFaults_violateNoGuarantee(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
         FaultRun.class,
         MINUTES_MAX,
-        folder.toString(),
+        directory.toString(),
         String.valueOf(SEED),
         String.valueOf(FAULTS));
   }

@@ -1,8 +1,8 @@
 package bindery.deploy.fault;
 
-import bindery.api.ApiException;
+import bindery.apiclient.ApiException;
 import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.Schedule.Step;
+import bindery.deploy.fault.FaultSchedule.Step;
 import bindery.v1.HashResponse;
 import bindery.v1.StatusResponse;
 import com.google.protobuf.ByteString;
@@ -20,117 +20,117 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Puts faults into a cluster that is fed and asked, and judges every answer: {@code FaultRun FOLDER
- * SEED FAULTS}. Prints what happens to standard error and a summary to standard output; ends with 1
- * if a promise was broken.
+ * Injects faults into a cluster under feed and query load, and checks every answer: {@code FaultRun
+ * DIR SEED FAULTS}. Prints events to standard error and a summary to standard output. Exits with 1
+ * if a guarantee was violated.
  */
 final class FaultRun {
   private static final int OVERLAPPING_MAX = 2;
-  private static final Duration BEAR_MAX = Duration.ofMinutes(2);
-  private static final int HASHES_MAX = 4;
-  private static final long LOOK_MILLIS = 500;
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+  private static final int HASH_ATTEMPTS = 4;
+  private static final long POLL_MILLIS = 500;
 
-  private final Cluster cluster;
-  private final Workload workload;
-  private final Findings findings;
-  private final List<Active> active = new ArrayList<>();
+  private final FaultCluster cluster;
+  private final FaultWorkload workload;
+  private final FaultRunReport report;
+  private final List<ActiveFault> active = new ArrayList<>();
 
-  private record Active(Fault fault, int host, long endNanos) {}
+  private record ActiveFault(FaultKind fault, int host, long endNanos) {}
 
-  private FaultRun(Cluster cluster, Workload workload, Findings findings) {
+  private FaultRun(FaultCluster cluster, FaultWorkload workload, FaultRunReport report) {
     this.cluster = cluster;
     this.workload = workload;
-    this.findings = findings;
+    this.report = report;
   }
 
-  /** Runs one. */
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
+    Path directory = Path.of(arguments[0]);
     long seed = Long.parseLong(arguments[1]);
     int faults = Integer.parseInt(arguments[2]);
-    Findings findings = new Findings();
-    try (Cluster cluster = Cluster.start(PackagedProgram.unpack(folder), folder, findings)) {
+    FaultRunReport report = new FaultRunReport();
+    try (FaultCluster cluster =
+        FaultCluster.start(PackagedProgram.unpack(directory), directory, report)) {
       cluster.putLinks(RoamingFeeder.LAST_PLACE);
-      try (Workload workload = Workload.start(cluster, findings, seed);
-          MirrorWorkload mirrors = new MirrorWorkload(findings, seed)) {
-        new FaultRun(cluster, workload, findings).run(Schedule.of(seed, faults), mirrors);
+      try (FaultWorkload workload = FaultWorkload.start(cluster, report, seed);
+          MirrorWorkload mirrors = new MirrorWorkload(report, seed)) {
+        new FaultRun(cluster, workload, report).run(FaultSchedule.generate(seed, faults), mirrors);
       }
     }
-    System.out.println("seed=" + seed + " faults=" + faults + " " + findings.summary());
-    System.exit(findings.isClean() ? 0 : 1);
+    System.out.println("seed=" + seed + " faults=" + faults + " " + report.summary());
+    System.exit(report.isClean() ? 0 : 1);
   }
 
   private void run(List<Step> steps, MirrorWorkload mirrors) throws Exception {
     for (Step step : steps) {
-      TimeUnit.MILLISECONDS.sleep(step.before().toMillis());
-      endDue(OVERLAPPING_MAX - 1);
+      TimeUnit.MILLISECONDS.sleep(step.delay().toMillis());
+      repairDue(OVERLAPPING_MAX - 1);
       int host = step.isAtLeader() ? cluster.leader().orElse(step.host()) : step.host();
-      if (step.fault().isOfData()) {
-        takeData(step, host);
+      if (step.fault().destroysData()) {
+        injectDataLoss(step, host);
       } else {
-        begin(step, host);
+        inject(step, host);
       }
     }
-    endDue(0);
-    settle();
+    repairDue(0);
+    awaitHealthy();
     workload.finish();
     mirrors.finish();
-    compare();
+    compareStores();
     workload.readAll();
   }
 
-  private void begin(Step step, int host) throws InterruptedException {
-    findings.count("faults");
-    findings.count("fault_" + step.fault());
-    findings.tell(step.fault() + " at host " + host + " for " + step.hold().toMillis() + " ms");
-    if (step.fault().isOfFeeder()) {
-      workload.beginAnew(host);
+  private void inject(Step step, int host) throws InterruptedException {
+    report.increment("faults");
+    report.increment("fault_" + step.fault());
+    report.log(step.fault() + " at host " + host + " for " + step.hold().toMillis() + " ms");
+    if (step.fault().restartsFeeder()) {
+      workload.restartFeeder(host);
     }
-    step.fault().begin(cluster, host, new Random(step.seed()));
-    active.add(new Active(step.fault(), host, System.nanoTime() + step.hold().toNanos()));
+    step.fault().inject(cluster, host, new Random(step.seed()));
+    active.add(new ActiveFault(step.fault(), host, System.nanoTime() + step.hold().toNanos()));
   }
 
-  // Mends what is due, and waits for more of it until no more than that many are left.
-  private void endDue(int most) throws InterruptedException {
-    active.sort(Comparator.comparingLong(Active::endNanos));
+  // Repairs the faults that are due, and waits until at most this many remain.
+  private void repairDue(int remainingMax) throws InterruptedException {
+    active.sort(Comparator.comparingLong(ActiveFault::endNanos));
     while (!active.isEmpty()) {
-      Active first = active.get(0);
-      long left = first.endNanos() - System.nanoTime();
-      if (left > 0 && active.size() <= most) {
+      ActiveFault first = active.get(0);
+      long remainingNanos = first.endNanos() - System.nanoTime();
+      if (remainingNanos > 0 && active.size() <= remainingMax) {
         return;
       }
-      TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
-      first.fault().end(cluster, first.host());
+      TimeUnit.NANOSECONDS.sleep(Math.max(0, remainingNanos));
+      first.fault().repair(cluster, first.host());
       active.remove(0);
     }
   }
 
-  private void settle() throws InterruptedException, IOException {
-    Optional<String> obstacle = cluster.settle();
-    obstacle.ifPresent(
+  private void awaitHealthy() throws InterruptedException, IOException {
+    Optional<String> problem = cluster.awaitHealthy();
+    problem.ifPresent(
         text ->
-            findings.violation("nothing is wrong any more, and the cluster is not whole: " + text));
+            report.violation("nothing is wrong any more, and the cluster is not whole: " + text));
   }
 
-  // What a disk has lost may not be lost elsewhere too: so the others are whole first.
-  private void takeData(Step step, int host) throws IOException, InterruptedException {
-    endDue(0);
-    settle();
-    begin(new Step(step.fault(), host, false, step.before(), Duration.ZERO, step.seed()), host);
-    endDue(0);
-    Node node = cluster.node(host);
-    if (step.fault() == Fault.LOST_DISK) {
+  // Data must not be lost on two nodes at once, so the others must be healthy first.
+  private void injectDataLoss(Step step, int host) throws IOException, InterruptedException {
+    repairDue(0);
+    awaitHealthy();
+    inject(new Step(step.fault(), host, false, step.delay(), Duration.ZERO, step.seed()), host);
+    repairDue(0);
+    NodeProcess node = cluster.node(host);
+    if (step.fault() == FaultKind.LOST_DISK) {
       replace(host);
     } else {
-      findings.tell(node.name() + ": " + node.damage());
+      report.log(node.name() + ": " + node.damage());
       node.start();
-      if (bears(node)) {
-        findings.count("damage_borne");
+      if (recovers(node)) {
+        report.increment("damage_borne");
       } else {
-        findings.count("damage_refused");
-        findings.tell(node.name() + " refuses: " + node.lastError());
-        if (!node.lastError().contains(node.data().toString())) {
-          findings.violation(
+        report.increment("damage_refused");
+        report.log(node.name() + " refuses: " + node.lastError());
+        if (!node.lastError().contains(node.dataDirectory().toString())) {
+          report.violation(
               node.name()
                   + " does not say what is wrong with "
                   + node.damage()
@@ -138,59 +138,59 @@ final class FaultRun {
                   + node.lastError());
         }
         if (node.lastError().contains("delete the folder store")) {
-          mendRows(node);
+          deleteStoreAndRestart(node);
         } else {
           replace(host);
         }
       }
     }
-    settle();
+    awaitHealthy();
   }
 
-  // As the node itself has said. It fetches a copy then.
-  private void mendRows(Node node) throws InterruptedException {
+  // Follows the node's own advice, after which it fetches a checkpoint.
+  private void deleteStoreAndRestart(NodeProcess node) throws InterruptedException {
     node.kill();
-    Shell.run("rm -rf " + node.data().resolve("store"));
+    SystemCommands.run("rm -rf " + node.dataDirectory().resolve("store"));
     node.setDamage("its rows were deleted");
     node.start();
-    if (bears(node)) {
-      findings.count("rows_fetched_anew");
+    if (recovers(node)) {
+      report.increment("rows_fetched_anew");
     } else {
-      findings.violation(node.name() + " does not fetch rows that are gone: " + node.lastError());
+      report.violation(node.name() + " does not fetch rows that are gone: " + node.lastError());
     }
   }
 
   private void replace(int host) throws IOException, InterruptedException {
     cluster
         .replace(host)
-        .ifPresent(text -> findings.violation("host " + host + " could not be replaced: " + text));
-    findings.count("members_replaced");
+        .ifPresent(text -> report.violation("host " + host + " could not be replaced: " + text));
+    report.increment("members_replaced");
   }
 
-  // Whether it comes up to what the others have, and does not end by itself.
-  private boolean bears(Node node) throws InterruptedException {
-    long endNanos = System.nanoTime() + BEAR_MAX.toNanos();
+  // Returns whether the node catches up without exiting.
+  private boolean recovers(NodeProcess node) throws InterruptedException {
+    long endNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     long committed = 0;
     while (System.nanoTime() - endNanos < 0) {
-      if (node.endings() > 0) {
+      if (node.unexpectedExits() > 0) {
         return false;
       }
       if (committed == 0) {
-        committed = committedElsewhere(node); // the others may be down for damage of their own
+        committed = committedElsewhere(node); // the others may be down with damage of their own
       }
       Optional<StatusResponse> status = cluster.status(node.host());
       if (status.isPresent() && committed > 0 && status.get().getRevision() >= committed) {
         return true;
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    findings.violation(node.name() + " neither comes back nor ends after " + node.damage());
+    report.violation(node.name() + " neither comes back nor ends after " + node.damage());
     return false;
   }
 
-  private long committedElsewhere(Node node) throws InterruptedException {
+  private long committedElsewhere(NodeProcess node) throws InterruptedException {
     long committed = 0;
-    for (int host = 1; host <= Cluster.HOSTS; host++) {
+    for (int host = 1; host <= FaultCluster.HOSTS; host++) {
       if (host != node.host()) {
         committed =
             Math.max(
@@ -200,28 +200,28 @@ final class FaultRun {
     return committed;
   }
 
-  private void compare() throws InterruptedException, IOException {
+  private void compareStores() throws InterruptedException, IOException {
     String failure = "";
-    for (int i = 0; i < HASHES_MAX; i++) {
-      settle(); // a node that finds damage while it reads all ends, and is replaced
+    for (int i = 0; i < HASH_ATTEMPTS; i++) {
+      awaitHealthy(); // a node that finds damage during the scan exits, and is replaced
       try {
         Map<Integer, HashResponse> hashes = cluster.hashes();
         Set<ByteString> values =
             hashes.values().stream().map(HashResponse::getHash).collect(Collectors.toSet());
         if (values.size() != 1) {
-          findings.violation("the nodes do not hold the same: " + hashes);
+          report.violation("the nodes do not hold the same: " + hashes);
         }
-        for (int host = 1; host <= Cluster.HOSTS; host++) {
-          for (String fault : cluster.verify(host)) {
-            findings.violation(cluster.node(host).name() + ": " + fault);
+        for (int host = 1; host <= FaultCluster.HOSTS; host++) {
+          for (String error : cluster.verify(host)) {
+            report.violation(cluster.node(host).name() + ": " + error);
           }
         }
         return;
       } catch (ApiException e) {
         failure = String.valueOf(e.getMessage());
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       }
     }
-    findings.violation("the nodes could not be compared: " + failure);
+    report.violation("the nodes could not be compared: " + failure);
   }
 }

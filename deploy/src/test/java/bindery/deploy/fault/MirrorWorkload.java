@@ -2,22 +2,25 @@ package bindery.deploy.fault;
 
 import java.util.List;
 
-/** Runs a {@link RoamingFeeder} and a {@link QueryMirror} for each query type, each on a thread. */
+/**
+ * Tests active leasequery during faults: runs a {@link RoamingFeeder}, and a {@link QueryMirror}
+ * for each query type, each on its own thread.
+ */
 final class MirrorWorkload implements AutoCloseable {
   private static final long STOP_MILLIS = 120_000;
 
-  private final Findings findings;
+  private final FaultRunReport report;
   private final RoamingFeeder feeder;
   private final Thread feeding;
   private final List<QueryMirror> mirrors;
 
   /** Starts all threads. The links of the feeder must exist. */
-  MirrorWorkload(Findings findings, long seed) {
-    this.findings = findings;
-    feeder = new RoamingFeeder(findings, seed);
-    feeding = Workload.started(feeder, findings);
-    mirrors = QueryMirror.ofEachType(findings);
-    mirrors.forEach(mirror -> Workload.started(mirror, findings));
+  MirrorWorkload(FaultRunReport report, long seed) {
+    this.report = report;
+    feeder = new RoamingFeeder(report, seed);
+    feeding = FaultWorkload.startThread(feeder, report);
+    mirrors = QueryMirror.ofEachType(report);
+    mirrors.forEach(mirror -> FaultWorkload.startThread(mirror, report));
   }
 
   /** Stops the feeder, and compares each mirror with a bulk answer. */
@@ -27,8 +30,8 @@ final class MirrorWorkload implements AutoCloseable {
     for (QueryMirror mirror : mirrors) {
       mirror.compare();
     }
-    if (findings.counted("roaming_batches") == 0 || findings.counted("mirror_subscriptions") == 0) {
-      findings.violation("the mirrors were not exercised");
+    if (report.counter("roaming_batches") == 0 || report.counter("mirror_subscriptions") == 0) {
+      report.violation("the mirrors were not exercised");
     }
   }
 

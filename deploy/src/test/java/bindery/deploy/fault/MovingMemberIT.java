@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members known by names that come late, and that lead elsewhere after a move. */
+/** Tests members whose host names resolve late, or resolve to a new address after a move. */
 final class MovingMemberIT {
   private static final long MINUTES_MAX = 10;
 
   @Test
-  void members_byNamesThatChangeTheirAddress_areFollowed(@TempDir Path folder) throws Exception {
-    Namespaces.run(MovingMemberRun.class, MINUTES_MAX, folder.toString());
+  void members_whoseAddressChanges_areReconnected(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(MovingMemberRun.class, MINUTES_MAX, directory.toString());
   }
 }

@@ -1,8 +1,8 @@
 package bindery.deploy.fault;
 
-import bindery.api.AdminClient;
-import bindery.api.LinkClient;
-import bindery.api.ServerList;
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
 import bindery.deploy.PackagedProgram;
 import bindery.model.HostPort;
 import bindery.v1.ChangeMembersRequest;
@@ -22,123 +22,124 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three nodes that know each other by names, as in containers: {@code MovingMemberRun FOLDER}. The
- * first is started before any name is known; then a member moves to another host, once after it was
- * stopped and once without a word, and its former address swallows what it is sent. Ends with 1 if
- * the others do not follow.
+ * Checks that nodes addressed by host name, as in containers, reconnect to a member that moves:
+ * {@code MovingMemberRun DIR}. The first node starts before any name resolves. Then a member moves
+ * to another host twice: after a graceful stop, and after a crash that leaves its old address
+ * dropping packets. Exits with 1 on failure.
  */
 final class MovingMemberRun {
-  private static final int SPARE = 4;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration CALL_MAX = Duration.ofSeconds(30);
+  private static final int SPARE_HOST = 4;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final long STOP_SECONDS_MAX = 60;
 
   private final PackagedProgram program;
-  private final Path folder;
-  private final Findings findings;
-  private final Network network;
-  private final NamedHosts names;
-  private final OneBinding binding = new OneBinding("moving");
+  private final Path directory;
+  private final FaultRunReport report;
+  private final SimulatedNetwork network;
+  private final PrivateHostsFile hostsFile;
+  private final SingleBindingProbe binding = new SingleBindingProbe("moving");
   private final HttpClient http =
       HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
   private final Map<String, Process> running = new HashMap<>();
 
-  private MovingMemberRun(PackagedProgram program, Path folder, Findings findings)
+  private MovingMemberRun(PackagedProgram program, Path directory, FaultRunReport report)
       throws IOException {
     this.program = program;
-    this.folder = folder;
-    this.findings = findings;
-    network = Network.of(SPARE);
-    names = new NamedHosts(folder);
+    this.directory = directory;
+    this.report = report;
+    network = SimulatedNetwork.of(SPARE_HOST);
+    hostsFile = new PrivateHostsFile(directory);
   }
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
-    Findings findings = new Findings();
-    MovingMemberRun run = new MovingMemberRun(PackagedProgram.unpack(folder), folder, findings);
+    Path directory = Path.of(arguments[0]);
+    FaultRunReport report = new FaultRunReport();
+    MovingMemberRun run = new MovingMemberRun(PackagedProgram.unpack(directory), directory, report);
     try {
-      run.formWithoutNames();
-      run.moveStopped();
-      run.moveWithoutAWord();
+      run.bootstrapBeforeNamesResolve();
+      run.moveAfterStop();
+      run.moveAfterCrash();
     } finally {
       run.running.values().forEach(Process::destroyForcibly);
     }
-    System.exit(findings.isClean() ? 0 : 1);
+    System.exit(report.isClean() ? 0 : 1);
   }
 
-  private void formWithoutNames() throws Exception {
+  private void bootstrapBeforeNamesResolve() throws Exception {
     for (String name : List.of("n1", "n2", "n3")) {
       configure(name);
     }
-    PackagedProgram.Outcome checked = program.run("node", "--check", "--config", file("n1"));
-    findings.expect("--check ends with", 0, checked.exit());
-    findings.expect(
+    PackagedProgram.CommandResult checked = program.run("node", "--check", "--config", file("n1"));
+    report.expect("--check ends with", 0, checked.exitCode());
+    report.expect(
         "--check warns", 3L, checked.err().lines().filter(MovingMemberRun::isWarning).count());
 
     start("n1", 1);
-    await("n1 lives by itself", () -> asks(1, "/livez") == 200);
-    findings.expect("n1 is ready by itself", 503, asks(1, "/readyz"));
+    await("n1 lives by itself", () -> httpStatus(1, "/livez") == 200);
+    report.expect("n1 is ready by itself", 503, httpStatus(1, "/readyz"));
     await("n1's log says so", () -> log("n1").contains("event=member_unknown"));
-    names.put("n1", 1);
-    names.put("n2", 2);
-    names.put("n3", 3);
+    hostsFile.put("n1", 1);
+    hostsFile.put("n2", 2);
+    hostsFile.put("n3", 3);
     start("n2", 2);
     start("n3", 3);
     awaitReady(1, 2, 3);
     try (ServerList servers = server(1)) {
-      new LinkClient(servers, CALL_MAX).put(Groups.link(1), OptionalLong.empty());
+      new LinkClient(servers, CALL_TIMEOUT).put(GroupEncoding.link(1), OptionalLong.empty());
     }
-    binding.tell(1);
+    binding.feedNextVersion(1);
   }
 
-  private void moveStopped() throws Exception {
-    lead("n3", 1);
-    Process gone = running.remove("n3");
-    gone.destroy();
-    findings.expect("n3 stops", true, gone.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
-    binding.tell(1);
-    names.put("n3", SPARE);
-    start("n3", SPARE);
-    awaitReady(SPARE);
-    await("n3 catches up", () -> OneBinding.ask(SPARE) == binding.version());
+  private void moveAfterStop() throws Exception {
+    transferLeadership("n3", 1);
+    Process process = running.remove("n3");
+    process.destroy();
+    report.expect("n3 stops", true, process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
+    binding.feedNextVersion(1);
+    hostsFile.put("n3", SPARE_HOST);
+    start("n3", SPARE_HOST);
+    awaitReady(SPARE_HOST);
+    await("n3 catches up", () -> SingleBindingProbe.queryVersion(SPARE_HOST) == binding.version());
   }
 
-  private void moveWithoutAWord() throws Exception {
-    lead("n1", 1);
-    binding.tell(1);
-    network.isolate(SPARE, true, true);
+  private void moveAfterCrash() throws Exception {
+    transferLeadership("n1", 1);
+    binding.feedNextVersion(1);
+    network.isolate(SPARE_HOST, true, true);
     kill("n3");
-    binding.tell(2);
-    names.put("n3", 3);
+    binding.feedNextVersion(2);
+    hostsFile.put("n3", 3);
     start("n3", 3);
     awaitReady(3);
-    await("n3 catches up", () -> OneBinding.ask(3) == binding.version());
+    await("n3 catches up", () -> SingleBindingProbe.queryVersion(3) == binding.version());
 
-    // Without the second node, the first and the one that moved are the majority.
+    // Without n2, the majority needs the node that moved.
     kill("n2");
-    binding.tell(1);
-    findings.expect("the node that moved has it", binding.version(), OneBinding.ask(3));
+    binding.feedNextVersion(1);
+    report.expect(
+        "the node that moved has it", binding.version(), SingleBindingProbe.queryVersion(3));
   }
 
-  private void lead(String name, int asked) throws Exception {
-    try (ServerList servers = server(asked)) {
-      new AdminClient(servers, CALL_MAX)
+  private void transferLeadership(String name, int viaHost) throws Exception {
+    try (ServerList servers = server(viaHost)) {
+      new AdminClient(servers, CALL_TIMEOUT)
           .changeMembers(ChangeMembersRequest.newBuilder().setMoveLeader(name).build());
     }
-    findings.tell(name + " leads");
+    report.log(name + " leads");
   }
 
   private static ServerList server(int host) {
-    return new ServerList(List.of(new HostPort(Network.address(host), Cluster.API_PORT)));
+    return new ServerList(
+        List.of(new HostPort(SimulatedNetwork.address(host), FaultCluster.API_PORT)));
   }
 
   private String file(String name) {
-    return folder.resolve(name + ".yaml").toString();
+    return directory.resolve(name + ".yaml").toString();
   }
 
   private String log(String name) throws IOException {
-    return Files.readString(folder.resolve(name + ".log"));
+    return Files.readString(directory.resolve(name + ".log"));
   }
 
   private static boolean isWarning(String line) {
@@ -162,17 +163,18 @@ final class MovingMemberRun {
         """
             .formatted(
                 name,
-                folder.resolve(name),
-                Cluster.API_PORT,
-                Cluster.QUERY_PORT,
-                Network.requestors()));
+                directory.resolve(name),
+                FaultCluster.API_PORT,
+                FaultCluster.QUERY_PORT,
+                SimulatedNetwork.requestors()));
   }
 
   private void start(String name, int host) throws IOException {
-    Path log = folder.resolve(name + ".log");
+    Path log = directory.resolve(name + ".log");
     running.put(
         name,
-        new ProcessBuilder(Network.on(host, program.command("node", "--config", file(name))))
+        new ProcessBuilder(
+                SimulatedNetwork.onHost(host, program.commandLine("node", "--config", file(name))))
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -180,20 +182,20 @@ final class MovingMemberRun {
   }
 
   private void kill(String name) throws InterruptedException {
-    Process gone = running.remove(name);
-    gone.destroyForcibly();
-    findings.expect(name + " is gone", true, gone.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
+    Process process = running.remove(name);
+    process.destroyForcibly();
+    report.expect(name + " is gone", true, process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
   }
 
   private void awaitReady(int... hosts) throws Exception {
     for (int host : hosts) {
-      await("ready: host " + host, () -> asks(host, "/readyz") == 200);
+      await("ready: host " + host, () -> httpStatus(host, "/readyz") == 200);
     }
   }
 
-  // The status of the answer; 0 if there is none.
-  private int asks(int host, String path) throws InterruptedException {
-    URI uri = URI.create("http://" + Network.address(host) + ":5472" + path);
+  // Returns the HTTP status, or 0 if there is no response.
+  private int httpStatus(int host, String path) throws InterruptedException {
+    URI uri = URI.create("http://" + SimulatedNetwork.address(host) + ":5472" + path);
     HttpRequest request = HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(5)).build();
     try {
       return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
@@ -202,9 +204,9 @@ final class MovingMemberRun {
     }
   }
 
-  private void await(String what, Callable<Boolean> condition) throws Exception {
-    if (!findings.await(what, PATIENCE, condition)) {
-      throw new IllegalStateException("not within " + PATIENCE.toSeconds() + " s: " + what);
+  private void await(String description, Callable<Boolean> condition) throws Exception {
+    if (!report.await(description, TIMEOUT, condition)) {
+      throw new IllegalStateException("not within " + TIMEOUT.toSeconds() + " s: " + description);
     }
   }
 }

@@ -1,6 +1,9 @@
 package bindery.deploy.fault;
 
-/** The failures of {@link PartialFailureRun}. In each of them all three processes keep running. */
+/**
+ * Enumerates the network and slowness failures of {@link PartialFailureRun}, in which all three
+ * processes keep running.
+ */
 enum PartialFailure {
   /** Connections to the leader's Raft port are dropped. The leader's own connections work. */
   LEADER_PORT_BLOCKED,

@@ -12,7 +12,7 @@ final class PartialFailureLong {
   @ParameterizedTest
   @EnumSource(PartialFailure.class)
   void partialFailure_held_leavesTheOtherNodesAvailable(
-      PartialFailure failure, @TempDir Path folder) throws Exception {
-    Namespaces.run(PartialFailureRun.class, MINUTES_MAX, folder.toString(), failure.name());
+      PartialFailure failure, @TempDir Path directory) throws Exception {
+    NamespaceRunner.run(PartialFailureRun.class, MINUTES_MAX, directory.toString(), failure.name());
   }
 }

@@ -10,59 +10,59 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds one {@link PartialFailure} in a cluster that is fed and queried: {@code PartialFailureRun
- * FOLDER FAILURE}. Checks every answer, which nodes answer, that the feed continues, and how often
- * the leader changes. Exits with 1 if a check fails.
+ * Sustains one {@link PartialFailure} in a cluster under feed and query load: {@code
+ * PartialFailureRun DIR FAILURE}. Checks every answer, which nodes answer, that the feed continues,
+ * and how often the leader changes. Exits with 1 if a check fails.
  */
 final class PartialFailureRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);
-  private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   // The backlog can be nearly a minute of work at full speed, on processors that are shared.
-  private static final Duration CATCH_UP_MAX = Duration.ofMinutes(5);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
   // Several times as long as a leader waits before it transfers leadership.
   private static final Duration HOLD = Duration.ofSeconds(30);
   private static final Duration LONG_HOLD = Duration.ofMinutes(1);
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
 
   private final PackagedProgram program;
-  private final Cluster cluster;
-  private final Workload workload;
-  private final Findings findings;
+  private final FaultCluster cluster;
+  private final FaultWorkload workload;
+  private final FaultRunReport report;
   private final int leader;
   private final int follower;
   private final int third;
 
   private PartialFailureRun(
-      PackagedProgram program, Cluster cluster, Workload workload, Findings findings)
+      PackagedProgram program, FaultCluster cluster, FaultWorkload workload, FaultRunReport report)
       throws InterruptedException {
     this.program = program;
     this.cluster = cluster;
     this.workload = workload;
-    this.findings = findings;
+    this.report = report;
     leader = cluster.leader().orElseThrow();
-    follower = Cluster.next(leader);
-    third = Cluster.next(follower);
+    follower = FaultCluster.next(leader);
+    third = FaultCluster.next(follower);
   }
 
-  /** Runs one failure. */
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
+    Path directory = Path.of(arguments[0]);
     PartialFailure failure = PartialFailure.valueOf(arguments[1]);
-    Findings findings = new Findings();
-    PackagedProgram program = PackagedProgram.unpack(folder);
-    try (Cluster cluster = Cluster.start(program, folder, findings)) {
-      cluster.putLinks(Workload.FEEDERS);
-      try (Workload workload = Workload.start(cluster, findings, failure.name().hashCode())) {
-        new PartialFailureRun(program, cluster, workload, findings).run(failure);
+    FaultRunReport report = new FaultRunReport();
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    try (FaultCluster cluster = FaultCluster.start(program, directory, report)) {
+      cluster.putLinks(FaultWorkload.FEEDERS);
+      try (FaultWorkload workload =
+          FaultWorkload.start(cluster, report, failure.name().hashCode())) {
+        new PartialFailureRun(program, cluster, workload, report).run(failure);
       }
     }
-    System.out.println("failure=" + failure + " " + findings.summary());
-    System.exit(findings.isClean() ? 0 : 1);
+    System.out.println("failure=" + failure + " " + report.summary());
+    System.exit(report.isClean() ? 0 : 1);
   }
 
   private void run(PartialFailure failure) throws Exception {
     awaitAnswers(ALL);
-    findings.tell(failure + ": leader at host " + leader + ", follower at host " + follower);
+    report.log(failure + ": leader at host " + leader + ", follower at host " + follower);
     switch (failure) {
       case LEADER_PORT_BLOCKED -> blockLeaderPort();
       case LEADER_LINK_CUT -> cutLeaderLink();
@@ -71,12 +71,12 @@ final class PartialFailureRun {
       case LEADER_ISOLATED -> isolateLeader();
       case SLOW_FOLLOWER -> slowFollower();
     }
-    findings.tell("the failure is over");
+    report.log("the failure is over");
     long term = term();
     awaitAnswers(ALL);
     hold(PROGRESS_EVERY, ALL);
     expectElections(term, 0);
-    findings.expect("nodes that exited", 0L, findings.counted("ended_by_itself"));
+    report.expect("nodes that exited", 0L, report.counter("ended_by_itself"));
     workload.finish();
     workload.readAll();
   }
@@ -84,12 +84,12 @@ final class PartialFailureRun {
   // The former leader cannot answer: the new leader cannot connect to it to send the log.
   private void blockLeaderPort() throws Exception {
     long term = term();
-    cluster.network().blockPort(leader, Cluster.RAFT_PORT);
+    cluster.network().blockPort(leader, FaultCluster.RAFT_PORT);
     awaitLeaderAt(List.of(follower, third));
     awaitAnswers(List.of(follower, third));
     hold(HOLD, List.of(follower, third));
     expectElections(term, 1);
-    cluster.network().unblockPort(leader, Cluster.RAFT_PORT);
+    cluster.network().unblockPort(leader, FaultCluster.RAFT_PORT);
   }
 
   private void cutLeaderLink() throws Exception {
@@ -100,7 +100,7 @@ final class PartialFailureRun {
     awaitAnswers(ALL);
     hold(HOLD, ALL);
     expectElections(term, 1);
-    cluster.network().join(follower);
+    cluster.network().reconnect(follower);
   }
 
   private void cutFollowerLink() throws Exception {
@@ -109,7 +109,7 @@ final class PartialFailureRun {
     cluster.network().cut(follower, third);
     hold(HOLD, ALL);
     expectElections(term, 0);
-    cluster.network().join(follower);
+    cluster.network().reconnect(follower);
   }
 
   private void isolateFollower() throws Exception {
@@ -117,7 +117,7 @@ final class PartialFailureRun {
     cluster.network().isolate(follower, true, true);
     hold(LONG_HOLD, List.of(leader, third));
     expectElections(term, 0);
-    cluster.network().join(follower);
+    cluster.network().reconnect(follower);
   }
 
   private void isolateLeader() throws Exception {
@@ -127,38 +127,38 @@ final class PartialFailureRun {
     long term = term(); // the election may have taken several terms
     hold(LONG_HOLD, List.of(follower, third));
     expectElections(term, 0);
-    cluster.network().join(leader);
+    cluster.network().reconnect(leader);
   }
 
   @SuppressWarnings("try") // the throttle works while it is open
   private void slowFollower() throws Exception {
-    Node node = cluster.node(follower);
-    findings.expect("the follower stops", true, node.stop());
+    NodeProcess node = cluster.node(follower);
+    report.expect("the follower stops", true, node.stop());
     node.setJavaOptions("-Xmx128m " + ApplyThrottle.javaOption(follower));
     node.start();
     awaitAnswers(ALL);
     long term = term();
     Process feed = startBulkFeed();
-    try (ApplyThrottle throttle = ApplyThrottle.start(follower, findings)) {
+    try (ApplyThrottle throttle = ApplyThrottle.start(follower, report)) {
       hold(LONG_HOLD, List.of(leader, third));
-      findings.expect("the bulk feed still runs", true, feed.isAlive());
+      report.expect("the bulk feed still runs", true, feed.isAlive());
       expectElections(term, 0);
       long lag = status(leader).getRevision() - status(follower).getRevision();
-      findings.tell("the slow follower is " + lag + " entries behind");
+      report.log("the slow follower is " + lag + " entries behind");
     } finally {
       feed.destroyForcibly().waitFor();
     }
     await(
         "the follower has caught up",
-        CATCH_UP_MAX,
+        CATCH_UP_TIMEOUT,
         () -> status(leader).getRevision() <= status(follower).getRevision());
   }
 
   // Renews a fixed set of clients, so that the store stays small. It runs until it is killed.
   private Process startBulkFeed() throws IOException {
-    String server = Network.address(leader) + ":" + Cluster.API_PORT;
+    String server = SimulatedNetwork.address(leader) + ":" + FaultCluster.API_PORT;
     return new ProcessBuilder(
-            program.command(
+            program.commandLine(
                 "bench", "feed", "--server", server, "--clients=50000", "--renew=100000000"))
         .inheritIO()
         .start();
@@ -167,53 +167,54 @@ final class PartialFailureRun {
   private void awaitLeaderAt(List<Integer> hosts) throws Exception {
     await(
         "the leader is at one of hosts " + hosts,
-        RECOVERY_MAX,
+        RECOVERY_TIMEOUT,
         () -> cluster.leader().filter(hosts::contains).isPresent());
   }
 
   private void awaitAnswers(List<Integer> hosts) throws Exception {
     for (int host : hosts) {
-      GroupReader reader = workload.reader(host);
+      VersionedGroupReader reader = workload.reader(host);
       // The first answer may belong to a query that was sent earlier.
       long wanted = reader.answered() + 2;
-      await("host " + host + " answers", RECOVERY_MAX, () -> reader.answered() >= wanted);
+      await("host " + host + " answers", RECOVERY_TIMEOUT, () -> reader.answered() >= wanted);
     }
   }
 
   // Ends the run on failure, because the later checks depend on the condition.
-  private void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
-    if (!findings.await(what, timeout, condition)) {
-      throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what);
+  private void await(String description, Duration timeout, Callable<Boolean> condition)
+      throws Exception {
+    if (!report.await(description, timeout, condition)) {
+      throw new AssertionError("not within " + timeout.toSeconds() + " s: " + description);
     }
   }
 
   // For this long, the hosts must answer every query and the feed must make progress.
   private void hold(Duration duration, List<Integer> hosts) throws InterruptedException {
-    List<GroupReader> readers = hosts.stream().map(workload::reader).toList();
+    List<VersionedGroupReader> readers = hosts.stream().map(workload::reader).toList();
     long unanswered = unanswered(readers);
     for (long round = duration.dividedBy(PROGRESS_EVERY); round > 0; round--) {
-      long acknowledged = findings.counted("batches_acknowledged");
-      List<Long> answered = readers.stream().map(GroupReader::answered).toList();
+      long acknowledged = report.counter("batches_acknowledged");
+      List<Long> answered = readers.stream().map(VersionedGroupReader::answered).toList();
       TimeUnit.MILLISECONDS.sleep(PROGRESS_EVERY.toMillis());
-      if (findings.counted("batches_acknowledged") == acknowledged) {
-        findings.violation("no batch was acknowledged in " + PROGRESS_EVERY.toSeconds() + " s");
+      if (report.counter("batches_acknowledged") == acknowledged) {
+        report.violation("no batch was acknowledged in " + PROGRESS_EVERY.toSeconds() + " s");
       }
       for (int i = 0; i < hosts.size(); i++) {
         if (readers.get(i).answered() == answered.get(i)) {
-          findings.violation(
+          report.violation(
               "host " + hosts.get(i) + " answered nothing in " + PROGRESS_EVERY.toSeconds() + " s");
         }
       }
     }
-    findings.expect("unanswered queries at hosts " + hosts, 0L, unanswered(readers) - unanswered);
+    report.expect("unanswered queries at hosts " + hosts, 0L, unanswered(readers) - unanswered);
   }
 
-  private static long unanswered(List<GroupReader> readers) {
-    return readers.stream().mapToLong(GroupReader::unanswered).sum();
+  private static long unanswered(List<VersionedGroupReader> readers) {
+    return readers.stream().mapToLong(VersionedGroupReader::unanswered).sum();
   }
 
   private void expectElections(long termBefore, long expected) throws InterruptedException {
-    findings.expect("elections", expected, term() - termBefore);
+    report.expect("elections", expected, term() - termBefore);
   }
 
   private long term() throws InterruptedException {

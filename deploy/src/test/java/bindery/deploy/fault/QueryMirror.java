@@ -44,40 +44,42 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
       ClientOptions.DEFAULTS.withConnectTimeout(Duration.ofSeconds(2));
   private static final RetryOptions RETRIES =
       new RetryOptions(1, Duration.ofMillis(500), Duration.ofSeconds(2));
-  private static final Duration CONVERGENCE_MAX = Duration.ofMinutes(4);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(4);
   private static final int MESSAGES_BETWEEN_PAUSES = 300;
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LeaseQuery query;
-  private final Findings findings;
+  private final FaultRunReport report;
   private final List<HostPort> servers = new ArrayList<>();
   private final ChangeFollower follower;
   private final Map<LeaseKey, Duid> leases = Collections.synchronizedMap(new TreeMap<>());
   private boolean isLoaded;
   private long messages;
 
-  private QueryMirror(LeaseQuery query, int firstHost, Findings findings) {
+  private QueryMirror(LeaseQuery query, int firstHost, FaultRunReport report) {
     this.query = query;
-    this.findings = findings;
-    for (int host = firstHost; servers.size() < Cluster.HOSTS; host = Cluster.next(host)) {
-      servers.add(new HostPort(Network.address(host), Cluster.QUERY_PORT));
+    this.report = report;
+    for (int host = firstHost;
+        servers.size() < FaultCluster.HOSTS;
+        host = FaultCluster.next(host)) {
+      servers.add(new HostPort(SimulatedNetwork.address(host), FaultCluster.QUERY_PORT));
     }
     follower = new ChangeFollower(servers, OPTIONS, RETRIES, ExchangeObserver.NONE);
   }
 
   /** Returns a mirror for each query type, on the leases of the {@link RoamingFeeder}. */
-  static List<QueryMirror> ofEachType(Findings findings) {
+  static List<QueryMirror> ofEachType(FaultRunReport report) {
     int place = RoamingFeeder.FIRST_PLACE;
     List<LeaseQuery> queries =
         List.of(
-            LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.of(Groups.linkAddress(place))),
-            by(new QueryKey.ByRelayId(new Duid(Bytes.wrap(Groups.relayId(place))))),
-            by(new QueryKey.ByRemoteId(new RemoteId(Bytes.wrap(Groups.remoteId(place, 0))))),
-            by(new QueryKey.ByClientId(new Duid(Bytes.wrap(Groups.duid(place, 0, 0))))),
+            LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.of(GroupEncoding.linkAddress(place))),
+            by(new QueryKey.ByRelayId(new Duid(Bytes.wrap(GroupEncoding.relayId(place))))),
+            by(new QueryKey.ByRemoteId(new RemoteId(Bytes.wrap(GroupEncoding.remoteId(place, 0))))),
+            by(new QueryKey.ByClientId(new Duid(Bytes.wrap(GroupEncoding.duid(place, 0, 0))))),
             by(new QueryKey.ByAddress(RoamingFeeder.prefix(0))));
     List<QueryMirror> mirrors = new ArrayList<>();
     for (LeaseQuery query : queries) {
-      mirrors.add(new QueryMirror(query, 1 + mirrors.size() % Cluster.HOSTS, findings));
+      mirrors.add(new QueryMirror(query, 1 + mirrors.size() % FaultCluster.HOSTS, report));
     }
     return mirrors;
   }
@@ -91,7 +93,7 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
     try {
       follower.follow(query, this);
     } catch (FollowRefusedException e) {
-      findings.violation("mirror of " + query.words() + ": " + e.getMessage());
+      report.violation("mirror of " + query.words() + ": " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -101,21 +103,21 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
   public void begins(HostPort server) {
     if (isLoaded) {
       // A second bulk answer would hide whatever the active messages missed.
-      findings.violation("mirror of " + query.words() + ": DataMissing, though history is kept");
+      report.violation("mirror of " + query.words() + ": DataMissing, though history is kept");
     }
     leases.clear();
   }
 
   @Override
   public void clientData(OptionalLong baseTime, ClientData data) {
-    take(data, leases);
-    findings.count("mirror_messages");
+    apply(data, leases);
+    report.increment("mirror_messages");
     if (++messages % MESSAGES_BETWEEN_PAUSES == 0) {
       LockSupport.parkNanos(PAUSE_NANOS); // a slow reader
     }
   }
 
-  private static void take(ClientData data, Map<LeaseKey, Duid> leases) {
+  private static void apply(ClientData data, Map<LeaseKey, Duid> leases) {
     for (LeaseOption lease : data.leases()) {
       if (lease.validLifetime() > 0) {
         leases.put(lease.key(), data.client());
@@ -132,7 +134,7 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
 
   @Override
   public void follows(HostPort server) {
-    findings.count("mirror_subscriptions");
+    report.increment("mirror_subscriptions");
   }
 
   @Override
@@ -143,8 +145,9 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
    */
   void compare() throws Exception {
     Set<String> difference = new TreeSet<>();
-    if (!findings.await("mirror of " + query.words(), CONVERGENCE_MAX, () -> isEqual(difference))) {
-      findings.violation("mirror of " + query.words() + " differs in " + difference);
+    if (!report.await(
+        "mirror of " + query.words(), CONVERGENCE_TIMEOUT, () -> isEqual(difference))) {
+      report.violation("mirror of " + query.words() + " differs in " + difference);
     }
   }
 
@@ -153,7 +156,7 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
     Map<LeaseKey, Duid> fresh = new TreeMap<>();
     try (LeasequeryClient client =
         LeasequeryClient.connect(servers, OPTIONS, ExchangeObserver.NONE)) {
-      QueryResult result = client.ask(query, (asked, baseTime, data) -> take(data, fresh));
+      QueryResult result = client.ask(query, (sent, baseTime, data) -> apply(data, fresh));
       // An address that no link or lease contains is NotConfigured, not an empty answer.
       boolean isUnknownAddress = result.status().code().equals(StatusCode.NOT_CONFIGURED);
       if (!isUnknownAddress && (!result.status().isSuccess() || !result.reason().isEmpty())) {

@@ -17,11 +17,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Moves prefixes at random between clients, links, relays and lines, and releases some, until it is
- * stopped. It uses links and IDs that no {@link GroupFeeder} uses, and never repeats a lost batch.
+ * stopped. It uses links and IDs that no {@link VersionedGroupFeeder} uses, and never repeats a
+ * lost batch.
  */
 final class RoamingFeeder implements Runnable {
-  /** The numbers of its links and relays, as {@link Groups} takes them. */
-  static final int FIRST_PLACE = Workload.FEEDERS + 1;
+  /** The numbers of its links and relays, as {@link GroupEncoding} takes them. */
+  static final int FIRST_PLACE = FaultWorkload.FEEDERS + 1;
 
   static final int LAST_PLACE = FIRST_PLACE + 1;
 
@@ -33,14 +34,14 @@ final class RoamingFeeder implements Runnable {
   private static final long FIRST_CLTT = 1_700_000_000L;
   private static final long PAUSE_MILLIS = 50;
 
-  private final Findings findings;
+  private final FaultRunReport report;
   private final Random random;
   private final int[] holders = new int[PREFIXES];
   private long cltt = FIRST_CLTT;
   private volatile boolean isStopping;
 
-  RoamingFeeder(Findings findings, long seed) {
-    this.findings = findings;
+  RoamingFeeder(FaultRunReport report, long seed) {
+    this.report = report;
     random = new Random(seed);
   }
 
@@ -56,7 +57,7 @@ final class RoamingFeeder implements Runnable {
   public void run() {
     try {
       for (int epoch = 1; !isStopping; epoch++) {
-        feed(1 + random.nextInt(Cluster.HOSTS), epoch);
+        feed(1 + random.nextInt(FaultCluster.HOSTS), epoch);
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -65,7 +66,8 @@ final class RoamingFeeder implements Runnable {
   }
 
   private void feed(int host, int epoch) throws InterruptedException {
-    try (FeedCall call = new FeedCall(Network.address(host), Cluster.API_PORT)) {
+    try (BlockingFeedSession call =
+        new BlockingFeedSession(SimulatedNetwork.address(host), FaultCluster.API_PORT)) {
       var unused = call.open("roaming", "f", epoch);
       for (long sequence = 1; !isStopping; sequence += BATCH_ITEMS) {
         Batch.Builder batch = Batch.newBuilder().setFirstSequence(sequence);
@@ -74,11 +76,11 @@ final class RoamingFeeder implements Runnable {
         }
         call.send(batch.build());
         var unused1 = call.awaitAck();
-        findings.count("roaming_batches");
+        report.increment("roaming_batches");
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     } catch (IOException | StatusRuntimeException | IllegalStateException e) {
-      findings.count("feed_calls_lost");
+      report.increment("feed_calls_lost");
     }
   }
 
@@ -99,20 +101,20 @@ final class RoamingFeeder implements Runnable {
       lease.setOperation(LeaseUpdate.Operation.PUT).setPreferred(INFINITE).setValid(INFINITE);
     }
     return Exchange.newBuilder()
-        .setClient(ByteString.copyFrom(Groups.duid(FIRST_PLACE, 0, holders[prefix])))
+        .setClient(ByteString.copyFrom(GroupEncoding.duid(FIRST_PLACE, 0, holders[prefix])))
         .setCltt(++cltt)
         .addRelays(relay())
         .addLeases(lease);
   }
 
   private RelayHop.Builder relay() {
-    byte[] remote = Groups.remoteId(place(), 0);
-    byte[] relay = Groups.relayId(place());
+    byte[] remote = GroupEncoding.remoteId(place(), 0);
+    byte[] relay = GroupEncoding.relayId(place());
     ByteBuffer options = ByteBuffer.allocate(8 + remote.length + relay.length);
     options.putShort((short) 37).putShort((short) remote.length).put(remote);
     options.putShort((short) 53).putShort((short) relay.length).put(relay);
     return RelayHop.newBuilder()
-        .setLinkAddress(ByteString.copyFrom(Groups.linkAddress(place())))
+        .setLinkAddress(ByteString.copyFrom(GroupEncoding.linkAddress(place())))
         .setPeerAddress(ByteString.copyFrom(Ipv6Address.parse("fe80::1").toArray()))
         .setOptions(ByteString.copyFrom(options.array()));
   }

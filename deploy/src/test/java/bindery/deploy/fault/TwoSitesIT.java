@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes at one site and one at another, and no way from one to the other. */
+/** Tests a network partition between a site with two nodes and a site with one. */
 final class TwoSitesIT {
   private static final long MINUTES_MAX = 10;
 
   @Test
-  void answers_ofEitherSite_areAsPromised(@TempDir Path folder) throws Exception {
-    Namespaces.run(TwoSitesRun.class, MINUTES_MAX, folder.toString());
+  void partition_eachSite_answersAsGuaranteed(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(TwoSitesRun.class, MINUTES_MAX, directory.toString());
   }
 }

@@ -8,10 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * Cuts the way between two sites, one of two nodes and one of one, and asks at each what it then
- * answers by {@code reads: linearizable}, {@code bounded}, and {@code bounded} with {@code
- * max-staleness: unlimited}: {@code TwoSitesRun FOLDER}. Ends with 1 if a site answers otherwise
- * than promised (docs/guarantees.md, P-07).
+ * Partitions one node from the other two, and checks each side's answers in every read mode: {@code
+ * TwoSitesRun DIR}. The modes are {@code checkLinearizable}, {@code checkBounded}, and {@code
+ * checkBounded} with {@code max-staleness: unlimited}. Exits with 1 if an answer violates P-07 of
+ * docs/guarantees.md.
  */
 final class TwoSitesRun {
   private static final int LARGER = 1;
@@ -19,101 +19,109 @@ final class TwoSitesRun {
   private static final int QUERY_TERMINATED = 11;
   private static final long REFUSED = -QUERY_TERMINATED;
   private static final Duration STALENESS = Duration.ofSeconds(20);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final Cluster cluster;
-  private final Findings findings;
-  private final OneBinding binding = new OneBinding("two-sites");
+  private final FaultCluster cluster;
+  private final FaultRunReport report;
+  private final SingleBindingProbe binding = new SingleBindingProbe("two-sites");
 
-  private TwoSitesRun(Cluster cluster, Findings findings) {
+  private TwoSitesRun(FaultCluster cluster, FaultRunReport report) {
     this.cluster = cluster;
-    this.findings = findings;
+    this.report = report;
   }
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
-    Findings findings = new Findings();
-    try (Cluster cluster = Cluster.start(PackagedProgram.unpack(folder), folder, findings)) {
+    Path directory = Path.of(arguments[0]);
+    FaultRunReport report = new FaultRunReport();
+    try (FaultCluster cluster =
+        FaultCluster.start(PackagedProgram.unpack(directory), directory, report)) {
       cluster.putLinks(1);
-      TwoSitesRun run = new TwoSitesRun(cluster, findings);
-      run.linearizable();
-      run.bounded();
-      run.unlimited();
+      TwoSitesRun run = new TwoSitesRun(cluster, report);
+      run.checkLinearizable();
+      run.checkBounded();
+      run.checkUnlimited();
     }
-    System.exit(findings.isClean() ? 0 : 1);
+    System.exit(report.isClean() ? 0 : 1);
   }
 
-  private void linearizable() throws Exception {
-    long before = cut("reads: linearizable");
-    findings.expect("the smaller site, linearizable", REFUSED, OneBinding.ask(SMALLER));
-    goOn();
-    findings.expect("the smaller site, linearizable", REFUSED, OneBinding.ask(SMALLER));
-    findings.tell("cut off at version " + before + ", now " + binding.version());
-    mend();
+  private void checkLinearizable() throws Exception {
+    long before = partition("reads: linearizable");
+    report.expect(
+        "the smaller site, linearizable", REFUSED, SingleBindingProbe.queryVersion(SMALLER));
+    checkMajorityProgress();
+    report.expect(
+        "the smaller site, linearizable", REFUSED, SingleBindingProbe.queryVersion(SMALLER));
+    report.log("cut off at version " + before + ", now " + binding.version());
+    heal();
   }
 
-  private void bounded() throws Exception {
-    long before = cut("reads: bounded", "max-staleness: " + STALENESS.toSeconds() + "s");
-    // Its last barrier was just before the cut.
-    findings.expect("the smaller site, bounded", before, OneBinding.ask(SMALLER));
-    goOn();
-    findings.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
-    await("it is refused once it is too old", () -> OneBinding.ask(SMALLER) == REFUSED);
-    mend();
+  private void checkBounded() throws Exception {
+    long before = partition("reads: bounded", "max-staleness: " + STALENESS.toSeconds() + "s");
+    // Its last read barrier was just before the partition.
+    report.expect("the smaller site, bounded", before, SingleBindingProbe.queryVersion(SMALLER));
+    checkMajorityProgress();
+    report.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
+    await(
+        "it is refused once it is too old",
+        () -> SingleBindingProbe.queryVersion(SMALLER) == REFUSED);
+    heal();
   }
 
-  private void unlimited() throws Exception {
-    long before = cut("reads: bounded", "max-staleness: unlimited");
-    goOn();
+  private void checkUnlimited() throws Exception {
+    long before = partition("reads: bounded", "max-staleness: unlimited");
+    checkMajorityProgress();
     await(
         "no barrier for longer than any bound",
         () -> cluster.status(SMALLER).orElseThrow().getBarrierAgeMillis() > STALENESS.toMillis());
-    findings.expect("the smaller site, unlimited", before, OneBinding.ask(SMALLER));
-    findings.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
-    mend();
+    report.expect("the smaller site, unlimited", before, SingleBindingProbe.queryVersion(SMALLER));
+    report.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
+    heal();
   }
 
-  // The version that both sites have held.
-  private long cut(String... reads) throws Exception {
-    Node smaller = cluster.node(SMALLER);
+  // Returns the last version that both sites have.
+  private long partition(String... reads) throws Exception {
+    NodeProcess smaller = cluster.node(SMALLER);
     if (!smaller.stop()) {
-      findings.violation("the smaller site's node does not stop");
+      report.violation("the smaller site's node does not stop");
     }
     smaller.configure(cluster.all(), false, reads);
     smaller.start();
-    cluster.settle().ifPresent(findings::violation);
-    binding.tell(LARGER);
+    cluster.awaitHealthy().ifPresent(report::violation);
+    binding.feedNextVersion(LARGER);
     await("the smaller site has it", this::hasNewest);
-    findings.tell("cut, " + String.join(", ", reads));
+    report.log("cut, " + String.join(", ", reads));
     cluster.network().isolate(SMALLER, true, true);
     return binding.version();
   }
 
   private boolean hasNewest() throws IOException {
     try {
-      return OneBinding.ask(SMALLER) == binding.version();
+      return SingleBindingProbe.queryVersion(SMALLER) == binding.version();
     } catch (ConnectException e) {
-      return false; // it listens once it can answer
+      return false; // the node listens only once it can answer
     }
   }
 
-  // The larger site, whatever the smaller one does, and whichever of them led.
-  private void goOn() throws Exception {
-    binding.tell(LARGER);
-    findings.expect("the larger site", binding.version(), OneBinding.ask(LARGER));
-    findings.expect("the larger site's other node", binding.version(), OneBinding.ask(LARGER + 1));
+  // The larger site must make progress, whichever site had the leader.
+  private void checkMajorityProgress() throws Exception {
+    binding.feedNextVersion(LARGER);
+    report.expect("the larger site", binding.version(), SingleBindingProbe.queryVersion(LARGER));
+    report.expect(
+        "the larger site's other node",
+        binding.version(),
+        SingleBindingProbe.queryVersion(LARGER + 1));
   }
 
-  private void mend() throws Exception {
-    cluster.network().join(SMALLER);
+  private void heal() throws Exception {
+    cluster.network().reconnect(SMALLER);
     await(
-        "the smaller site comes to the newest", () -> OneBinding.ask(SMALLER) == binding.version());
+        "the smaller site comes to the newest",
+        () -> SingleBindingProbe.queryVersion(SMALLER) == binding.version());
   }
 
-  private void await(String what, Callable<Boolean> condition) throws Exception {
-    if (!findings.await(what, PATIENCE, condition)) {
-      findings.violation("not within " + PATIENCE.toSeconds() + " s: " + what);
+  private void await(String description, Callable<Boolean> condition) throws Exception {
+    if (!report.await(description, TIMEOUT, condition)) {
+      report.violation("not within " + TIMEOUT.toSeconds() + " s: " + description);
     }
   }
 }

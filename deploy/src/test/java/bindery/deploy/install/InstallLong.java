@@ -1,13 +1,13 @@
 package bindery.deploy.install;
 
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An operator's first hour and first upgrade: the package for Debian, and what docs/install.md and
- * docs/operate.md say.
+ * Tests installing and upgrading the Debian package by following docs/install.md and
+ * docs/operate.md.
  */
 final class InstallLong {
   private static final Path PAGE = Path.of("..", "docs", "install.md");
@@ -15,12 +15,12 @@ final class InstallLong {
   private static final long MINUTES_MAX = 15;
 
   @Test
-  void page_doneWordForWord_isAClusterOnMutualTls_thatAnUpgradeLeavesWhole(@TempDir Path folder)
-      throws Exception {
-    Namespaces.run(
+  void installGuide_followedExactly_yieldsMutualTlsClusterThatSurvivesUpgrade(
+      @TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
         InstallRun.class,
         MINUTES_MAX,
-        folder.toString(),
+        directory.toString(),
         PAGE.toRealPath().toString(),
         OPERATE.toRealPath().toString(),
         System.getProperty("bindery.debs"));

@@ -3,7 +3,7 @@ package bindery.deploy.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.PageCommands;
+import bindery.deploy.DocCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,17 +16,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What docs/install.md has an operator do, word for word, and then what a service has to bear, a
- * newer package among it: {@code InstallRun FOLDER PAGE OPERATE PACKAGES}. Ends with 1 if anything
- * is not as it should be.
+ * Runs the commands of docs/install.md on simulated machines, then tests the services through
+ * crashes, upgrade and purge: {@code InstallRun DIR PAGE OPERATE PACKAGES}. Exits with 1 if a check
+ * fails.
  */
 final class InstallRun {
   private static final String PREFIX = "3fff:0:100::/56";
-  private static final String NEXT = "/root/bindery_" + NextPackage.VERSION + "_amd64.deb";
+  private static final String NEXT =
+      "/root/bindery_" + UpgradePackageBuilder.VERSION + "_amd64.deb";
   private static final String ROUTES = "/root/bindery-routes.deb";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  // How files are copied between machines here, where no sshd runs: scp FILE... root@HOST:FOLDER.
+  // Replaces scp, since no sshd runs here: scp FILE... root@HOST:DIR.
   private static final String SCP =
       """
       #!/bin/sh
@@ -45,43 +46,46 @@ final class InstallRun {
     ADDRESSES.put("admin", "10.0.0.9");
   }
 
-  private final Map<String, Machine> machines = new LinkedHashMap<>();
+  private final Map<String, SystemdContainer> machines = new LinkedHashMap<>();
 
   private InstallRun() {}
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
     InstallRun run = new InstallRun();
     run.boot(Path.of(arguments[0]), Path.of(arguments[3]));
-    List<String> said = run.follow(PageCommands.read(Path.of(arguments[1])));
-    String last = said.get(said.size() - 1);
-    assertThat(last.split(PREFIX, -1)).as(last).hasSize(3); // told at 547 and at 5473
-    run.service(PageCommands.read(Path.of(arguments[2])));
-    run.reinstalled();
-    run.upgraded();
-    run.relayed();
-    run.fedByKea();
-    run.purged();
+    List<String> outputs = run.runGuide(DocCommands.read(Path.of(arguments[1])));
+    String last = outputs.get(outputs.size() - 1);
+    // answered on both ports, 547 and 5473
+    assertThat(last.split(PREFIX, -1)).as(last).hasSize(3);
+    run.checkSystemdService(DocCommands.read(Path.of(arguments[2])));
+    run.checkReinstall();
+    run.checkRollingUpgrade();
+    run.checkRelayPackage();
+    run.checkKeaFeeders();
+    run.checkPurge();
   }
 
-  private void boot(Path folder, Path packages) throws IOException {
+  private void boot(Path directory, Path packages) throws IOException {
     Path deb = find(packages, "bindery_.*");
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
     ADDRESSES.forEach((name, address) -> hosts.append(address + " " + name + "\n"));
-    Machine.prepareNetwork();
-    // Under the page's name, whatever this machine's architecture.
-    Map<String, Path> shown = new HashMap<>(Map.of("/root/bindery_0.1.0_amd64.deb", deb));
-    shown.put(ROUTES, find(packages, "bindery-routes_.*"));
-    shown.put(NEXT, NextPackage.build(deb, Files.createDirectory(folder.resolve("next"))));
+    SystemdContainer.prepareNetwork();
+    // Uses the file name from the guide, whatever this host's architecture.
+    Map<String, Path> bindMounts = new HashMap<>(Map.of("/root/bindery_0.1.0_amd64.deb", deb));
+    bindMounts.put(ROUTES, find(packages, "bindery-routes_.*"));
+    bindMounts.put(
+        NEXT, UpgradePackageBuilder.build(deb, Files.createDirectory(directory.resolve("next"))));
     for (Map.Entry<String, String> entry : ADDRESSES.entrySet()) {
       String name = entry.getKey();
-      Machine machine =
-          Machine.boot(folder.resolve(name), name, entry.getValue(), hosts.toString(), shown);
+      SystemdContainer machine =
+          SystemdContainer.boot(
+              directory.resolve(name), name, entry.getValue(), hosts.toString(), bindMounts);
       machines.put(name, machine);
-      shown.put(
-          "/machines/" + name, machine.root()); // by the last one, admin, whose scp needs them
+      bindMounts.put(
+          // for the last machine, admin, whose scp needs them
+          "/machines/" + name, machine.root());
     }
-    Machine admin = machine("admin");
+    SystemdContainer admin = machine("admin");
     Path scp = admin.root().resolve("usr/local/bin/scp");
     Files.writeString(scp, SCP);
     assertThat(scp.toFile().setExecutable(true)).isTrue();
@@ -96,134 +100,140 @@ final class InstallRun {
     }
   }
 
-  private Machine machine(String name) {
-    Machine machine = machines.get(name);
+  private SystemdContainer machine(String name) {
+    SystemdContainer machine = machines.get(name);
     if (machine == null) {
       throw new AssertionError("no machine " + name + " (expected one of " + machines.keySet());
     }
     return machine;
   }
 
-  private List<Machine> nodes() {
+  private List<SystemdContainer> nodes() {
     return List.of(machine("n1"), machine("n2"), machine("n3"));
   }
 
-  // Does the page's steps, and returns what each said.
-  private List<String> follow(List<PageCommands.Step> page) {
-    List<String> said = new ArrayList<>();
-    for (PageCommands.Step step : page) {
-      List<Machine> on =
-          switch (step.where()) {
+  // Runs the guide's steps and returns their output.
+  private List<String> runGuide(List<DocCommands.Step> page) {
+    List<String> outputs = new ArrayList<>();
+    for (DocCommands.Step step : page) {
+      List<SystemdContainer> targets =
+          switch (step.target()) {
             case "all" -> List.copyOf(machines.values());
             case "nodes" -> nodes();
-            default -> List.of(machine(step.where()));
+            default -> List.of(machine(step.target()));
           };
       List<String> printed =
-          on.parallelStream().map(machine -> machine.ok(step.commands())).toList();
-      step.assertPrinted(printed.get(0)); // of several nodes the page shows the first
-      said.addAll(printed);
+          targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
+      step.assertOutput(printed.get(0)); // the guide shows only the first node's output
+      outputs.addAll(printed);
     }
-    return said;
+    return outputs;
   }
 
-  private static String property(Machine node, String name) {
-    return node.ok("systemctl show --value -p " + name + " bindery").strip();
+  private static String property(SystemdContainer node, String name) {
+    return node.runChecked("systemctl show --value -p " + name + " bindery").strip();
   }
 
-  private static String query(Machine node) {
-    return node.run("bindery query link 2001:db8:a::1").said();
+  private static String query(SystemdContainer node) {
+    return node.run("bindery query link 2001:db8:a::1").output();
   }
 
-  // What systemd does with a node that runs, is killed, is restarted, is told to stop.
-  private void service(List<PageCommands.Step> operate) {
-    Machine node = machine("n1");
+  // Tests how systemd handles a node that runs, is killed, restarts and stops.
+  private void checkSystemdService(List<DocCommands.Step> operate) {
+    SystemdContainer node = machine("n1");
     operate.stream()
-        .filter(step -> step.where().equals("systemd"))
+        .filter(step -> step.target().equals("systemd"))
         .forEach(
             step ->
-                assertThat(node.ok(step.commands())).contains("active (running)", "event=serving"));
+                assertThat(node.runChecked(step.commands()))
+                    .contains("active (running)", "event=serving"));
     String killed = property(node, "MainPID");
-    assertThat(node.ok("ps -o user= -p " + killed).strip()).isEqualTo("bindery");
+    assertThat(node.runChecked("ps -o user= -p " + killed).strip()).isEqualTo("bindery");
     // CAP_NET_BIND_SERVICE, and nothing else.
-    assertThat(node.ok("grep CapEff /proc/" + killed + "/status")).contains("0000000000000400");
-    assertThat(node.ok("stat -c %a /var/lib/bindery").strip()).isEqualTo("700");
+    assertThat(node.runChecked("grep CapEff /proc/" + killed + "/status"))
+        .contains("0000000000000400");
+    assertThat(node.runChecked("stat -c %a /var/lib/bindery").strip()).isEqualTo("700");
 
-    node.ok("kill -9 " + killed);
-    await().atMost(PATIENCE).until(() -> property(node, "NRestarts").equals("1"));
-    await().atMost(PATIENCE).until(() -> property(node, "ActiveState").equals("active"));
-    await().atMost(PATIENCE).until(() -> query(node).contains(PREFIX));
+    node.runChecked("kill -9 " + killed);
+    await().atMost(TIMEOUT).until(() -> property(node, "NRestarts").equals("1"));
+    await().atMost(TIMEOUT).until(() -> property(node, "ActiveState").equals("active"));
+    await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
 
-    node.ok("systemctl stop bindery");
+    node.runChecked("systemctl stop bindery");
     assertThat(property(node, "Result")).isEqualTo("success");
-    assertThat(node.ok("journalctl -u bindery -o cat")).contains("event=stopped node=n1");
-    node.ok("systemctl start bindery");
+    assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("event=stopped node=n1");
+    node.runChecked("systemctl start bindery");
 
-    // What is wrong for good is not tried again.
-    node.ok("cp /etc/bindery/bindery.yaml good && echo 'nod: n1' >> /etc/bindery/bindery.yaml");
+    // A permanent error must not cause a restart.
+    node.runChecked(
+        "cp /etc/bindery/bindery.yaml good && echo 'nod: n1' >> /etc/bindery/bindery.yaml");
     assertThat(node.run("systemctl restart bindery").exit()).isNotZero();
     assertThat(property(node, "ActiveState")).isEqualTo("failed");
     assertThat(property(node, "ExecMainStatus")).isEqualTo("2");
-    assertThat(node.ok("journalctl -u bindery -o cat")).contains("nod");
-    node.ok(
+    assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("nod");
+    node.runChecked(
         "cp good /etc/bindery/bindery.yaml && systemctl reset-failed && systemctl start bindery");
   }
 
-  // What dpkg does with the same package once more.
-  private void reinstalled() {
-    Machine node = machine("n1");
-    String configured = node.ok("cat /etc/bindery/bindery.yaml");
+  private void checkReinstall() {
+    SystemdContainer node = machine("n1");
+    String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
     String before = property(node, "MainPID");
-    node.ok("dpkg -i bindery_0.1.0_amd64.deb");
-    assertThat(node.ok("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
+    node.runChecked("dpkg -i bindery_0.1.0_amd64.deb");
+    assertThat(node.runChecked("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
     assertThat(property(node, "ActiveState")).isEqualTo("active");
     assertThat(property(node, "MainPID")).isNotEqualTo(before);
-    await().atMost(PATIENCE).until(() -> query(node).contains(PREFIX));
-    assertThat(node.ok("man --where bindery-node && zcat $(man --where bindery-node)"))
+    await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
+    assertThat(node.runChecked("man --where bindery-node && zcat $(man --where bindery-node)"))
         .contains("leasequery");
   }
 
-  // A newer package on one node after the other, while the cluster is fed and asked.
-  private void upgraded() {
-    Machine first = machine("n1");
+  // Upgrades one node at a time while the cluster is fed and queried.
+  private void checkRollingUpgrade() {
+    SystemdContainer first = machine("n1");
     String options = "BINDERY_JAVA_OPTS=-Xmx600m";
-    first.ok("echo '" + options + "' >> /etc/default/bindery && systemctl restart bindery");
+    first.runChecked("echo '" + options + "' >> /etc/default/bindery && systemctl restart bindery");
     assertThat(commandLine(first)).contains("-Xmx600m");
-    int fed = 0;
-    for (Machine node : nodes()) {
-      String configured = node.ok("cat /etc/bindery/bindery.yaml");
+    int fedCount = 0;
+    for (SystemdContainer node : nodes()) {
+      String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
       String before = property(node, "MainPID");
-      assertThat(node.ok("cat /usr/lib/bindery/bin/bindery")).doesNotContain(NextPackage.MARK);
+      assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
+          .doesNotContain(UpgradePackageBuilder.MARK);
 
       // Both have changed the configuration: without the option dpkg asks.
-      node.ok("apt-get install -y -o Dpkg::Options::=--force-confold " + NEXT);
-      assertThat(node.ok("dpkg-query -W -f '${Version}' bindery")).isEqualTo(NextPackage.VERSION);
-      assertThat(node.ok("cat /usr/lib/bindery/bin/bindery")).contains(NextPackage.MARK);
-      assertThat(node.ok("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
-      assertThat(node.ok("cat /etc/bindery/bindery.yaml.dpkg-dist")).contains(NextPackage.MARK);
+      node.runChecked("apt-get install -y -o Dpkg::Options::=--force-confold " + NEXT);
+      assertThat(node.runChecked("dpkg-query -W -f '${Version}' bindery"))
+          .isEqualTo(UpgradePackageBuilder.VERSION);
+      assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
+          .contains(UpgradePackageBuilder.MARK);
+      assertThat(node.runChecked("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
+      assertThat(node.runChecked("cat /etc/bindery/bindery.yaml.dpkg-dist"))
+          .contains(UpgradePackageBuilder.MARK);
       assertThat(property(node, "ActiveState")).isEqualTo("active");
       assertThat(property(node, "MainPID")).isNotEqualTo(before);
-      await().atMost(PATIENCE).until(() -> query(node).contains(PREFIX));
+      await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
 
-      String added = "3fff:0:%d00::/56".formatted(2 + fed);
-      feed(added, 1_764_000_001 + fed++);
-      for (Machine asked : nodes()) {
-        await().atMost(PATIENCE).until(() -> query(asked).contains(added));
+      String added = "3fff:0:%d00::/56".formatted(2 + fedCount);
+      feed(added, 1_764_000_001 + fedCount++);
+      for (SystemdContainer queried : nodes()) {
+        await().atMost(TIMEOUT).until(() -> query(queried).contains(added));
       }
     }
-    assertThat(first.ok("cat /etc/default/bindery")).contains(options);
+    assertThat(first.runChecked("cat /etc/default/bindery")).contains(options);
     assertThat(commandLine(first)).contains("-Xmx600m");
     admin("bindery hash --server n1 --server n2 --server n3", "alice");
   }
 
-  private static String commandLine(Machine node) {
-    return node.ok("tr '\\0' ' ' < /proc/" + property(node, "MainPID") + "/cmdline");
+  private static String commandLine(SystemdContainer node) {
+    return node.runChecked("tr '\\0' ' ' < /proc/" + property(node, "MainPID") + "/cmdline");
   }
 
-  private void admin(String command, String who) {
+  private void admin(String command, String principal) {
     machine("admin")
-        .ok(
+        .runChecked(
             "cd edge-north/bindery-ca && export BINDERY_CA=ca.crt BINDERY_CERT=%s.crt BINDERY_KEY=%s.key\n"
-                    .formatted(who, who)
+                    .formatted(principal, principal)
                 + command);
   }
 
@@ -238,35 +248,34 @@ final class InstallRun {
         "kea-1");
   }
 
-  // The package for relays, beside the other one.
-  private void relayed() {
+  // Installs the relay package beside the main one.
+  private void checkRelayPackage() {
     RelayHost relay = new RelayHost(machine("admin"));
-    relay.keep(ROUTES, "10.0.0.1,10.0.0.2,10.0.0.3", PREFIX);
+    relay.installAndCheck(ROUTES, "10.0.0.1,10.0.0.2,10.0.0.3", PREFIX);
     relay.purge();
   }
 
-  // The services beside a Kea, with the program that is there now and then with a newer one.
-  private void fedByKea() {
+  // Tests the Kea feeder services, before and after an upgrade.
+  private void checkKeaFeeders() {
     KeaHost kea = new KeaHost(machine("admin"));
     kea.start();
-    kea.lease("3fff:0:a00::");
-    await().atMost(PATIENCE).until(() -> query(machine("n2")).contains("3fff:0:a00::/56"));
-    kea.service();
-    kea.upgraded(NEXT);
-    kea.lease("3fff:0:b00::");
-    await().atMost(PATIENCE).until(() -> query(machine("n2")).contains("3fff:0:b00::/56"));
-    kea.purged();
+    kea.addLease("3fff:0:a00::");
+    await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:a00::/56"));
+    kea.checkSystemdServices();
+    kea.checkUpgrade(NEXT);
+    kea.addLease("3fff:0:b00::");
+    await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:b00::/56"));
+    kea.checkPurge();
   }
 
-  // What dpkg does when it is to leave nothing.
-  private void purged() {
-    Machine node = machine("n1");
-    node.ok("dpkg --purge bindery");
+  private void checkPurge() {
+    SystemdContainer node = machine("n1");
+    node.runChecked("dpkg --purge bindery");
     assertThat(node.run("pgrep -u bindery").exit()).isEqualTo(1);
     assertThat(node.run("command -v bindery").exit()).isNotZero();
-    node.ok("test ! -e /etc/bindery/bindery.yaml && test -e /etc/bindery/tls/n1.key");
-    assertThat(node.ok("ls /var/lib/bindery")).isNotBlank();
-    // The others go on.
+    node.runChecked("test ! -e /etc/bindery/bindery.yaml && test -e /etc/bindery/tls/n1.key");
+    assertThat(node.runChecked("ls /var/lib/bindery")).isNotBlank();
+    // The other nodes keep answering.
     assertThat(query(machine("n2"))).contains(PREFIX);
   }
 }

@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A machine on which Debian's Kea runs as its own service, and beside it the two that feed its
- * leases. Its folders are closed to others, as those of Kea 3 are.
+ * Tests Bindery's two Kea feeder services on a machine that runs Debian's Kea. Kea's directories
+ * are closed to other users, as in Kea 3.
  */
 final class KeaHost {
   static final List<String> FEEDERS = List.of("bindery-kea-ha@kea2", "bindery-kea-csv@kea2");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  // Kea without an interface: what it is told by command is as good.
-  private static final String KEA =
+  // Kea needs no interface, because the test adds leases by command.
+  private static final String KEA_SETUP =
       """
       getent group _kea
       install -d -m 0750 -o _kea -g _kea /var/lib/kea /etc/kea
@@ -45,7 +45,7 @@ final class KeaHost {
       systemctl start kea-dhcp6-server
       """;
 
-  private static final String BESIDE =
+  private static final String FEEDER_SETUP =
       """
       (cd edge-north && bindery cert client kea-2 --role feeder --source kea2)
       for file in ca.crt kea-2.crt kea-2.key; do
@@ -59,17 +59,17 @@ final class KeaHost {
       END
       """;
 
-  private final Machine machine;
+  private final SystemdContainer machine;
 
-  /** On a machine that has the package, and the authority. */
-  KeaHost(Machine machine) {
+  /** Uses a machine that has the package and the CA. */
+  KeaHost(SystemdContainer machine) {
     this.machine = machine;
   }
 
-  /** Has Kea hold a prefix, which is on the link of 2001:db8:a::1. */
-  void lease(String prefix) {
+  /** Adds a prefix lease to Kea, on the link of 2001:db8:a::1. */
+  void addLease(String prefix) {
     String answer =
-        machine.ok(
+        machine.runChecked(
             """
             curl -sS -H 'Content-Type: application/json' http://127.0.0.1:8005/ -d '{
               "command": "lease6-update", "service": [ "dhcp6" ], "arguments": {
@@ -81,58 +81,58 @@ final class KeaHost {
     assertThat(answer).contains("\"result\": 0");
   }
 
-  /** Starts Kea, and then the services as an operator does who has just installed the package. */
+  /** Starts Kea, then enables the feeder services as an operator does after installation. */
   void start() {
-    machine.ok(KEA);
+    machine.runChecked(KEA_SETUP);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> machine.run("curl -sS http://127.0.0.1:8005/ -d '{}'").exit() == 0);
-    machine.ok(BESIDE);
+    machine.runChecked(FEEDER_SETUP);
     for (String feeder : FEEDERS) {
-      // It has something to say of other units of this machine.
-      assertThat(machine.run("systemd-analyze verify " + feeder + ".service").said())
+      // The output also has warnings about other units of this machine.
+      assertThat(machine.run("systemd-analyze verify " + feeder + ".service").output())
           .doesNotContain("bindery");
-      assertThat(machine.run("systemctl is-enabled " + feeder).said().strip())
+      assertThat(machine.run("systemctl is-enabled " + feeder).output().strip())
           .isEqualTo("disabled");
-      machine.ok("systemctl enable --now " + feeder);
+      machine.runChecked("systemctl enable --now " + feeder);
     }
   }
 
-  /** What systemd does with them when they are killed, misled and told to stop. */
-  void service() {
+  /** Tests how systemd handles feeders that are killed, misconfigured and stopped. */
+  void checkSystemdServices() {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
-                assertThat(machine.run("curl -sS http://127.0.0.1:8765/metrics").said())
+                assertThat(machine.run("curl -sS http://127.0.0.1:8765/metrics").output())
                     .contains("bindery_kea_reconciliations_total{outcome=\"whole\"}"));
     for (String feeder : FEEDERS) {
       String killed = property(feeder, "MainPID");
-      assertThat(machine.ok("ps -o user= -p " + killed).strip()).isEqualTo("bindery");
-      assertThat(machine.ok("grep CapEff /proc/" + killed + "/status"))
+      assertThat(machine.runChecked("ps -o user= -p " + killed).strip()).isEqualTo("bindery");
+      assertThat(machine.runChecked("grep CapEff /proc/" + killed + "/status"))
           .contains("0000000000000000");
-      machine.ok("kill -9 " + killed);
-      await().atMost(PATIENCE).until(() -> property(feeder, "NRestarts").equals("1"));
-      await().atMost(PATIENCE).until(() -> property(feeder, "ActiveState").equals("active"));
+      machine.runChecked("kill -9 " + killed);
+      await().atMost(TIMEOUT).until(() -> property(feeder, "NRestarts").equals("1"));
+      await().atMost(TIMEOUT).until(() -> property(feeder, "ActiveState").equals("active"));
 
-      machine.ok("systemctl stop " + feeder);
+      machine.runChecked("systemctl stop " + feeder);
       assertThat(property(feeder, "Result")).as(feeder).isEqualTo("success");
 
-      // What is wrong for good is not tried again.
-      machine.ok("echo BINDERY_TIMEOUT=soon > /etc/default/bindery-kea-kea2");
+      // A permanent error must not cause a restart.
+      machine.runChecked("echo BINDERY_TIMEOUT=soon > /etc/default/bindery-kea-kea2");
       machine.run("systemctl start " + feeder);
-      await().atMost(PATIENCE).until(() -> property(feeder, "ActiveState").equals("failed"));
+      await().atMost(TIMEOUT).until(() -> property(feeder, "ActiveState").equals("failed"));
       assertThat(property(feeder, "ExecMainStatus")).isEqualTo("2");
-      machine.ok("rm /etc/default/bindery-kea-kea2 && systemctl start " + feeder);
+      machine.runChecked("rm /etc/default/bindery-kea-kea2 && systemctl start " + feeder);
     }
-    assertThat(machine.ok("stat -c '%a %U' /var/lib/bindery-kea-csv/kea2").strip())
+    assertThat(machine.runChecked("stat -c '%a %U' /var/lib/bindery-kea-csv/kea2").strip())
         .isEqualTo("700 bindery");
   }
 
-  /** Whether they run, each as another process than before. */
-  void upgraded(String next) {
+  /** Upgrades the package and checks that each feeder was restarted. */
+  void checkUpgrade(String next) {
     List<String> before = FEEDERS.stream().map(feeder -> property(feeder, "MainPID")).toList();
-    machine.ok("apt-get install -y -o Dpkg::Options::=--force-confold " + next);
+    machine.runChecked("apt-get install -y -o Dpkg::Options::=--force-confold " + next);
     for (int i = 0; i < FEEDERS.size(); i++) {
       assertThat(property(FEEDERS.get(i), "ActiveState")).isEqualTo("active");
       assertThat(property(FEEDERS.get(i), "MainPID")).isNotEqualTo(before.get(i));
@@ -140,14 +140,14 @@ final class KeaHost {
   }
 
   private String property(String feeder, String name) {
-    return machine.ok("systemctl show --value -p " + name + " " + feeder).strip();
+    return machine.runChecked("systemctl show --value -p " + name + " " + feeder).strip();
   }
 
-  /** What a purge leaves of them. */
-  void purged() {
-    machine.ok("dpkg --purge bindery");
+  /** Purges the package and checks that nothing of the feeders remains. */
+  void checkPurge() {
+    machine.runChecked("dpkg --purge bindery");
     assertThat(machine.run("pgrep -u bindery").exit()).isEqualTo(1);
-    machine.ok("test ! -e /var/lib/bindery-kea-csv && test ! -e /etc/default/bindery-kea");
-    assertThat(machine.ok("find /etc/systemd/system -name '*kea2*'")).isEmpty();
+    machine.runChecked("test ! -e /var/lib/bindery-kea-csv && test ! -e /etc/default/bindery-kea");
+    assertThat(machine.runChecked("find /etc/systemd/system -name '*kea2*'")).isEmpty();
   }
 }

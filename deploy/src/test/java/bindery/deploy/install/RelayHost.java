@@ -5,35 +5,35 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 
-/** A machine that relays DHCPv6, with the package that keeps its routes. */
+/** Tests the bindery-routes package and its service on a simulated relay machine. */
 final class RelayHost {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SERVICE = "bindery-routes";
 
-  private final Machine machine;
+  private final SystemdContainer machine;
 
-  RelayHost(Machine machine) {
+  RelayHost(SystemdContainer machine) {
     this.machine = machine;
   }
 
   private String routes() {
-    return machine.ok("ip -6 route show proto bindery");
+    return machine.runChecked("ip -6 route show proto bindery");
   }
 
   private String property(String name) {
-    return machine.ok("systemctl show --value -p " + name + " " + SERVICE).strip();
+    return machine.runChecked("systemctl show --value -p " + name + " " + SERVICE).strip();
   }
 
   /**
-   * Installs it, and has its service keep the route of a prefix.
+   * Installs the package and checks that its service maintains the route of a prefix.
    *
-   * @param deb the package, as the machine sees it
-   * @param servers whom it asks, with commas
+   * @param deb the package's path on the machine
+   * @param servers the servers to query, separated by commas
    */
-  void keep(String deb, String servers, String prefix) {
-    machine.ok("dpkg -i " + deb);
+  void installAndCheck(String deb, String servers, String prefix) {
+    machine.runChecked("dpkg -i " + deb);
     assertThat(property("ActiveState")).as("before it is configured").isEqualTo("inactive");
-    machine.ok(
+    machine.runChecked(
         """
         cat >> /etc/default/bindery-routes <<END
         BINDERY_QUERY_SERVER=%s
@@ -43,26 +43,27 @@ final class RelayHost {
         systemctl enable --now bindery-routes
         """
             .formatted(servers));
-    await().atMost(PATIENCE).until(() -> routes().contains(prefix));
+    await().atMost(TIMEOUT).until(() -> routes().contains(prefix));
     String process = property("MainPID");
-    assertThat(machine.ok("ps -o user= -p " + process).strip()).startsWith("bindery");
+    assertThat(machine.runChecked("ps -o user= -p " + process).strip()).startsWith("bindery");
     // CAP_NET_ADMIN, and nothing else.
-    assertThat(machine.ok("grep CapEff /proc/" + process + "/status")).contains("0000000000001000");
+    assertThat(machine.runChecked("grep CapEff /proc/" + process + "/status"))
+        .contains("0000000000001000");
 
-    machine.ok("ip -6 route flush proto bindery");
-    await().atMost(PATIENCE).until(() -> routes().contains(prefix));
-    machine.ok("dpkg -i " + deb);
+    machine.runChecked("ip -6 route flush proto bindery");
+    await().atMost(TIMEOUT).until(() -> routes().contains(prefix));
+    machine.runChecked("dpkg -i " + deb);
     assertThat(property("ActiveState")).as("with the package once more").isEqualTo("active");
 
-    machine.ok("systemctl stop " + SERVICE);
+    machine.runChecked("systemctl stop " + SERVICE);
     assertThat(property("Result")).isEqualTo("success");
     assertThat(routes()).as("once it was stopped").contains(prefix);
   }
 
-  /** Takes it away. */
   void purge() {
-    machine.ok("dpkg --purge " + SERVICE);
-    machine.ok("test ! -e /etc/default/bindery-routes && test ! -e /var/lib/bindery-routes");
+    machine.runChecked("dpkg --purge " + SERVICE);
+    machine.runChecked(
+        "test ! -e /etc/default/bindery-routes && test ! -e /var/lib/bindery-routes");
     assertThat(machine.run("command -v " + SERVICE).exit()).isNotZero();
   }
 }

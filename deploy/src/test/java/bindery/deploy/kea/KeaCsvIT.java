@@ -1,15 +1,18 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Kea's lease file is followed, while all that runs is killed and started again. */
+/**
+ * Tests tailing the lease file of a real Kea while Kea, the tailer and the leader are killed and
+ * restarted.
+ */
 final class KeaCsvIT {
   @Test
-  void follower_whileAllIsKilledAndTheFileCleanedUp_holdsWhatKeaHolds(@TempDir Path folder)
-      throws Exception {
-    Namespaces.run(CsvRun.class, Extent.MINUTES_MAX, Extent.arguments(folder));
+  void tailer_withKillsAndFileCleanups_matchesKea(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
+        KeaCsvRun.class, KeaRunParameters.TIMEOUT_MINUTES, KeaRunParameters.arguments(directory));
   }
 }

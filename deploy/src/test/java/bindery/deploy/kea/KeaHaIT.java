@@ -1,20 +1,27 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Kea has Bindery for its backup, while all that runs is killed and started again. */
+/**
+ * Tests Bindery as the HA backup of a real Kea while Kea, the feeders and the nodes are killed and
+ * restarted.
+ */
 final class KeaHaIT {
   @Test
-  void backup_whileAllIsKilled_holdsWhatKeaHolds(@TempDir Path folder) throws Exception {
-    Namespaces.run(HaRun.class, Extent.MINUTES_MAX, Extent.arguments(folder));
+  void haBackup_withKills_matchesKea(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
+        KeaHaRun.class, KeaRunParameters.TIMEOUT_MINUTES, KeaRunParameters.arguments(directory));
   }
 
   @Test
-  void backupAndFollower_atOnce_holdWhatKeaHoldsAndLeaveEachOtherAlone(@TempDir Path folder)
+  void haBackupAndTailer_together_matchKeaAndDoNotFenceEachOther(@TempDir Path directory)
       throws Exception {
-    Namespaces.run(BothRun.class, Extent.MINUTES_MAX, Extent.arguments(folder));
+    NamespaceRunner.run(
+        KeaHaAndCsvRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES,
+        KeaRunParameters.arguments(directory));
   }
 }

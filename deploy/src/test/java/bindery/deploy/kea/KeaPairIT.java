@@ -1,16 +1,22 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers of the newest Kea lose each other, both serve, and find each other again. */
+/**
+ * Tests a hot-standby pair of the newest Kea through a network partition, during which both servers
+ * serve clients.
+ */
 final class KeaPairIT {
   @Test
-  void pair_afterEachServedAlone_isToldOfAsOne(@TempDir Path folder) throws Exception {
-    List<String> pair = List.of("3.0", "hot-standby", "FILE");
-    Namespaces.run(PairRun.class, Extent.MINUTES_MAX, Extent.pair(folder, pair, "cut/calm"));
+  void pair_afterSplitBrain_nodesMatchMergedLeases(@TempDir Path directory) throws Exception {
+    List<String> pair = List.of("sid", "hot-standby", "FILE");
+    NamespaceRunner.run(
+        KeaPairRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES,
+        KeaRunParameters.pairArguments(directory, pair, "cut/calm"));
   }
 }

@@ -1,6 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -9,18 +9,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Pairs of every version of Kea that people run, in every mode, broken in each way: what {@code
- * deploy/kea} runs besides.
+ * Tests HA pairs of every supported Kea version, in every HA mode and under each kind of fault.
+ * {@code deploy/kea} runs it.
  */
 final class KeaPairLong {
-  private static final long MINUTES_MAX = 30;
+  private static final long TIMEOUT_MINUTES = 30;
 
   @ParameterizedTest
-  @CsvSource({"2.2", "2.6", "3.0"})
-  void hotStandby_whateverBreaks_isToldOfAsOne(String version, @TempDir Path folder)
+  @CsvSource({"bookworm", "trixie", "sid"})
+  void hotStandby_underFaults_nodesMatchKea(String version, @TempDir Path directory)
       throws Exception {
     run(
-        folder,
+        directory,
         version,
         "hot-standby",
         "cut/connector",
@@ -32,11 +32,11 @@ final class KeaPairLong {
   }
 
   @ParameterizedTest
-  @CsvSource({"2.2", "2.6", "3.0"})
-  void loadBalancing_whateverBreaks_isToldOfAsOne(String version, @TempDir Path folder)
+  @CsvSource({"bookworm", "trixie", "sid"})
+  void loadBalancing_underFaults_nodesMatchKea(String version, @TempDir Path directory)
       throws Exception {
     run(
-        folder,
+        directory,
         version,
         "load-balancing",
         "death/connectors-anew",
@@ -47,37 +47,39 @@ final class KeaPairLong {
   }
 
   @ParameterizedTest
-  @CsvSource({"2.2", "2.6", "3.0"})
-  void passiveBackup_whateverBreaks_isToldOf(String version, @TempDir Path folder)
+  @CsvSource({"bookworm", "trixie", "sid"})
+  void passiveBackup_underFaults_nodesMatchKea(String version, @TempDir Path directory)
       throws Exception {
-    run(folder, version, "passive-backup", "parting/connector", "outage/calm", "parting/node");
+    run(directory, version, "passive-backup", "parting/connector", "outage/calm", "parting/node");
   }
 
   @ParameterizedTest
-  @CsvSource({"2.6", "3.0"}) // older ones know no hub
-  void hubAndSpoke_whateverBreaks_isToldOfAsOne(String version, @TempDir Path folder)
+  @CsvSource({"trixie", "sid"}) // older versions have no hub-and-spoke mode
+  void hubAndSpoke_underFaults_nodesMatchKea(String version, @TempDir Path directory)
       throws Exception {
-    run(folder, version, "hub-and-spoke", "death/connector", "cut/calm", "old-file/node");
+    run(directory, version, "hub-and-spoke", "death/connector", "cut/calm", "old-file/node");
   }
 
   @Test
-  void hotStandby_withADatabaseEach_isToldOfAsOne(@TempDir Path folder) throws Exception {
-    List<String> pair = List.of(KeaVersion.own().toString(), "hot-standby", "DATABASE");
-    run(folder, pair, "cut/connector", "death/calm");
+  void hotStandby_separateDatabases_nodesMatchKea(@TempDir Path directory) throws Exception {
+    List<String> pair = List.of(KeaVersion.installed().toString(), "hot-standby", "DATABASE");
+    run(directory, pair, "cut/connector", "death/calm");
   }
 
   @Test
-  void hotStandby_thatTellsNobody_isToldOfByComparingAlone(@TempDir Path folder) throws Exception {
-    List<String> pair = List.of(KeaVersion.own().toString(), "hot-standby", "SHARED");
-    run(folder, pair, "death/node", "cut/connectors-anew");
-  }
-
-  private static void run(Path folder, String version, String mode, String... faults)
+  void hotStandby_sharedDatabase_nodesMatchKeaByReconciliationAlone(@TempDir Path directory)
       throws Exception {
-    run(folder, List.of(version, mode, "FILE"), faults);
+    List<String> pair = List.of(KeaVersion.installed().toString(), "hot-standby", "SHARED");
+    run(directory, pair, "death/node", "cut/connectors-anew");
   }
 
-  private static void run(Path folder, List<String> pair, String... faults) throws Exception {
-    Namespaces.run(PairRun.class, MINUTES_MAX, Extent.pair(folder, pair, faults));
+  private static void run(Path directory, String version, String mode, String... faults)
+      throws Exception {
+    run(directory, List.of(version, mode, "FILE"), faults);
+  }
+
+  private static void run(Path directory, List<String> pair, String... faults) throws Exception {
+    NamespaceRunner.run(
+        KeaPairRun.class, TIMEOUT_MINUTES, KeaRunParameters.pairArguments(directory, pair, faults));
   }
 }

@@ -3,69 +3,66 @@ package bindery.deploy.kea;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A version of Kea that people run, in the folder that {@code deploy/prepare.sh} unpacked it to:
- * all of it, with its libraries, to be the root of its process.
+ * The Kea of one Debian suite, whichever version that suite has. {@code deploy/prepare.sh} unpacks
+ * it with its libraries into a directory that becomes the root of its process.
  */
 enum KeaVersion {
-  /** Debian 12's, older than the names {@code relay-info} and {@code remote-id}. */
-  V2_2("2.2"),
+  /** Kea 2.2, which predates the names {@code relay-info} and {@code remote-id}. */
+  BOOKWORM,
 
-  /** Debian 13's. */
-  V2_6("2.6"),
+  /** Kea 2.6. */
+  TRIXIE,
 
-  /** The newest. */
-  V3_0("3.0");
+  /** Debian unstable, which has Kea 3.0 or later. */
+  SID;
 
-  /** The hook that speaks with PostgreSQL, where Kea does not by itself, as since 2.7. */
+  /**
+   * The PostgreSQL hook library. Kea needs it since 2.7; earlier versions have the backend built
+   * in.
+   */
   static final String DATABASE_HOOK = "libdhcp_pgsql.so";
 
   private static final Path ROOTS =
       Path.of(System.getenv().getOrDefault("KEA_ROOTS", "/var/cache/bindery/kea"));
 
-  private final String number;
-
-  KeaVersion(String number) {
-    this.number = number;
+  /** Returns the Kea of the named suite, such as {@code sid}. */
+  static KeaVersion of(String suite) {
+    return valueOf(suite.toUpperCase(Locale.ROOT));
   }
 
-  /** The version of that number, such as {@code 3.0}. */
-  static KeaVersion of(String number) {
-    return Stream.of(values())
-        .filter(version -> version.number.equals(number))
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException("\"" + number + "\" (expected 2.2, 2.6 or 3.0)"));
-  }
-
-  /** That of this machine, whose {@code kea-admin} makes databases for it. */
-  static KeaVersion own() throws IOException {
+  /**
+   * Returns the version installed on this machine, whose {@code kea-admin} package provides the
+   * database schema.
+   */
+  static KeaVersion installed() throws IOException {
     for (KeaVersion version : values()) {
       if (Files.isSameFile(version.root(), Path.of("/"))) {
         return version;
       }
     }
-    throw new IOException("this machine's own Kea is none of 2.2, 2.6 and 3.0");
+    throw new IOException("this machine's own Kea is not that of bookworm, trixie or sid");
   }
 
-  /** The folder that it takes for the root of all files. */
+  /** Returns the chroot directory. */
   Path root() throws IOException {
-    Path root = ROOTS.resolve(number);
+    Path root = ROOTS.resolve(toString());
     if (!Files.isExecutable(root.resolve("usr/sbin/kea-dhcp6"))) {
       throw new IOException(
-          "no Kea " + number + " in " + root + " (expected: run deploy/verify or deploy/kea once)");
+          "no Kea in " + root + " (expected: run deploy/verify or deploy/kea once)");
     }
     return root;
   }
 
-  /** Where it finds its hooks, as seen from its root. */
-  Path hooks() throws IOException {
+  /** Returns the hooks directory, as seen inside the chroot. */
+  Path hooksDirectory() throws IOException {
     Path root = root();
-    try (Stream<Path> kinds = Files.list(root.resolve("usr/lib"))) {
-      return kinds
-          .map(kind -> kind.resolve("kea/hooks"))
+    try (Stream<Path> architectures = Files.list(root.resolve("usr/lib"))) {
+      return architectures
+          .map(architecture -> architecture.resolve("kea/hooks"))
           .filter(Files::isDirectory)
           .findFirst()
           .map(hooks -> Path.of("/").resolve(root.relativize(hooks)))
@@ -73,23 +70,27 @@ enum KeaVersion {
     }
   }
 
-  /** What makes the tables of its leases in a PostgreSQL; {@code kea-admin} brings it. */
-  Path tables() throws IOException {
-    Path tables = root().resolve("usr/share/kea/scripts/pgsql/dhcpdb_create.pgsql");
-    if (!Files.exists(tables)) {
+  /**
+   * Returns the script that creates the PostgreSQL lease tables, from the {@code kea-admin}
+   * package.
+   */
+  Path schemaScript() throws IOException {
+    Path script = root().resolve("usr/share/kea/scripts/pgsql/dhcpdb_create.pgsql");
+    if (!Files.exists(script)) {
       throw new IOException(
-          "no " + tables + " (expected: the package kea-admin of Kea " + this + ")");
+          "no " + script + " (expected: the package kea-admin of Debian " + this + ")");
     }
-    return tables;
+    return script;
   }
 
-  /** Whether it has {@link #DATABASE_HOOK}. */
-  boolean isDatabaseHooked() throws IOException {
-    return Files.exists(root().resolve(hooks().toString().substring(1)).resolve(DATABASE_HOOK));
+  /** Returns true if this version has {@link #DATABASE_HOOK}. */
+  boolean hasDatabaseHook() throws IOException {
+    return Files.exists(
+        root().resolve(hooksDirectory().toString().substring(1)).resolve(DATABASE_HOOK));
   }
 
   @Override
   public String toString() {
-    return number;
+    return name().toLowerCase(Locale.ROOT);
   }
 }

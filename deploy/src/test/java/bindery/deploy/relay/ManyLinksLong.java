@@ -1,7 +1,7 @@
 package bindery.deploy.relay;
 
 import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +16,6 @@ final class ManyLinksLong {
   void routes_ofManyLinks_followTheLeases(String links, String active, @TempDir Path directory)
       throws Exception {
     PackagedProgram.unpack(directory);
-    Namespaces.run(ManyLinksRun.class, MINUTES_MAX, directory.toString(), links, active);
+    NamespaceRunner.run(ManyLinksRun.class, MINUTES_MAX, directory.toString(), links, active);
   }
 }

@@ -1,6 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.kea.Daemon;
+import bindery.deploy.kea.RestartableProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,28 +12,29 @@ final class ManyLinksRun {
 
   private ManyLinksRun() {}
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
     int links = Integer.parseInt(arguments[1]);
     String mode = arguments[2].equals("any") ? "mode=shared_subscription" : "mode=polling";
-    LoneRelay.run(directory, directory, arguments[2], relay -> run(relay, links, mode));
+    SingleNodeRelay.run(directory, directory, arguments[2], relay -> run(relay, links, mode));
   }
 
   private static String prefix(int client) {
     return "3fff:%x::/56".formatted(client);
   }
 
-  private static String put(LoneRelay relay, int client, int link) {
+  private static String put(SingleNodeRelay relay, int client, int link) {
     return relay.put(
-        client, prefix(client), LoneRelay.hop(0, "2001:db8:%x::1".formatted(link), "fe80::1", ""));
+        client,
+        prefix(client),
+        SingleNodeRelay.hop(0, "2001:db8:%x::1".formatted(link), "fe80::1", ""));
   }
 
   private static String route(int client, int link) {
     return prefix(client) + " via fe80::1 dev v" + link;
   }
 
-  private static void run(LoneRelay relay, int links, String mode) throws Exception {
+  private static void run(SingleNodeRelay relay, int links, String mode) throws Exception {
     relay.links(IntStream.rangeClosed(1, links).mapToObj("2001:db8:%x::/64"::formatted).toList());
     List<String> lines = new ArrayList<>();
     List<String> expected = new ArrayList<>();
@@ -53,28 +54,28 @@ final class ManyLinksRun {
     relay.ip(ports.toString());
     relay.feed(lines);
 
-    long begun = System.nanoTime();
-    Daemon service = relay.startRoutes("");
+    long startNanos = System.nanoTime();
+    RestartableProcess service = relay.startRoutes("");
     relay.awaitRoutes(expected);
     System.out.printf(
-        "%d links, %s: all routes %.1f s after the start%n", links, mode, since(begun));
-    LoneRelay.awaitLog(service, mode);
+        "%d links, %s: all routes %.1f s after the start%n", links, mode, secondsSince(startNanos));
+    SingleNodeRelay.awaitLog(service, mode);
     for (int round = 1; round <= ROUNDS; round++) {
       relay.tick();
-      begun = System.nanoTime();
+      startNanos = System.nanoTime();
       relay.feed(List.of(relay.end(round, prefix(round)), put(relay, links + round, links)));
-      long fed = System.nanoTime();
+      long fedNanos = System.nanoTime();
       expected.remove(route(round, round));
       expected.add(route(links + round, links));
       relay.awaitRoutes(expected);
       System.out.printf(
           "%d links, %s: a new and a released prefix took %.1f s after the feeder exited,"
               + " %.1f s after it started%n",
-          links, mode, since(fed), since(begun));
+          links, mode, secondsSince(fedNanos), secondsSince(startNanos));
     }
   }
 
-  private static double since(long nanos) {
+  private static double secondsSince(long nanos) {
     return (System.nanoTime() - nanos) / 1e9;
   }
 }

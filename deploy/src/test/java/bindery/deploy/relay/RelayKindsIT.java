@@ -1,7 +1,7 @@
 package bindery.deploy.relay;
 
 import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,8 +14,8 @@ final class RelayKindsIT {
   private static final long MINUTES_MAX = 8;
 
   @Test
-  void routes_onEveryKindOfRelay_leadToTheRightClient(@TempDir Path directory) throws Exception {
+  void routes_onEveryKindOfRelay_pointToRightClient(@TempDir Path directory) throws Exception {
     PackagedProgram.unpack(directory);
-    Namespaces.run(RelayKindsRun.class, MINUTES_MAX, directory.toString());
+    NamespaceRunner.run(RelayKindsRun.class, MINUTES_MAX, directory.toString());
   }
 }

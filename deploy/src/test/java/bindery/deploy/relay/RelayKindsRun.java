@@ -1,13 +1,13 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.relay.LoneRelay.awaitLog;
-import static bindery.deploy.relay.LoneRelay.eventually;
-import static bindery.deploy.relay.LoneRelay.hop;
-import static bindery.deploy.relay.LoneRelay.page;
-import static bindery.deploy.relay.LoneRelay.port;
+import static bindery.deploy.relay.SingleNodeRelay.awaitLog;
+import static bindery.deploy.relay.SingleNodeRelay.eventually;
+import static bindery.deploy.relay.SingleNodeRelay.hop;
+import static bindery.deploy.relay.SingleNodeRelay.page;
+import static bindery.deploy.relay.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.kea.Daemon;
+import bindery.deploy.kea.RestartableProcess;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -22,16 +22,15 @@ final class RelayKindsRun {
   private static final String RELAY_ID = "0003000102005e1000aa";
   private static final int MANY = 12;
 
-  private final LoneRelay relay;
+  private final SingleNodeRelay relay;
 
-  private RelayKindsRun(LoneRelay relay) {
+  private RelayKindsRun(SingleNodeRelay relay) {
     this.relay = relay;
   }
 
-  /** Runs them. */
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
-    LoneRelay.run(directory, directory, "any", relay -> new RelayKindsRun(relay).run());
+    SingleNodeRelay.run(directory, directory, "any", relay -> new RelayKindsRun(relay).run());
   }
 
   private void run() throws Exception {
@@ -83,7 +82,7 @@ final class RelayKindsRun {
     String first = "3fff:2:100::/56 via fe80::21 dev port1 table 77";
     String second = "3fff:2:200::/56 via fe80::22 dev port2 table 77";
 
-    Daemon service = relay.startRoutes("--table 77");
+    RestartableProcess service = relay.startRoutes("--table 77");
     awaitLog(service, "event=routes_complete");
     assertThat(relay.routes()).containsExactly(first, second);
     assertThat(service.log()).contains("event=prefixes_without_route", "3fff:2:300::/56 (");
@@ -158,7 +157,7 @@ final class RelayKindsRun {
       ports.append(port("v" + link, 100 + link, "2001:db8:" + link + "::1/64"));
     }
     relay.ip(ports.toString());
-    Daemon service = relay.startRoutes(arguments);
+    RestartableProcess service = relay.startRoutes(arguments);
     awaitLog(service, mode);
     List<String> lines = new ArrayList<>();
     List<String> expected = new ArrayList<>();

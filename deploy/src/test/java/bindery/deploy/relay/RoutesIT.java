@@ -1,18 +1,18 @@
 package bindery.deploy.relay;
 
 import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A relay that comes back without its routes, while a node is down. */
+/** Checks that a rebooted relay restores its routes while one node is down. */
 final class RoutesIT {
   private static final long MINUTES_MAX = 5;
 
   @Test
-  void relay_thatWasRebooted_hasItsRoutesAgain(@TempDir Path folder) throws Exception {
-    PackagedProgram.unpack(folder);
-    Namespaces.run(RoutesRun.class, MINUTES_MAX, folder.toString());
+  void relay_afterReboot_restoresItsRoutes(@TempDir Path directory) throws Exception {
+    PackagedProgram.unpack(directory);
+    NamespaceRunner.run(RoutesRun.class, MINUTES_MAX, directory.toString());
   }
 }

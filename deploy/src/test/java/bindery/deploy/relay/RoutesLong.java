@@ -1,25 +1,25 @@
 package bindery.deploy.relay;
 
 import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.Namespaces;
+import bindery.deploy.fault.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A relay that is rebooted again and again while nodes die and the feed goes on; {@code
- * -Droutes.rounds=N -Droutes.seed=N} say how often, and which way.
+ * Checks a relay's routes through repeated reboots and node crashes while leases change. {@code
+ * -Droutes.rounds=N -Droutes.seed=N} set the number of rounds and the random seed.
  */
 final class RoutesLong {
   private static final long MINUTES_MAX = 60;
 
   @Test
-  void routes_afterEachFault_areThoseOfTheLiveLeases(@TempDir Path folder) throws Exception {
-    PackagedProgram.unpack(folder);
-    Namespaces.run(
-        RoutesLoop.class,
+  void routes_afterEachFault_matchLiveLeases(@TempDir Path directory) throws Exception {
+    PackagedProgram.unpack(directory);
+    NamespaceRunner.run(
+        RoutesSoakRun.class,
         MINUTES_MAX,
-        folder.toString(),
+        directory.toString(),
         System.getProperty("routes.rounds", "20"),
         System.getProperty("routes.seed", String.valueOf(System.nanoTime())));
   }

@@ -3,35 +3,34 @@ package bindery.deploy.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.fault.Shell;
-import bindery.deploy.kea.Daemon;
+import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.kea.RestartableProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** What {@link RoutesIT} does, in namespaces of its own: {@code RoutesRun FOLDER}. */
+/** Runs {@link RoutesIT} in its own namespaces: {@code RoutesRun DIR}. */
 final class RoutesRun {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String FOREIGN = "3fff:0:300::/56 via fe80::7 dev eth1";
 
-  private final Path folder;
-  private final RelaySite site;
+  private final Path directory;
+  private final RelayTestNetwork site;
 
-  private RoutesRun(Path folder, RelaySite site) {
-    this.folder = folder;
+  private RoutesRun(Path directory, RelayTestNetwork site) {
+    this.directory = directory;
     this.site = site;
   }
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[0]);
-    try (RelaySite site = RelaySite.start(folder)) {
+    Path directory = Path.of(arguments[0]);
+    try (RelayTestNetwork site = RelayTestNetwork.start(directory)) {
       try {
-        new RoutesRun(folder, site).run();
+        new RoutesRun(directory, site).run();
       } catch (AssertionError | RuntimeException e) {
-        System.err.println(site.tails());
+        System.err.println(site.logTails());
         throw e;
       }
     }
@@ -41,24 +40,24 @@ final class RoutesRun {
     site.run("link", "put", "a", "2001:db8:a::/64");
     long now = System.currentTimeMillis() / 1_000;
     feed(put(1, "fe80::1", now), put(2, "fe80::2", now), put(3, "fe80::3", now));
-    Shell.run("ip -n relay -6 route add " + FOREIGN + " proto static");
-    assertThat(site.isReached()).as("without a route").isFalse();
+    SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
+    assertThat(site.isClientReachable()).as("without a route").isFalse();
 
-    site.node(1).kill(); // the first that is asked
-    Daemon keeper = site.keepRoutes();
-    until("the host behind the prefix is reached", site::isReached);
+    site.node(1).kill(); // the first server that the relay queries
+    RestartableProcess routeService = site.startRouteService();
+    until("the host behind the prefix is reached", site::isClientReachable);
     assertThat(site.routes())
         .hasSize(3)
         .anyMatch(line -> line.startsWith("3fff:0:100::/56 via fe80::1 dev eth1 proto 154 "))
         .anyMatch(line -> line.startsWith("3fff:0:200::/56 via fe80::2 dev eth1 proto 154 "))
         .anyMatch(line -> line.startsWith(FOREIGN + " proto 4 "));
 
-    keeper.kill();
+    routeService.kill();
     site.bootRelay();
     assertThat(site.routes()).isEmpty();
-    Shell.run("ip -n relay -6 route add " + FOREIGN + " proto static");
-    Daemon next = site.keepRoutes();
-    until("it is reached after a reboot of the relay", site::isReached);
+    SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
+    RestartableProcess restarted = site.startRouteService();
+    until("it is reached after a reboot of the relay", site::isClientReachable);
 
     feed(
         "{\"op\":\"end\",\"client\":\"000300010002\",\"prefix\":\"3fff:0:200::/56\",\"cltt\":%d}"
@@ -66,13 +65,13 @@ final class RoutesRun {
     until(
         "the route of the lease that ended is gone",
         () -> site.routes().stream().noneMatch(line -> line.startsWith("3fff:0:200::/56")));
-    Shell.run("ip -n relay link set eth1 down");
-    Shell.run("ip -n relay link set eth1 up");
-    Shell.run("ip -n relay address replace fe80::ffff/64 dev eth1 nodad");
-    Shell.run("ip -n relay address replace 2001:db8:a::1/64 dev eth1 nodad");
-    until("it is reached after the interface was down", site::isReached);
+    SystemCommands.run("ip -n relay link set eth1 down");
+    SystemCommands.run("ip -n relay link set eth1 up");
+    SystemCommands.run("ip -n relay address replace fe80::ffff/64 dev eth1 nodad");
+    SystemCommands.run("ip -n relay address replace 2001:db8:a::1/64 dev eth1 nodad");
+    until("it is reached after the interface was down", site::isClientReachable);
 
-    assertThat(next.stop()).as("exit code of a service that was told to end").isZero();
+    assertThat(restarted.stop()).as("exit code of a service that was told to end").isZero();
     assertThat(site.routes()).anyMatch(line -> line.startsWith("3fff:0:100::/56 via fe80::1 "));
   }
 
@@ -84,12 +83,12 @@ final class RoutesRun {
   }
 
   private void feed(String... lines) throws IOException {
-    Path file = folder.resolve("lines");
+    Path file = directory.resolve("lines");
     Files.writeString(file, String.join("\n", lines) + "\n");
     site.run("feed", "json", file.toString(), "--source", "test");
   }
 
-  private static void until(String what, Callable<Boolean> condition) {
-    await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(condition);
+  private static void until(String description, Callable<Boolean> condition) {
+    await(description).atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(condition);
   }
 }

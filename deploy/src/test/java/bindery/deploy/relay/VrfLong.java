@@ -2,7 +2,7 @@ package bindery.deploy.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.Installation;
+import bindery.deploy.PackageInstaller;
 import bindery.deploy.PackagedProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class VrfLong {
                 System.getProperty("java.home"),
                 scratch,
                 System.getProperty("java.class.path"),
-                Installation.builtTar(),
+                PackageInstaller.builtTar(),
                 VrfRun.class.getName(),
                 directory));
     Files.setPosixFilePermissions(init, PosixFilePermissions.fromString("rwx------"));

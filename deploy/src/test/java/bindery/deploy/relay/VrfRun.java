@@ -1,10 +1,10 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.relay.LoneRelay.hop;
-import static bindery.deploy.relay.LoneRelay.port;
+import static bindery.deploy.relay.SingleNodeRelay.hop;
+import static bindery.deploy.relay.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.kea.Daemon;
+import bindery.deploy.kea.RestartableProcess;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -16,12 +16,11 @@ final class VrfRun {
 
   private VrfRun() {}
 
-  /** Runs it. */
   public static void main(String[] arguments) throws Exception {
-    LoneRelay.run(Path.of(arguments[0]), Path.of(arguments[1]), "any", VrfRun::run);
+    SingleNodeRelay.run(Path.of(arguments[0]), Path.of(arguments[1]), "any", VrfRun::run);
   }
 
-  private static void run(LoneRelay relay) throws Exception {
+  private static void run(SingleNodeRelay relay) throws Exception {
     relay.ip(
         port("port1", 11, "2001:db8:1::1/64")
             + port("trunk", 12, "2001:db8:3::1/64")
@@ -45,7 +44,7 @@ final class VrfRun {
 
     // An earlier version left the first route in the main table. The second has a foreign route,
     // but in another table.
-    Daemon service = relay.startRoutes("");
+    RestartableProcess service = relay.startRoutes("");
     relay.awaitRoutes(List.of(RED + " table 10", BLUE, PLAIN));
     assertThat(relay.output("ip -6 route get 3fff:1:100::1 vrf red"))
         .contains("via fe80::1 dev port1");

@@ -13,26 +13,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a connector of a released program kept on disk, taken up by this one. */
+/** Tests that the gap and epoch files written by released versions can still be read. */
 final class GapsKeptTest {
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void gapAndEpoch_ofAReleasedProgram_goOn(Released released, @TempDir Path folder)
+  void gapAndEpoch_fromReleasedVersion_areLoaded(Released released, @TempDir Path directory)
       throws IOException {
     for (String name : new String[] {"epoch", "gap"}) {
-      Files.copy(released.file("kea-ha").resolve(name), folder.resolve(name));
+      Files.copy(released.file("kea-ha").resolve(name), directory.resolve(name));
     }
-    String gap = Files.readString(folder.resolve("gap"));
-    long epoch = Long.parseLong(Files.readString(folder.resolve("epoch")).strip());
+    String gap = Files.readString(directory.resolve("gap"));
+    long epoch = Long.parseLong(Files.readString(directory.resolve("epoch")).strip());
     assertThat(epoch).as("of a clock that ran ahead").isGreaterThan(System.currentTimeMillis());
 
-    Gaps gaps = new Gaps(folder, new HaMetrics(new PrometheusRegistry()));
+    GapTracker gaps = new GapTracker(directory, new HaMetrics(new PrometheusRegistry()));
 
-    Gaps.Gap open = gaps.gap().orElseThrow();
+    GapTracker.Gap open = gaps.currentGap().orElseThrow();
     assertThat(open.since()).isAfter(Instant.EPOCH);
     assertThat(gap).isEqualTo("since " + open.since() + "\nreason " + open.reason() + "\n");
     assertThat(gaps.nextEpoch(0)).isEqualTo(epoch + 1);
-    gaps.reconciled(gaps.causes());
-    await().until(() -> !Files.exists(folder.resolve("gap")));
+    gaps.closeIfReconciled(gaps.causeCount());
+    await().until(() -> !Files.exists(directory.resolve("gap")));
   }
 }

@@ -1,0 +1,76 @@
+package bindery.deploy.kea;
+
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the configuration and commands of docs/kea.md, exactly as written, against a real Kea.
+ *
+ * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a node then differs from Kea.
+ */
+final class KeaDocRun {
+  private static final int RELAYS = 4;
+  private static final int CLIENTS = 400;
+  private static final int MAX_PER_SECOND = 200;
+  private static final long EXCHANGES = 1_000;
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
+
+  private KeaDocRun() {}
+
+  public static void main(String[] arguments) throws Exception {
+    String document = Files.readString(Path.of(arguments[1]));
+    String config = KeaTestConfig.build(codeBlocks(document, "json").get(0));
+    List<String> commands = codeBlocks(document, "sh");
+    KeaTestbed.run(
+        Path.of(arguments[0]),
+        config,
+        RELAYS,
+        testbed -> {
+          RestartableProcess feeder =
+              testbed.startFeeder(
+                  "page", List.of("bash", "-c", commands.get(0)), environment(testbed));
+          try (DhcpLoadGenerator load =
+              DhcpLoadGenerator.start(
+                  RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
+            load.awaitExchanges(EXCHANGES);
+            load.stop();
+            int leases = testbed.awaitNodesMatchKea();
+            feeder.requireAlive();
+            RestartableProcess query =
+                testbed.startFeeder(
+                    "query", List.of("bash", "-c", commands.get(1)), environment(testbed));
+            await().atMost(QUERY_TIMEOUT).until(() -> !query.isAlive());
+            if (query.stop() != 0 || !query.log().contains("2001:db8:a:1:")) {
+              throw new AssertionError("the query of the page does not answer: " + query.log());
+            }
+            System.out.println("leases=" + leases + " " + load.summary());
+          }
+        });
+  }
+
+  // The commands find bindery on the PATH, as they do for an operator.
+  private static Map<String, String> environment(KeaTestbed testbed) {
+    return Map.of(
+        "PATH",
+        testbed.program().binDirectory() + ":" + System.getenv("PATH"),
+        "XDG_STATE_HOME",
+        testbed.stateDirectory().toString());
+  }
+
+  // Returns the code blocks in this language, in order.
+  private static List<String> codeBlocks(String document, String language) {
+    return BLOCK
+        .matcher(document)
+        .results()
+        .filter(block -> block.group(1).equals(language))
+        .map(block -> block.group(2))
+        .toList();
+  }
+}

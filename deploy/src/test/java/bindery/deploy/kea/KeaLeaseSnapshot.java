@@ -1,0 +1,308 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.RawDhcpOption;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Holds the leases that Kea reports at one point in time, as the expected result of a test. With
+ * several servers, the newest version of each lease wins.
+ */
+final class KeaLeaseSnapshot {
+  static final long INFINITE = 0xffff_ffffL;
+
+  private static final int STATE_ACTIVE = 0;
+  private static final int RESULT_EMPTY = 3;
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final long takenAt;
+  private final Map<String, Lease> leases = new TreeMap<>();
+  private final Map<String, Set<String>> lastGrantRemoteIds = new HashMap<>();
+  private boolean isPartial;
+
+  /**
+   * An active lease. All times are in epoch seconds.
+   *
+   * @param link an address on its link
+   * @param client the DUID in hexadecimal
+   * @param preferredUntil {@link #INFINITE} if it never expires
+   * @param relayIds its relay-IDs in hexadecimal
+   * @param remoteIds its remote-IDs in hexadecimal, each including its enterprise number
+   * @param isDisputed whether another server reports, for the same second, that the lease ended or
+   *     has another holder
+   * @param clockSkew how many seconds the granting server's clock may have been ahead; a node
+   *     returns no more lifetime than the client was granted
+   */
+  record Lease(
+      String link,
+      String client,
+      long cltt,
+      long preferredUntil,
+      long validUntil,
+      Set<String> relayIds,
+      Set<String> remoteIds,
+      boolean isDisputed,
+      long clockSkew) {
+    /** Returns the key of the lease's binding: its client and link. */
+    String bindingKey() {
+      return client + "@" + link;
+    }
+
+    private Lease disputed() {
+      return new Lease(
+          link, client, cltt, preferredUntil, validUntil, relayIds, remoteIds, true, clockSkew);
+    }
+
+    private Lease withoutRelays() {
+      return new Lease(
+          link,
+          client,
+          cltt,
+          preferredUntil,
+          validUntil,
+          Set.of(),
+          Set.of(),
+          isDisputed,
+          clockSkew);
+    }
+
+    /** Returns a copy with other remote-IDs. */
+    Lease withRemoteIds(Set<String> newRemoteIds) {
+      return new Lease(
+          link,
+          client,
+          cltt,
+          preferredUntil,
+          validUntil,
+          relayIds,
+          newRemoteIds,
+          isDisputed,
+          clockSkew);
+    }
+
+    private Lease withClockSkew(long seconds) {
+      return new Lease(
+          link, client, cltt, preferredUntil, validUntil, relayIds, remoteIds, isDisputed, seconds);
+    }
+
+    /** Returns true if the lease has not expired at this time. */
+    boolean isValidAt(long time) {
+      return validUntil == INFINITE || validUntil >= time;
+    }
+  }
+
+  private KeaLeaseSnapshot(long takenAt) {
+    this.takenAt = takenAt;
+  }
+
+  /**
+   * Reads all leases from the running servers. For a server that is down, its last response is
+   * used: a lease that differs there and is not older is marked as disputed.
+   *
+   * @param lastResponses the last response of each server; updated by this call
+   * @param hasOutdatedServer whether a server restarted with outdated leases. A lease that only one
+   *     server holds may then have ended, and Kea 2.2 keeps no record of that.
+   */
+  static KeaLeaseSnapshot read(
+      List<KeaProcess> servers, Map<KeaProcess, JsonNode> lastResponses, boolean hasOutdatedServer)
+      throws IOException {
+    KeaLeaseSnapshot snapshot = new KeaLeaseSnapshot(System.currentTimeMillis() / 1_000);
+    Map<String, Long> ended = new HashMap<>();
+    Map<String, Integer> holderCounts = new HashMap<>();
+    List<JsonNode> downServerLeases = new ArrayList<>();
+    for (KeaProcess kea : servers) {
+      if (!kea.process().isAlive()) {
+        snapshot.isPartial = true;
+        leaseArray(lastResponses.getOrDefault(kea, MissingNode.getInstance()))
+            .forEach(downServerLeases::add);
+        continue;
+      }
+      JsonNode response = kea.command("lease6-get-all");
+      int result = response.get("result").asInt();
+      if (result != 0 && result != RESULT_EMPTY) {
+        throw new IOException("Kea does not tell its leases: " + response);
+      }
+      lastResponses.put(kea, response);
+      for (JsonNode lease : leaseArray(response)) {
+        if (isHeld(lease)) {
+          holderCounts.merge(key(lease), 1, Integer::sum);
+          snapshot.leases.merge(key(lease), parseLease(lease), KeaLeaseSnapshot::newer);
+        } else {
+          ended.merge(key(lease), lease.get("cltt").asLong(), Math::max);
+        }
+      }
+    }
+    ended.forEach(snapshot::applyEnd);
+    downServerLeases.forEach(snapshot::disputeIfDifferent);
+    if (hasOutdatedServer) {
+      snapshot.leases.replaceAll(
+          (key, lease) ->
+              holderCounts.getOrDefault(key, 0) < servers.size() ? lease.disputed() : lease);
+    }
+    return snapshot;
+  }
+
+  private static JsonNode leaseArray(JsonNode response) {
+    return response.path("arguments").path("leases");
+  }
+
+  private static boolean isHeld(JsonNode lease) {
+    return lease.get("state").asInt() == STATE_ACTIVE && lease.get("valid-lft").asLong() > 0;
+  }
+
+  private void disputeIfDifferent(JsonNode downServerLease) {
+    leases.computeIfPresent(
+        key(downServerLease),
+        (key, lease) -> {
+          boolean isSame = isHeld(downServerLease) && parseLease(downServerLease).equals(lease);
+          return downServerLease.get("cltt").asLong() >= lease.cltt() && !isSame
+              ? lease.disputed()
+              : lease;
+        });
+  }
+
+  /**
+   * Excludes the relay data of these clients from the comparison. Kea 3 stores no relay data for a
+   * lease that is released and granted again. And if two partitioned servers each grant such a
+   * client a lease in the same second, either one's relay data may remain until the client renews.
+   */
+  void ignoreRelayData(Set<String> clients) {
+    leases.replaceAll(
+        (key, lease) -> clients.contains(lease.client()) ? lease.withoutRelays() : lease);
+  }
+
+  /**
+   * Records where each client was last granted a lease, according to the client itself. Kea can
+   * lose this: a client moves and renews with one of two partitioned servers, and after they
+   * reconnect, the other server's lease replaces the renewed one.
+   *
+   * @param remoteIds remote-IDs by DUID
+   */
+  void addGrants(Map<String, Set<String>> remoteIds) {
+    lastGrantRemoteIds.putAll(remoteIds);
+  }
+
+  /**
+   * Returns the remote-IDs of the last grant to the lease's client, or Kea's if no grant is known.
+   */
+  Set<String> lastGrantRemoteIds(Lease lease) {
+    return lastGrantRemoteIds.getOrDefault(lease.client(), lease.remoteIds());
+  }
+
+  /**
+   * Marks the leases that were granted while a server's clock was ahead. The interval is in real
+   * time.
+   */
+  void allowClockSkew(long seconds, long from, long to) {
+    leases.replaceAll(
+        (key, lease) ->
+            lease.cltt() >= from && lease.cltt() <= to + seconds
+                ? lease.withClockSkew(seconds)
+                : lease);
+  }
+
+  private static Lease newer(Lease one, Lease other) {
+    if (one.cltt() == other.cltt() && !one.equals(other)) {
+      return one.disputed(); // granted by two partitioned servers
+    }
+    return other.cltt() > one.cltt() ? other : one;
+  }
+
+  private void applyEnd(String key, long cltt) {
+    leases.computeIfPresent(
+        key,
+        (unused, lease) ->
+            cltt > lease.cltt() ? null : cltt == lease.cltt() ? lease.disputed() : lease);
+  }
+
+  private static String key(JsonNode lease) {
+    boolean isPrefix = lease.get("type").asText().equals("IA_PD");
+    return (isPrefix ? "prefix/" : "address/")
+        + HEX.formatHex(SimulatedRelayHop.parseAddress(lease.get("ip-address").asText()))
+        + "/"
+        + (isPrefix ? lease.get("prefix-len").asInt() : 128);
+  }
+
+  private static Lease parseLease(JsonNode lease) {
+    long cltt = lease.get("cltt").asLong();
+    Set<String> relayIds = new HashSet<>();
+    Set<String> remoteIds = new HashSet<>();
+    JsonNode context = lease.path("user-context").path("ISC");
+    // Kea before 2.3.2 uses the key "relays".
+    for (JsonNode hop : context.path(context.has("relays") ? "relays" : "relay-info")) {
+      byte[] options = HEX.parseHex(hop.get("options").asText().substring(2));
+      for (RawDhcpOption option : RawDhcpOption.parse(options, 0, options.length)) {
+        if (option.code() == RawDhcpMessage.RELAY_ID) {
+          relayIds.add(HEX.formatHex(option.data()));
+        } else if (option.code() == RawDhcpMessage.REMOTE_ID) {
+          remoteIds.add(HEX.formatHex(option.data()));
+        }
+      }
+    }
+    return new Lease(
+        KeaTestConfig.linkAddress(lease.get("subnet-id").asLong()),
+        lease.get("duid").asText().replace(":", ""),
+        cltt,
+        until(cltt, lease.get("preferred-lft").asLong()),
+        until(cltt, lease.get("valid-lft").asLong()),
+        relayIds,
+        remoteIds,
+        false,
+        0);
+  }
+
+  private static long until(long cltt, long lifetime) {
+    return lifetime == INFINITE ? INFINITE : cltt + lifetime;
+  }
+
+  /**
+   * Returns true if a server is down. It may have had newer leases that no other server received.
+   */
+  boolean isPartial() {
+    return isPartial;
+  }
+
+  /** Returns the time of the snapshot, in epoch seconds. */
+  long takenAt() {
+    return takenAt;
+  }
+
+  /**
+   * Returns the leases by {@code KIND/ADDRESS-HEX/LENGTH}. Some may have expired without Kea having
+   * reclaimed them yet.
+   */
+  Map<String, Lease> leases() {
+    return leases;
+  }
+
+  // Kea does not record the order of two exchanges through different ports in the same second.
+  private static Lease later(Lease one, Lease other) {
+    if (one.cltt() == other.cltt()) {
+      boolean isSamePath =
+          one.relayIds().equals(other.relayIds()) && one.remoteIds().equals(other.remoteIds());
+      return isSamePath ? one : one.disputed();
+    }
+    return other.cltt() > one.cltt() ? other : one;
+  }
+
+  /**
+   * Returns the most recent lease of each client on each link, which determines the binding's relay
+   * data.
+   */
+  Map<String, Lease> newestByBinding() {
+    Map<String, Lease> newest = new HashMap<>();
+    for (Lease lease : leases.values()) {
+      newest.merge(lease.bindingKey(), lease, KeaLeaseSnapshot::later);
+    }
+    return newest;
+  }
+}

@@ -1,0 +1,44 @@
+package bindery.deploy.kea;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Provides the seed, rounds and client counts of the Kea test runs. The defaults are small and
+ * fixed; {@code deploy/kea} sets larger ones.
+ */
+final class KeaRunParameters {
+  private static final long SEED = Long.getLong("kea.seed", 20_261_128);
+  private static final int ROUNDS = Integer.getInteger("kea.rounds", 1);
+  private static final int CLIENTS = Integer.getInteger("kea.clients", 2_000);
+
+  // The HA pair tests check correctness, not volume.
+  private static final int PAIR_CLIENTS = 400;
+
+  /** The timeout of a run. One round takes less than a minute on an idle machine. */
+  static final long TIMEOUT_MINUTES = 8L + 3L * ROUNDS;
+
+  private KeaRunParameters() {}
+
+  /**
+   * Returns the arguments for {@link KeaPairRun}.
+   *
+   * @param pair the Kea version, the HA mode and the lease backend
+   * @param faults each a fault and a concurrent event, in the format of {@link KeaPairRun}
+   */
+  static String[] pairArguments(Path directory, List<String> pair, String... faults) {
+    List<String> all = new ArrayList<>(List.of(directory.toString()));
+    all.addAll(pair);
+    all.addAll(List.of(String.valueOf(SEED), String.valueOf(PAIR_CLIENTS)));
+    all.addAll(List.of(faults));
+    return all.toArray(String[]::new);
+  }
+
+  /** Returns the arguments for a run with a single Kea server. */
+  static String[] arguments(Path directory) {
+    return new String[] {
+      directory.toString(), String.valueOf(SEED), String.valueOf(ROUNDS), String.valueOf(CLIENTS)
+    };
+  }
+}

@@ -1,0 +1,18 @@
+package bindery.base;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Creates SHA-256 digests without the checked exception: every Java runtime has the algorithm. */
+public final class Sha256 {
+  private Sha256() {}
+
+  /** Returns a new digest. */
+  public static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("a Java runtime without SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package bindery.model;
+
+/** Defines constants that clients and servers of the gRPC API share. */
+public final class NodeApi {
+  /** The default API port. */
+  public static final int PORT = 5_470;
+
+  /**
+   * The trailer that gives the size limit in bytes, in decimal, when a message was too large. An
+   * overload also fails with RESOURCE_EXHAUSTED, but without this trailer.
+   */
+  public static final String MESSAGE_LIMIT_TRAILER = "bindery-message-octets-max";
+
+  /**
+   * Precedes the last number in the status description that fences a feeder. That number is the
+   * source's current epoch, or 0 if the source no longer exists.
+   */
+  public static final String HELD_EPOCH = "held epoch ";
+
+  private NodeApi() {}
+}

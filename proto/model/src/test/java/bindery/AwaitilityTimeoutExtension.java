@@ -1,0 +1,14 @@
+package bindery;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Raises Awaitility's default timeout in all tests to 60 s, enough for a slow machine. */
+public final class AwaitilityTimeoutExtension implements BeforeAllCallback {
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
+  }
+}

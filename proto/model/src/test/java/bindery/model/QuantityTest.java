@@ -1,0 +1,41 @@
+package bindery.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class QuantityTest {
+  @ParameterizedTest
+  @CsvSource({"500ms, PT0.5S", "30s, PT30S", "5m, PT5M", "24h, PT24H", "7d, PT168H"})
+  void parse_duration_inEveryUnit(String text, Duration duration) {
+    assertThat(Quantity.DURATION.parse(text)).isEqualTo(duration);
+  }
+
+  @Test
+  void parse_percentagesAndSizes_returnsThousandthsAndBytes() {
+    assertThat(Quantity.PERMILLE.parse("2.5%")).isEqualTo(25);
+    assertThat(Quantity.PERMILLE.parse("100%")).isEqualTo(1_000);
+    assertThat(Quantity.OCTETS.parse("64KiB")).isEqualTo(65_536);
+    assertThat(Quantity.OCTETS.parse("7")).isEqualTo(7);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7", "7w", "0s", "-1s", "1.5h", "''"})
+  void parse_invalidDuration_throwsWithTextAndExamples(String text) {
+    assertThatThrownBy(() -> Quantity.DURATION.parse(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("not a duration: \"" + text + "\"")
+        .hasMessageContaining("expected for example 500ms, 30s, 5m, 24h or 7d");
+  }
+
+  @Test
+  void parse_outOfRange_throws() {
+    assertThatThrownBy(() -> Quantity.PERMILLE.parse("100.1%")).hasMessageContaining("above 100%");
+    assertThatThrownBy(() -> Quantity.OCTETS.parse("999999999999GiB"))
+        .hasMessageContaining("too large");
+  }
+}

@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>bindery</groupId>
+    <artifactId>parent</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../..</relativePath>
+  </parent>
+  <artifactId>bindery-api-client</artifactId>
+  <name>Bindery API client</name>
+  <description>Calls the gRPC API of a cluster, with failover between its nodes.</description>
+  <dependencies>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,39 @@
+package bindery.apiclient;
+
+import bindery.model.HostPort;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URISyntaxException;
+
+/**
+ * Builds an error-message suffix that names the JVM's configured proxy for an unreachable server
+ * and explains how to bypass it.
+ */
+final class ProxyHint {
+  private ProxyHint() {}
+
+  static String of(HostPort server) {
+    ProxySelector selector = ProxySelector.getDefault();
+    if (selector == null) {
+      return "";
+    }
+    try {
+      // Same lookup as gRPC, which uses the first proxy.
+      URI uri = new URI("https", null, server.host(), server.port(), null, null, null);
+      Proxy proxy = selector.select(uri).get(0);
+      return proxy.address() instanceof InetSocketAddress address
+          ? " (by the proxy "
+              + address.getHostString()
+              + ":"
+              + address.getPort()
+              + ", as Java is told; without it: BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts="
+              + uri.getHost()
+              + ")"
+          : "";
+    } catch (URISyntaxException e) {
+      return ""; // gRPC then connects directly
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package bindery.apiclient;
+
+import bindery.apiclient.ServerList.Effect;
+import bindery.v1.AcceptSweepRequest;
+import bindery.v1.AcceptSweepResponse;
+import bindery.v1.FeedGrpc;
+import bindery.v1.RemoveSourceRequest;
+import bindery.v1.RemoveSourceResponse;
+import io.grpc.Channel;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Approves held sweeps and removes sources through the gRPC API. Each call blocks for at most the
+ * deadline per server tried. Thread-safe.
+ */
+public final class SourceClient {
+  private final ServerList servers;
+  private final Duration deadline;
+
+  public SourceClient(ServerList servers, Duration deadline) {
+    this.servers = servers;
+    this.deadline = deadline;
+  }
+
+  private FeedGrpc.FeedBlockingStub stub(Channel channel) {
+    return FeedGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Approves a sweep that is on hold.
+   *
+   * @throws ApiException {@code NOT_FOUND} if the source has none
+   */
+  public AcceptSweepResponse acceptSweep(String source) throws ApiException, InterruptedException {
+    AcceptSweepRequest request = AcceptSweepRequest.newBuilder().setSource(source).build();
+    return servers.call(
+        Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).acceptSweep(request));
+  }
+
+  /**
+   * Removes a source and releases all its leases.
+   *
+   * @throws ApiException {@code NOT_FOUND} if the source does not exist
+   */
+  public RemoveSourceResponse remove(String source) throws ApiException, InterruptedException {
+    RemoveSourceRequest request = RemoveSourceRequest.newBuilder().setSource(source).build();
+    return servers.call(
+        Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeSource(request));
+  }
+}

@@ -1,0 +1,44 @@
+package bindery.cli;
+
+import bindery.command.CommandRunner;
+import bindery.command.DnsCacheTtl;
+import bindery.command.Invocation;
+import bindery.command.StandardOutput;
+import bindery.logging.LogbackProvider;
+import bindery.model.DaemonThreads;
+import bindery.node.Logging;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import picocli.CommandLine;
+
+/** Starts the {@code bindery} program and runs the requested subcommand. */
+public final class Main {
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    LogbackProvider.install();
+    String commandName = arguments.length == 0 ? "" : arguments[0];
+    // Runs in parallel with argument parsing, which takes about as long.
+    FutureTask<Boolean> ready = new FutureTask<>(Main::prepare, true);
+    new DaemonThreads("prepare").newThread(ready).start();
+    StandardOutput output = new StandardOutput();
+    CommandLine root =
+        Commands.forName(Invocation.ofProcess(output), commandName, () -> await(ready));
+    System.exit(CommandRunner.withOutput(output, root).execute(arguments));
+  }
+
+  private static void prepare() {
+    DnsCacheTtl.shorten();
+    Logging.start();
+  }
+
+  private static void await(FutureTask<Boolean> ready) {
+    try {
+      var unused = ready.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

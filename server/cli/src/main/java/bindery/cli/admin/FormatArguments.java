@@ -1,0 +1,17 @@
+package bindery.cli.admin;
+
+import picocli.CommandLine.Option;
+
+/** Holds the {@code --output} option that selects table or JSON output. */
+final class FormatArguments {
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "table|json",
+      defaultValue = "table",
+      description = "How it is written. Default: ${DEFAULT-VALUE}.")
+  private OutputFormat format = OutputFormat.table;
+
+  OutputFormat format() {
+    return format;
+  }
+}

@@ -1,0 +1,162 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.cli.admin.ApiFanOut.Reply;
+import bindery.cli.api.ApiArguments;
+import bindery.command.ExitCode;
+import bindery.command.TableWriter;
+import bindery.v1.CheckStatus;
+import bindery.v1.ProveResponse;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code bindery health}, which checks that each node can commit a log entry and read
+ * from its store.
+ */
+@Command(
+    name = "health",
+    description = {
+      "Has each node named prove that it serves: an entry goes through the Raft log, the node"
+          + " applies it, and reads a row as of then.",
+      "Exit code 3 if one cannot, or cannot be reached. What is only to be seen to (disk, feed,"
+          + " clock), and members that were not named, are warnings."
+    },
+    footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
+    mixinStandardHelpOptions = true)
+public final class HealthCommand implements Callable<Integer> {
+  private static final double MICROS_PER_MILLI = 1e3;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Mixin private FormatArguments output = new FormatArguments();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
+    PrintWriter out = spec.commandLine().getOut();
+    switch (output.format()) {
+      case table -> printTable(replies, out);
+      case json -> replies.forEach(reply -> out.println(json(reply)));
+    }
+    out.flush();
+    return (reportProblems(replies) ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  private static void printTable(List<Reply<ProveResponse>> replies, PrintWriter out) {
+    try (TableWriter table =
+        new TableWriter(out, List.of("NODE", "SERVER", "HEALTH", "REVISION", "COMMIT", "READ"))) {
+      for (Reply<ProveResponse> reply : replies) {
+        ProveResponse response = reply.response();
+        String server = reply.server().toString();
+        if (response == null) {
+          table.row(List.of("-", server, "unreachable", "-", "-", "-"));
+        } else if (!response.getFault().isEmpty()) {
+          table.row(List.of(response.getNode(), server, "unhealthy", "-", "-", "-"));
+        } else {
+          table.row(
+              List.of(
+                  response.getNode(),
+                  server,
+                  isHealthy(response) ? "healthy" : "unhealthy",
+                  Long.toString(response.getRevision()),
+                  millis(response.getCommitMicros()),
+                  millis(response.getReadMicros())));
+        }
+      }
+    }
+  }
+
+  private static String millis(long micros) {
+    return String.format(Locale.ROOT, "%.1fms", micros / MICROS_PER_MILLI);
+  }
+
+  private static boolean isHealthy(ProveResponse response) {
+    return response.getFault().isEmpty()
+        && response.getChecksList().stream()
+            .noneMatch(check -> check.getVerdict() == CheckStatus.Verdict.FAILED);
+  }
+
+  private static ObjectNode json(Reply<ProveResponse> reply) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("server", reply.server().toString());
+    ProveResponse response = reply.response();
+    object.put("answered", response != null);
+    object.put("healthy", response != null && isHealthy(response));
+    if (response != null) {
+      object.put("node", response.getNode());
+      object.put("fault", response.getFault());
+      object.put("revision", response.getRevision());
+      object.put("commit_micros", response.getCommitMicros());
+      object.put("read_micros", response.getReadMicros());
+      ArrayNode checks = object.putArray("checks");
+      for (CheckStatus check : response.getChecksList()) {
+        checks
+            .addObject()
+            .put("name", check.getName())
+            .put("verdict", check.getVerdict().name().toLowerCase(Locale.ROOT))
+            .put("text", check.getText());
+      }
+    }
+    return object;
+  }
+
+  /** Prints errors and warnings, and returns true if there are no errors. */
+  private boolean reportProblems(List<Reply<ProveResponse>> replies) {
+    PrintWriter err = spec.commandLine().getErr();
+    boolean isHealthy = true;
+    Set<String> uncheckedMembers = new TreeSet<>();
+    for (Reply<ProveResponse> reply : replies) {
+      ProveResponse response = reply.response();
+      ApiException failure = reply.failure();
+      if (response == null) {
+        isHealthy = false;
+        err.println("Error: " + (failure == null ? reply.server() : failure.getMessage()));
+        continue;
+      }
+      isHealthy &= isHealthy(response);
+      String prefix = reply.server() + ": node " + response.getNode() + ": ";
+      if (!response.getFault().isEmpty()) {
+        err.println("Error: " + prefix + response.getFault());
+      }
+      for (CheckStatus check : response.getChecksList()) {
+        String message = prefix + check.getName() + ": " + check.getText();
+        switch (check.getVerdict()) {
+          case FAILED -> err.println("Error: " + message);
+          case WARNING -> err.println("Warning: " + message);
+          case OK, VERDICT_UNSPECIFIED, UNRECOGNIZED -> {}
+        }
+      }
+      uncheckedMembers.addAll(response.getMembersList());
+    }
+    for (Reply<ProveResponse> reply : replies) {
+      ProveResponse response = reply.response();
+      if (response != null) {
+        uncheckedMembers.remove(response.getNode());
+      }
+    }
+    if (!uncheckedMembers.isEmpty()
+        && replies.stream().allMatch(reply -> reply.response() != null)) {
+      err.println(
+          "Warning: not asked: "
+              + String.join(", ", uncheckedMembers)
+              + " (name each member's API with --server)");
+    }
+    err.flush();
+    return isHealthy;
+  }
+}

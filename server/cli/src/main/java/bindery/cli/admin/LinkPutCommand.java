@@ -1,0 +1,149 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.UpdateLimits;
+import bindery.v1.Link;
+import bindery.v1.PutLinkResponse;
+import bindery.v1.SourceSubnet;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery link put}, which creates or replaces a link. */
+@Command(
+    name = "put",
+    description = {
+      "Makes a link, or replaces the one of that name as a whole. Bindings move to the link that"
+          + " their relays or subnets lead to then.",
+      LinkGroup.UNKNOWN_OUTCOME_HELP
+    },
+    footer = {
+      "",
+      "Example: bindery link put access-7 2001:db8:a::/64 --pool 3fff:a00::/32 --alias fe80::7"
+          + " --subnet kea:1024"
+    },
+    mixinStandardHelpOptions = true)
+public final class LinkPutCommand implements Callable<Integer> {
+  private static final Pattern SUBNET = Pattern.compile("(.+):([0-9]{1,10})");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "1.." + UpdateLimits.LINK_NAME_MAX + " printable characters without blanks.")
+  private String name = "";
+
+  @Parameters(index = "1..*", paramLabel = "PREFIX", description = "The prefixes on the link.")
+  // Strings, because picocli would report an unconvertible value here as a surplus argument.
+  private List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--pool",
+      paramLabel = "PREFIX",
+      split = ",",
+      description =
+          "A pool of delegated prefixes on this link. Needed if the server reports neither relays nor subnet IDs, as ISC dhcpd does. May be repeated.")
+  private List<Ipv6Prefix> pools = new ArrayList<>();
+
+  @Option(
+      names = "--alias",
+      paramLabel = "ADDR",
+      split = ",",
+      description =
+          "Further link-addresses that mean this link, such as link-local ones. May be repeated.")
+  private List<Ipv6Address> aliases = new ArrayList<>();
+
+  @Option(
+      names = "--subnet",
+      paramLabel = "SOURCE:ID",
+      split = ",",
+      description = "What a source calls it: its subnet id. May be repeated.")
+  private List<String> subnets = new ArrayList<>();
+
+  @Option(
+      names = "--expected-version",
+      paramLabel = "N",
+      description = "Put it only if this is its version now; 0 for: only if there is none.")
+  private @Nullable Long expectedVersion;
+
+  @Override
+  public Integer call() throws CommandException, InterruptedException {
+    Link.Builder link = Link.newBuilder().setName(name);
+    prefixes.forEach(prefix -> link.addPrefixes(LinkFormatter.toProto(parsePrefix(prefix))));
+    pools.forEach(pool -> link.addPools(LinkFormatter.toProto(pool)));
+    aliases.forEach(alias -> link.addAliases(LinkFormatter.toProto(alias)));
+    subnets.forEach(subnet -> link.addSubnets(parseSubnet(subnet)));
+    if (prefixes.isEmpty() && pools.isEmpty() && aliases.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "a link of nothing (expected a prefix, --pool or --alias,"
+              + " such as: bindery link put access-7 2001:db8:a::/64)");
+    }
+    OptionalLong expected =
+        expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
+    PutLinkResponse response;
+    try (ServerList servers = api.servers()) {
+      response = new LinkClient(servers, api.timeout()).put(link.build(), expected);
+    } catch (ApiException e) {
+      throw ApiErrors.ofChange(e, "bindery link list");
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(
+        "link "
+            + name
+            + ": version "
+            + response.getLink().getVersion()
+            + ", "
+            + LinkFormatter.describeMoved(response.getBindingsMoved(), response.getJob()));
+    err.flush();
+    return ExitCode.OK.number();
+  }
+
+  private Ipv6Prefix parsePrefix(String text) {
+    try {
+      return Ipv6Prefix.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "PREFIX: " + e.getMessage(), e);
+    }
+  }
+
+  private SourceSubnet parseSubnet(String text) {
+    Matcher matcher = SUBNET.matcher(text);
+    if (!matcher.matches() || Long.parseLong(matcher.group(2)) > UpdateLimits.SUBNET_ID_MAX) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--subnet "
+              + text
+              + " (expected SOURCE:ID, such as kea:1024; ids are 0.."
+              + UpdateLimits.SUBNET_ID_MAX
+              + ")");
+    }
+    return SourceSubnet.newBuilder()
+        .setSource(matcher.group(1))
+        .setSubnetId(Long.parseLong(matcher.group(2)))
+        .build();
+  }
+}

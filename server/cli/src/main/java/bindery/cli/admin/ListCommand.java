@@ -1,0 +1,52 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Base class of the {@code list} commands, which make one API call and print the response as a
+ * table or JSON lines.
+ *
+ * @param <T> the response type
+ */
+abstract class ListCommand<T> implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Mixin private FormatArguments output = new FormatArguments();
+
+  abstract T fetch(ServerList servers, Duration timeout) throws ApiException, InterruptedException;
+
+  abstract void printTable(T response, PrintWriter out);
+
+  abstract Stream<String> toJsonLines(T response);
+
+  @Override
+  public final Integer call() throws CommandException, InterruptedException {
+    T response;
+    try (ServerList servers = api.servers()) {
+      response = fetch(servers, api.timeout());
+    } catch (ApiException e) {
+      throw ApiErrors.of(e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    switch (output.format()) {
+      case table -> printTable(response, out);
+      case json -> toJsonLines(response).forEach(out::println);
+    }
+    out.flush();
+    return ExitCode.OK.number();
+  }
+}

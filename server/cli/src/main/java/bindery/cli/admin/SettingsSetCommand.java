@@ -1,0 +1,107 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.model.Quantity;
+import bindery.v1.SetSettingsRequest;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery settings set}, which changes cluster-wide settings. */
+@Command(
+    name = "set",
+    description = {
+      "Changes settings of the whole cluster. They hold from the next log entry on, at every node,"
+          + " whatever a node's own configuration says; what is not named stays.",
+      "bindery status shows what holds."
+    },
+    footer = {"", "Example: bindery settings set --sweep-limit 20%% --server n1"},
+    mixinStandardHelpOptions = true)
+public final class SettingsSetCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Option(
+      names = "--retain-ended",
+      paramLabel = "DURATION",
+      description = "How long ended and moved leases are kept, such as 24h; whole seconds.")
+  private @Nullable Duration retainEnded;
+
+  @Option(
+      names = "--source-silent-after",
+      paramLabel = "DURATION",
+      description = "How long a source may say nothing before it is silent, such as 15m.")
+  private @Nullable Duration sourceSilentAfter;
+
+  @Option(
+      names = "--sweep-limit",
+      paramLabel = "PERCENT",
+      description = "The part of a source's live leases that a resync may end by itself, 10%%.")
+  private @Nullable String sweepLimit;
+
+  @Override
+  public Integer call() throws CommandException, InterruptedException {
+    SetSettingsRequest request = request();
+    PrintWriter err = spec.commandLine().getErr();
+    try (ServerList servers = api.servers()) {
+      long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
+      err.println("set from revision " + revision + " on");
+    } catch (ApiException e) {
+      throw ApiErrors.ofChange(e, "bindery status");
+    }
+    err.flush();
+    return ExitCode.OK.number();
+  }
+
+  private SetSettingsRequest request() {
+    SetSettingsRequest.Builder request = SetSettingsRequest.newBuilder();
+    if (retainEnded != null) {
+      request.setRetainEndedSeconds(seconds("--retain-ended", retainEnded));
+    }
+    if (sourceSilentAfter != null) {
+      request.setSourceSilentAfterSeconds(seconds("--source-silent-after", sourceSilentAfter));
+    }
+    if (sweepLimit != null) {
+      request.setSweepLimitPermille(permille(sweepLimit));
+    }
+    if (request.build().equals(SetSettingsRequest.getDefaultInstance())) {
+      throw usageError("no setting given (expected one or more, see --help)");
+    }
+    return request.build();
+  }
+
+  private long seconds(String name, Duration duration) {
+    if (duration.isZero() || !duration.equals(duration.truncatedTo(ChronoUnit.SECONDS))) {
+      throw usageError(
+          name + ": " + duration.toMillis() + " ms (expected whole seconds, 1s or more)");
+    }
+    return duration.toSeconds();
+  }
+
+  private int permille(String text) {
+    try {
+      return Quantity.PERMILLE.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw usageError("--sweep-limit: " + e.getMessage());
+    }
+  }
+
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

@@ -1,0 +1,102 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.base.DurableFiles;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code bindery snapshot save}, which downloads a snapshot of a node's store to a file.
+ */
+@Command(
+    name = "save",
+    description = {
+      "Saves all that the cluster holds, as of one revision, while it goes on. Any node will do; it"
+          + " asks a majority first, so that nothing acknowledged is missing.",
+      "The file is readable by its owner alone: bindings are personal data."
+    },
+    footer = {"", "Example: bindery snapshot save bindery.snapshot --server n2"},
+    mixinStandardHelpOptions = true)
+public final class SnapshotSaveCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "Where to; must not exist.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--local",
+      description =
+          "Take what the node has without asking a majority: what was acknowledged last may be"
+              + " missing.")
+  private boolean isLocal;
+
+  @Override
+  public Integer call() throws CommandException, IOException, InterruptedException {
+    if (Files.exists(file)) {
+      throw new CommandException(
+          ExitCode.ERROR, file + " is there already (expected a new file: nothing is overwritten)");
+    }
+    // A unique name, because another run may save to the same file.
+    Path tempFile =
+        Files.createTempFile(
+            Objects.requireNonNull(file.toAbsolutePath().getParent()),
+            file.getFileName() + ".",
+            ".part",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      long revision = save(tempFile);
+      DurableFiles.move(tempFile, file);
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("saved revision " + revision + ", " + Files.size(file) + " octets, in " + file);
+      err.flush();
+      return ExitCode.OK.number();
+    } finally {
+      Files.deleteIfExists(tempFile);
+    }
+  }
+
+  private long save(Path tempFile) throws CommandException, IOException, InterruptedException {
+    long revision;
+    try (ServerList servers = api.servers();
+        OutputStream out = Files.newOutputStream(tempFile)) {
+      revision =
+          new AdminClient(servers, api.timeout()).saveSnapshot(isLocal, chunk -> write(chunk, out));
+    } catch (ApiException e) {
+      throw ApiErrors.of(e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    DurableFiles.sync(tempFile);
+    return revision;
+  }
+
+  private static void write(ByteString chunk, OutputStream out) {
+    try {
+      chunk.writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.cli.admin.ApiFanOut.Reply;
+import bindery.cli.api.ApiArguments;
+import bindery.command.Durations;
+import bindery.command.ExitCode;
+import bindery.model.HostPort;
+import bindery.v1.MemberStatus;
+import bindery.v1.Role;
+import bindery.v1.StatusResponse;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery status}, which prints each node's view of itself and the cluster. */
+@Command(
+    name = "status",
+    description = {
+      "Asks each node named what it knows of itself and its cluster, and shows the answers side by"
+          + " side.",
+      "Exit code 3 if a node or a member cannot be reached, or there is no leader; 7 if no node"
+          + " could be reached at all."
+    },
+    footer = {"", "Example: bindery status --server n1 --server n2 --server n3"},
+    mixinStandardHelpOptions = true)
+public final class StatusCommand implements Callable<Integer> {
+  /** A member without a heartbeat for this long counts as unreachable. */
+  private static final long HEARTBEAT_TIMEOUT_MILLIS = 10_000;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  @Mixin private FormatArguments output = new FormatArguments();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    List<Reply<StatusResponse>> replies = ApiFanOut.callAll(api, AdminClient::status);
+    List<String> errors = new ArrayList<>();
+    for (Reply<StatusResponse> reply : replies) {
+      ApiException failure = reply.failure();
+      if (failure != null) {
+        errors.add(String.valueOf(failure.getMessage()));
+      }
+      reply.findResponse().ifPresent(status -> errors.addAll(findErrors(reply.server(), status)));
+    }
+    boolean anyReached = replies.stream().anyMatch(reply -> reply.findResponse().isPresent());
+    switch (output.format()) {
+      case table -> {
+        if (anyReached) {
+          StatusFormatter.printTable(replies, out);
+        }
+      }
+      case json -> replies.forEach(reply -> out.println(StatusFormatter.json(reply)));
+    }
+    out.flush();
+    for (Reply<StatusResponse> reply : replies) {
+      reply
+          .findResponse()
+          .ifPresent(
+              status ->
+                  status
+                      .getWarningsList()
+                      .forEach(
+                          warning -> err.println("Warning: " + name(status) + ": " + warning)));
+    }
+    errors.forEach(error -> err.println("Error: " + error));
+    err.flush();
+    if (!anyReached) {
+      return ExitCode.UNREACHABLE.number();
+    }
+    return (errors.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  private static String name(StatusResponse status) {
+    return status.getNode();
+  }
+
+  private static List<String> findErrors(HostPort server, StatusResponse status) {
+    List<String> errors = new ArrayList<>();
+    if (status.getLeader().isEmpty()) {
+      errors.add(server + ": node " + name(status) + " knows no leader");
+    }
+    if (status.getRole() == Role.NOT_SERVING) {
+      errors.add(server + ": node " + name(status) + " is starting or stopping");
+    }
+    for (MemberStatus member : status.getMembersList()) {
+      if (!isReachable(member)) {
+        errors.add(
+            server
+                + ": member "
+                + member.getName()
+                + " "
+                + describeLastSeen(member)
+                + " by "
+                + name(status));
+      }
+    }
+    return errors;
+  }
+
+  /** Returns true if the node has a recent heartbeat from the member; one is due every second. */
+  static boolean isReachable(MemberStatus member) {
+    return member.getSelf()
+        || (member.getHeardMillis() >= 0 && member.getHeardMillis() <= HEARTBEAT_TIMEOUT_MILLIS);
+  }
+
+  private static String describeLastSeen(MemberStatus member) {
+    return member.getHeardMillis() < 0
+        ? "has not been heard of yet"
+        : "was last heard of " + Durations.format(member.getHeardMillis() / 1_000) + " ago";
+  }
+}

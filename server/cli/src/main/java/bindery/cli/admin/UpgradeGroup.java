@@ -1,0 +1,12 @@
+package bindery.cli.admin;
+
+import picocli.CommandLine.Command;
+
+/** Groups the {@code bindery upgrade} subcommands, which complete a cluster upgrade. */
+@Command(
+    name = "upgrade",
+    description = "Ends an upgrade of the whole cluster to a newer program.",
+    footer = {"", "Example: bindery upgrade finalize --server n1"},
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND")
+public final class UpgradeGroup {}

@@ -1,0 +1,63 @@
+package bindery.cli.api;
+
+import bindery.apiclient.ApiSecurity;
+import bindery.apiclient.ServerList;
+import bindery.argument.ServerAddressConverters;
+import bindery.argument.TlsArguments;
+import bindery.model.HostPort;
+import bindery.model.NodeApi;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Holds the server, timeout and TLS options shared by all commands that call the gRPC API. */
+public final class ApiArguments {
+  @Option(
+      names = "--server",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      converter = ServerAddressConverters.ApiAddress.class,
+      defaultValue = "127.0.0.1:" + NodeApi.PORT,
+      description =
+          "The API of a node; port "
+              + NodeApi.PORT
+              + " if left out. May be repeated: status, health and hash ask"
+              + " each, others try the next when one cannot be reached. Default: ${DEFAULT-VALUE}.")
+  private List<HostPort> servers = List.of();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      defaultValue = "60s",
+      description = "How long to try without any progress. Default: ${DEFAULT-VALUE}.")
+  private Duration timeout = Duration.ofSeconds(60);
+
+  @Mixin private TlsArguments tls = new TlsArguments();
+
+  public List<HostPort> addresses() {
+    return servers;
+  }
+
+  /** Returns a failover list of all given servers. The caller closes it. */
+  public ServerList servers() {
+    return new ServerList(servers, security(), new WrongPortDiagnoser());
+  }
+
+  /** Returns a separate list for each server, in the order given. The caller closes them. */
+  public List<ServerList> individualServers() {
+    ApiSecurity security = security();
+    return servers.stream()
+        .map(address -> new ServerList(List.of(address), security, new WrongPortDiagnoser()))
+        .toList();
+  }
+
+  private @Nullable ApiSecurity security() {
+    return tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
+  }
+
+  public Duration timeout() {
+    return timeout;
+  }
+}

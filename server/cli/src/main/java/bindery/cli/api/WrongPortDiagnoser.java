@@ -1,0 +1,70 @@
+package bindery.cli.api;
+
+import bindery.apiclient.ServerList;
+import bindery.client.ClientOptions;
+import bindery.client.LeasequeryClient;
+import bindery.client.QueryResult;
+import bindery.client.UnreachableException;
+import bindery.model.Bytes;
+import bindery.model.DevPorts;
+import bindery.model.Duid;
+import bindery.model.HostPort;
+import bindery.model.NodeApi;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Detects that the address given for the API is really a leasequery port, and suggests the right
+ * port, also for a development cluster.
+ *
+ * <p>A leasequery server reads the first bytes of a gRPC call as a message size and then waits
+ * silently. So this class probes it with a leasequery for a nonexistent client.
+ */
+final class WrongPortDiagnoser implements ServerList.Diagnoser {
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+  private static final HostPort DEFAULT_API = new HostPort("127.0.0.1", NodeApi.PORT);
+
+  // An all-zero DUID-UUID (RFC 8415 11.5).
+  private static final Duid PROBE_DUID = new Duid(Bytes.parseHex("0004" + "00".repeat(16)));
+
+  @Override
+  public Optional<String> diagnoseSilent(HostPort server) {
+    if (server.port() == NodeApi.PORT) {
+      // probably a slow node, which would treat the probe as an intrusion
+      return Optional.empty();
+    }
+    ClientOptions options =
+        ClientOptions.DEFAULTS.withConnectTimeout(PROBE_TIMEOUT).withDataTimeout(PROBE_TIMEOUT);
+    try (LeasequeryClient client = LeasequeryClient.connect(List.of(server), options)) {
+      LeaseQuery query =
+          LeaseQuery.of(
+              client.nextTransactionId(), PROBE_DUID, new QueryKey.ByClientId(PROBE_DUID));
+      QueryResult.Outcome outcome = client.ask(query, (sentQuery, baseTime, data) -> {}).outcome();
+      return switch (outcome) {
+        case COMPLETE, NOTHING_FOUND, REFUSED -> Optional.of(wrongPortMessage(server));
+        case INCOMPLETE, UNREACHABLE -> Optional.empty();
+      };
+    } catch (UnreachableException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String wrongPortMessage(HostPort server) {
+    return "this port answers leasequery, which is for bindery query; this command needs the API"
+        + " of a node ("
+        + DevPorts.apiBeside(server.port())
+        + ")";
+  }
+
+  @Override
+  public String unreachableHint(HostPort server) {
+    return server.equals(DEFAULT_API)
+        ? " (name a node with --server HOST:PORT; the first one of bindery dev is --server "
+            + new HostPort(DEFAULT_API.host(), DevPorts.BASE + DevPorts.API)
+            + ")"
+        : "";
+  }
+}

@@ -1,0 +1,64 @@
+package bindery.cli.cert;
+
+import bindery.model.PlainName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Holds the {@code --dir} option of the {@code cert} commands, and validates their names and
+ * validity periods.
+ */
+final class CertArguments {
+  // Backdate certificates so that a node with a slow clock accepts them.
+  private static final Duration BACKDATE = Duration.ofHours(1);
+  private static final int DAYS_MAX = 36_500;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      defaultValue = "bindery-ca",
+      description =
+          "The folder of the authority, with its key and all that it signed. Whoever can read it"
+              + " can be anybody in the cluster: keep it off the nodes. Default: ${DEFAULT-VALUE}.")
+  private Path dir = Path.of("bindery-ca");
+
+  CaDirectory caDirectory() {
+    return new CaDirectory(dir);
+  }
+
+  static Instant notBefore() {
+    return Instant.now().minus(BACKDATE);
+  }
+
+  static Instant notAfter(int days, CommandLine command) {
+    if (days < 1 || days > DAYS_MAX) {
+      throw new ParameterException(command, "--days " + days + " (expected 1.." + DAYS_MAX + ")");
+    }
+    return Instant.now().plus(Duration.ofDays(days));
+  }
+
+  static String checkName(String label, String text, CommandLine command) {
+    if (!PlainName.matches(text)) {
+      throw new ParameterException(
+          command, label + " \"" + text + "\" (expected " + PlainName.WORDS + ", such as n1)");
+    }
+    return text;
+  }
+
+  /**
+   * Validates the base name of certificate files.
+   *
+   * @throws ParameterException if it is invalid or reserved for the CA
+   */
+  static String checkFileName(String text, CommandLine command) {
+    if (text.equals(CaDirectory.CA) || text.startsWith(".")) {
+      throw new ParameterException(
+          command, "\"" + text + "\" cannot be the name of what is signed (expected another name)");
+    }
+    return checkName("name", text, command);
+  }
+}

@@ -1,0 +1,83 @@
+package bindery.cli.cert;
+
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.tls.CertificateSubject;
+import bindery.tls.PemFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code bindery cert renew}, which reissues certificates with new keys and the same
+ * names.
+ */
+@Command(
+    name = "renew",
+    description = {
+      "Signs the certificates of those names again, each with a new key, for the same names and"
+          + " rights. Running nodes and feeders take the new files without a restart, the key's and"
+          + " the certificate's in any order."
+    },
+    footer = {"", "Example: bindery cert renew n1 n2 n3", "         bindery cert renew --all"},
+    mixinStandardHelpOptions = true)
+final class CertRenewCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private CertArguments arguments = new CertArguments();
+
+  @Mixin private ValidityArguments validity = new ValidityArguments();
+
+  @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose.")
+  private List<String> names = new ArrayList<>();
+
+  @Option(names = "--all", description = "Those of all names in the folder.")
+  private boolean isAll;
+
+  @Override
+  public Integer call() throws CommandException, IOException {
+    if (isAll != names.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "whose? (expected one or more NAMEs, or --all)");
+    }
+    Instant notAfter = validity.notAfter();
+    CaDirectory directory = arguments.caDirectory();
+    CertificateAuthority ca = directory.loadCa();
+    List<String> renewed = isAll ? directory.names() : names;
+    for (String name : renewed) {
+      if (!directory.contains(CertArguments.checkFileName(name, spec.commandLine()))) {
+        throw new CommandException(
+            ExitCode.ERROR,
+            directory.certificateFile(name)
+                + ": is not there (expected one of "
+                + directory.names()
+                + ")");
+      }
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    for (String name : renewed) {
+      CertificateSubject details =
+          CertificateSubject.of(
+              PemFile.read(directory.certificateFile(name)).certificates().get(0));
+      CertificateAndKey issued =
+          ca.sign(
+              new CertificateNames(details.commonName(), details.hosts(), details.uris()),
+              CertArguments.notBefore(),
+              notAfter);
+      CertificateIssuer.write(directory, name, issued, spec.commandLine().getOut());
+      err.println(name + ": until " + CaDirectory.formatExpiry(issued.certificate()));
+    }
+    err.flush();
+    return ExitCode.OK.number();
+  }
+}

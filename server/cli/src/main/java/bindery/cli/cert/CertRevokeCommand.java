@@ -1,0 +1,123 @@
+package bindery.cli.cert;
+
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.math.BigInteger;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery cert revoke}, which adds certificates to the CA's CRL. */
+@Command(
+    name = "revoke",
+    description = {
+      "Puts certificates on the authority's list of revoked ones, ca.crl: all that it has signed for"
+          + " those names so far. Nodes with that file as tls.crl refuse them without a restart, and"
+          + " end their connections. A certificate that is signed afterwards is not concerned."
+    },
+    footer = {
+      "",
+      "Example: bindery cert revoke n3",
+      "         bindery cert revoke 5d51e05ec9fc10a0e48cd7cbf3b9441d"
+    },
+    mixinStandardHelpOptions = true)
+final class CertRevokeCommand implements Callable<Integer> {
+  // Long enough that a mistyped name is not taken for a serial number.
+  private static final Pattern SERIAL = Pattern.compile("[0-9A-Fa-f]{16,40}");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private CertArguments arguments = new CertArguments();
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "NAME",
+      description =
+          "Whose: the name of the files; or the certificate's number where they are gone, as"
+              + " `bindery cert show` and the nodes' log tell it.")
+  private List<String> names = new ArrayList<>();
+
+  @Override
+  public Integer call() throws CommandException, IOException {
+    CaDirectory directory = arguments.caDirectory();
+    CertificateAuthority ca = directory.loadCa();
+    Map<String, Set<BigInteger>> serialsByName = new LinkedHashMap<>();
+    for (String name : names) {
+      serialsByName.put(name, findSerials(directory, name));
+    }
+    Optional<X509CRL> previousCrl = directory.readCrl(ca);
+    // The CRL expires with the CA, so that operators need to distribute it only after a revocation.
+    directory.write(
+        ca.signCrl(
+            previousCrl,
+            serialsByName.values().stream().flatMap(Set::stream).toList(),
+            Instant.now(),
+            ca.expiry()));
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(directory.crlFile());
+    out.flush();
+    PrintWriter err = spec.commandLine().getErr();
+    if (previousCrl.isEmpty()) {
+      err.println(
+          "Warning: there was no "
+              + directory.crlFile()
+              + ", so this is the first list. If somebody was revoked before, name them again.");
+    }
+    serialsByName.forEach(
+        (name, serials) -> {
+          long alreadyRevoked =
+              serials.stream()
+                  .filter(
+                      serial ->
+                          previousCrl.isPresent()
+                              && previousCrl.get().getRevokedCertificate(serial) != null)
+                  .count();
+          err.println(
+              name
+                  + ": "
+                  + (alreadyRevoked == serials.size()
+                      ? "was revoked already"
+                      : "revoked, certificates: " + (serials.size() - alreadyRevoked)));
+        });
+    err.println(
+        "Copy "
+            + directory.crlFile().getFileName()
+            + " to every node, over the file that tls.crl names there.");
+    err.flush();
+    return ExitCode.OK.number();
+  }
+
+  private Set<BigInteger> findSerials(CaDirectory directory, String name)
+      throws CommandException, IOException {
+    List<X509Certificate> issued =
+        directory.issued(CertArguments.checkFileName(name, spec.commandLine()));
+    if (!issued.isEmpty()) {
+      return issued.stream().map(X509Certificate::getSerialNumber).collect(Collectors.toSet());
+    }
+    if (SERIAL.matcher(name).matches()) {
+      return Set.of(new BigInteger(name, 16));
+    }
+    throw new CommandException(
+        ExitCode.ERROR,
+        directory.certificateFile(name)
+            + ": is not there (expected one of "
+            + directory.names()
+            + ", or a certificate's number, 16 to 40 hexadecimal digits)");
+  }
+}

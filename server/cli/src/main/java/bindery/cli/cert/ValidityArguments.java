@@ -1,0 +1,23 @@
+package bindery.cli.cert;
+
+import java.time.Instant;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Holds the {@code --days} option, which sets a certificate's validity period. */
+final class ValidityArguments {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--days",
+      paramLabel = "DAYS",
+      defaultValue = "365",
+      description = "How long it is valid. Default: ${DEFAULT-VALUE}.")
+  private int days = 365;
+
+  Instant notAfter() {
+    return CertArguments.notAfter(days, spec.commandLine());
+  }
+}

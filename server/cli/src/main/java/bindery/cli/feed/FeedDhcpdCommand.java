@@ -1,0 +1,89 @@
+package bindery.cli.feed;
+
+import bindery.command.Invocation;
+import bindery.dhcpd.DhcpdLeaseFileReader;
+import bindery.dhcpd.DhcpdLeaseJournal;
+import bindery.feeder.FeederId;
+import bindery.feeder.LeaseFileTailer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery feed dhcpd}, which feeds an ISC dhcpd lease file into the cluster. */
+@Command(
+    name = "dhcpd",
+    description = {
+      "Feeds the lease file of an ISC dhcpd that serves DHCPv6 (dhcpd6.leases).",
+      "The file is taken for all that the source holds: what it does not name is let go of at the"
+          + " end, unless a lease is rejected or it were more than sweep-limit (bindery source"
+          + " list). To feed a file again is safe. With --follow it goes on with each lease that"
+          + " dhcpd grants.",
+      "dhcpd keeps no relay data, so relays find their customers by link, not by relay-ID or"
+          + " remote-ID. Put the links first, with --pool for each prefix6 range; a query by link finds no delegated prefix without it: bindery link put access-3 2001:db8:3::/64 --pool 3fff:3::/32.",
+      "dhcpd writes no lease for fixed-address6 and fixed-prefix6. Feed those hosts with bindery feed json, under another --source.",
+      "A file that is not a lease file is refused (exit code 1). A lease with an invalid DUID is reported and skipped."
+    },
+    footer = {
+      "",
+      "Example: bindery feed dhcpd /var/lib/dhcp/dhcpd6.leases --source dhcp1 --server n1 --server"
+          + " n2"
+    },
+    mixinStandardHelpOptions = true)
+public final class FeedDhcpdCommand implements Callable<Integer> {
+  private final Invocation invocation;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private FeedArguments arguments = new FeedArguments();
+
+  @Option(
+      names = "--add",
+      description = "Let go of nothing: the file is not all that the source holds.")
+  private boolean isAdding;
+
+  @Mixin private FollowArguments followArguments = new FollowArguments();
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "Such as dhcpd6.leases.")
+  private Path file = Path.of("");
+
+  public FeedDhcpdCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    CommandLine command = spec.commandLine();
+    boolean isFollowing = followArguments.isFollowing(command);
+    FeederId feeder =
+        arguments.feederId("dhcpd", FollowArguments.defaultFeederName("dhcpd", isFollowing));
+    if (isFollowing) {
+      return new FileTailRunner(
+              followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
+              (options, servers, auxiliaryServers, reporter) ->
+                  new LeaseFileTailer(
+                      options,
+                      new DhcpdLeaseJournal(options.file(), options.pollInterval()),
+                      servers,
+                      auxiliaryServers,
+                      reporter,
+                      alive -> List.of()),
+              arguments.api(),
+              command.getErr())
+          .run()
+          .number();
+    }
+    try (DhcpdLeaseFileReader leases = DhcpdLeaseFileReader.open(file)) {
+      return new FeedRunner(
+              leases, feeder, arguments.api(), command.getErr(), invocation.terminal(), !isAdding)
+          .run()
+          .number();
+    }
+  }
+}

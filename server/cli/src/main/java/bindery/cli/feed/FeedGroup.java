@@ -1,0 +1,16 @@
+package bindery.cli.feed;
+
+import picocli.CommandLine.Command;
+
+/** Groups the {@code bindery feed} subcommands, which load bindings into the cluster. */
+@Command(
+    name = "feed",
+    description = "Feeds bindings into the cluster.",
+    footer = {
+      "",
+      "Example: bindery feed kea-csv /var/lib/kea/kea-leases6.csv --server n1",
+      "Each form takes --server HOST:PORT, the API of a node; port 5470 if left out."
+    },
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND")
+public final class FeedGroup {}

@@ -1,0 +1,229 @@
+package bindery.cli.feed;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.command.InvalidOptionsException;
+import bindery.command.Invocation;
+import bindery.command.LongRunningCommand;
+import bindery.feeder.FeederId;
+import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.HaOptions;
+import bindery.kea.ha.HaSecurity;
+import bindery.kea.ha.KeaHaOption;
+import bindery.model.HostPort;
+import bindery.model.ListenAddress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code bindery feed kea-ha}, which acts as Kea's HA backup server and feeds its lease
+ * updates into the cluster.
+ */
+@Command(
+    name = "kea-ha",
+    description = {
+      "Feeds what Kea tells a backup server of its high availability, as which Kea takes this"
+          + " command: add it to Kea's configuration as a peer of role backup (docs/kea.md)."
+          + " Runs until it is told to stop, on the host of Kea.",
+      "Kea is answered after the commit, and after --ack-within all the same: Kea holds the truth,"
+          + " and what may be missing is repaired by comparing everything with Kea, at the start,"
+          + " after each gap and from time to time."
+    },
+    footer = {
+      "",
+      "Example: bindery feed kea-ha --kea http://127.0.0.1:8005/ --source kea1 --server n1 --server"
+          + " n2 --server n3"
+    },
+    mixinStandardHelpOptions = true)
+public final class FeedKeaHaCommand implements Callable<Integer> {
+  /** The shutdown timeout; longer than the connector waits for in-flight updates. */
+  private static final Duration STOP_TIMEOUT = HaConnector.CLOSE_TIMEOUT.plusSeconds(2);
+
+  private final Invocation invocation;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private FeedArguments arguments = new FeedArguments();
+
+  @Option(
+      names = "--state",
+      paramLabel = "DIR",
+      description =
+          "The folder that keeps what must outlive this program. Default: kea-ha/SOURCE/FEEDER"
+              + " below $XDG_STATE_HOME/bindery, or ~/.local/state/bindery.")
+  private @Nullable Path stateDirectory;
+
+  @Option(
+      names = "--insecure",
+      description = "Listen beyond this host without HTTPS, where anybody may read and change all.")
+  private boolean isInsecure;
+
+  private FeedKeaHaCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
+  public static CommandLine create(Invocation invocation) {
+    CommandLine command = new CommandLine(new FeedKeaHaCommand(invocation));
+    KeaHaOption.flags().values().forEach(command.getCommandSpec()::addOption);
+    return command;
+  }
+
+  private <T> Optional<T> find(KeaHaOption option, Class<T> type) {
+    Object value = spec.findOption(option.flag()).getValue();
+    return Optional.ofNullable(type.cast(value));
+  }
+
+  private <T> T get(KeaHaOption option, Class<T> type) {
+    return find(option, type).orElseThrow();
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    HaOptions options = options();
+    PrintWriter err = spec.commandLine().getErr();
+    CompletableFuture<Optional<ApiException>> termination = new CompletableFuture<>();
+    return LongRunningCommand.run(
+        () -> runConnector(options, termination, err),
+        () -> termination.complete(Optional.empty()),
+        STOP_TIMEOUT,
+        err);
+  }
+
+  private Integer runConnector(
+      HaOptions options, CompletableFuture<Optional<ApiException>> termination, PrintWriter err)
+      throws CommandException, IOException, InterruptedException, ExecutionException {
+    Optional<ApiException> failure;
+    try (ServerList servers = arguments.api().servers();
+        ServerList auxiliaryServers = arguments.api().servers();
+        HaConnector connector =
+            HaConnector.start(
+                options,
+                servers,
+                auxiliaryServers,
+                reason -> termination.complete(Optional.of(reason)))) {
+      err.println(
+          "listening for Kea on "
+              + connector.address().getAddress().getHostAddress()
+              + " port "
+              + connector.address().getPort()
+              + "; feeding source "
+              + options.source());
+      err.flush();
+      failure = termination.get();
+    }
+    if (failure.isEmpty()) {
+      return ExitCode.OK.number();
+    }
+    throw new CommandException(
+        ApiErrors.of(failure.get()).exitCode(),
+        failure.get().getMessage()
+            + (failure.get().kind() == ApiException.Kind.FENCED
+                ? " (another connector feeds as source "
+                    + options.source()
+                    + ", feeder "
+                    + options.feeder()
+                    + ": end one of them, or name another --feeder)"
+                : ""),
+        failure.get());
+  }
+
+  private HaOptions options() {
+    FeederId id = arguments.feederId("kea", "kea-ha");
+    List<String> problems = new ArrayList<>();
+    HaSecurity.SecuritySettings accessFiles =
+        new HaSecurity.SecuritySettings(
+            find(KeaHaOption.USER, String.class),
+            find(KeaHaOption.PASSWORD_FILE, Path.class),
+            find(KeaHaOption.KEA_USER, String.class),
+            find(KeaHaOption.KEA_PASSWORD_FILE, Path.class),
+            find(KeaHaOption.CERTIFICATE, Path.class),
+            find(KeaHaOption.KEY, Path.class),
+            find(KeaHaOption.CLIENT_AUTHORITY, Path.class),
+            find(KeaHaOption.KEA_AUTHORITY, Path.class));
+    HaSecurity access = accessFiles.load(FeedKeaHaCommand::flagForKey, problems);
+    InetSocketAddress address = listenAddress(accessFiles.isHttps(), problems);
+    List<URI> urls = new ArrayList<>();
+    for (String kea : get(KeaHaOption.KEA, String[].class)) {
+      try {
+        urls.add(HaOptions.parseUrl(kea));
+      } catch (IllegalArgumentException e) {
+        problems.add("--kea: " + e.getMessage());
+      }
+    }
+    try {
+      HaOptions options =
+          new HaOptions(
+              id.source(),
+              id.feeder(),
+              address,
+              access,
+              urls,
+              get(KeaHaOption.ACK_WITHIN, Duration.class),
+              get(KeaHaOption.RECONCILE_EVERY, Duration.class),
+              get(KeaHaOption.PAGE, Integer.class),
+              stateDirectory == null
+                  ? invocation
+                      .stateDirectory()
+                      .resolve("kea-ha")
+                      .resolve(id.source())
+                      .resolve(id.feeder())
+                  : stateDirectory,
+              find(KeaHaOption.CONFIGURATION, Path.class),
+              find(KeaHaOption.CONTROL_SOCKET, Path.class));
+      if (problems.isEmpty()) {
+        return options;
+      }
+    } catch (IllegalArgumentException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
+    throw new InvalidOptionsException(spec.commandLine(), problems);
+  }
+
+  private static String flagForKey(String key) {
+    return Arrays.stream(KeaHaOption.values())
+        .filter(option -> option.key().equals(key))
+        .findFirst()
+        .orElseThrow()
+        .flag();
+  }
+
+  private InetSocketAddress listenAddress(boolean isHttps, List<String> problems) {
+    String listen = get(KeaHaOption.LISTEN, String.class);
+    try {
+      HostPort hostPort = HostPort.parse(listen);
+      InetSocketAddress address = ListenAddress.of(hostPort);
+      if (!isHttps && !isInsecure && !address.getAddress().isLoopbackAddress()) {
+        problems.add(
+            "--listen "
+                + listen
+                + " is open to others without HTTPS (name --kea-certificate and --kea-key, or"
+                + " --insecure)");
+      }
+      return address;
+    } catch (IllegalArgumentException e) {
+      problems.add("--listen: " + e.getMessage());
+      return new InetSocketAddress(0);
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package bindery.cli.feed;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.feeder.AckListener;
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Ignored;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntryWriter;
+import bindery.feeder.FeedInput;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.FeedStream;
+import bindery.feeder.FeedTracker;
+import bindery.feeder.FeedTracker.EntryLocation;
+import bindery.feeder.FeederId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Feeds one input into the cluster, waits for all acknowledgements and prints a summary. Not
+ * thread-safe.
+ */
+final class FeedRunner {
+  private final FeedInput input;
+  private final FeederId feeder;
+  private final ApiArguments api;
+  private final PrintWriter err;
+  private final boolean terminal;
+  private final boolean isSync;
+  private SyncPhase syncPhase = SyncPhase.OPEN;
+  private String sweepSummary = SweepSummary.UNKNOWN;
+  private volatile long revision; // of the last acknowledgement
+  private final RejectedLines rejected = new RejectedLines();
+  private final FeedTracker tally = new FeedTracker(System::nanoTime, rejected, rejected::warn);
+  private final long startNanos = System.nanoTime();
+
+  private enum SyncPhase {
+    /** The end of the sync is not yet acknowledged. */
+    OPEN,
+    /** Ended as complete, so a sweep follows. */
+    COMPLETE,
+    /** Ended as incomplete, so nothing is swept. */
+    INCOMPLETE
+  }
+
+  /**
+   * Creates a runner.
+   *
+   * @param isSync whether to remove the source's leases that are missing from the input
+   */
+  FeedRunner(
+      FeedInput input,
+      FeederId feeder,
+      ApiArguments api,
+      PrintWriter err,
+      boolean terminal,
+      boolean isSync) {
+    this.input = input;
+    this.feeder = feeder;
+    this.api = api;
+    this.err = err;
+    this.terminal = terminal;
+    this.isSync = isSync;
+  }
+
+  /**
+   * Feeds the whole input, then prints the result to standard error.
+   *
+   * @return OK or REJECTS
+   * @throws CommandException if the feed fails; the summary is still printed
+   * @throws IOException if reading fails; the entries read so far are still fed
+   */
+  ExitCode run() throws CommandException, IOException, InterruptedException {
+    FeedOptions options = FeedOptions.DEFAULT.withGiveUpAfter(api.timeout());
+    try (ServerList servers = api.servers()) {
+      AckListener tallyListener = tally.begin();
+      AckListener listener =
+          items -> {
+            revision = items.revision();
+            tallyListener.committed(items);
+          };
+      try (FeedStream stream = FeedStream.open(servers, feeder, options, listener)) {
+        feed(stream);
+      }
+      if (syncPhase == SyncPhase.COMPLETE) {
+        sweepSummary = new SweepSummary(servers, feeder.source()).await(revision);
+      }
+    } catch (ApiException e) {
+      throw toCommandException(e);
+    } finally {
+      printSummary();
+    }
+    return tally.counts().failures() == 0 ? ExitCode.OK : ExitCode.REJECTS;
+  }
+
+  /** Returns whether the run skipped lines because of their client. */
+  boolean hasSkipped() {
+    return tally.counts().skipped() > 0;
+  }
+
+  private void feed(FeedStream stream) throws ApiException, IOException, InterruptedException {
+    try (FeedProgress progress = new FeedProgress(err, terminal, input, tally)) {
+      progress.start();
+      FeedEntryWriter feed = new FeedEntryWriter(stream, tally);
+      if (isSync) {
+        feed.beginSync();
+      }
+      try {
+        FeedEntry entry = input.next();
+        while (entry != null) {
+          put(feed, entry);
+          entry = input.next();
+        }
+      } catch (IOException e) {
+        finish(stream, feed, false); // feed what was read before the error
+        throw e;
+      }
+      finish(stream, feed, true);
+    }
+  }
+
+  /** Waits for the acknowledgements, then ends the sync. Only a complete sync starts a sweep. */
+  private void finish(FeedStream stream, FeedEntryWriter feed, boolean isFullyRead)
+      throws ApiException, InterruptedException {
+    do {
+      stream.flush();
+    } while (feed.sendFollowUps());
+    if (isSync) {
+      boolean isComplete = isFullyRead && tally.isClean();
+      feed.endSync(isComplete);
+      stream.flush();
+      syncPhase = isComplete && tally.isClean() ? SyncPhase.COMPLETE : SyncPhase.INCOMPLETE;
+    }
+  }
+
+  private void put(FeedEntryWriter feed, FeedEntry entry)
+      throws ApiException, InterruptedException {
+    if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.UNFINISHED)) {
+      rejected.add(omitted.lines() + ": not finished, left out"); // at most one per file
+    } else if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.EMPTY)) {
+      rejected.add(
+          omitted.lines().name()
+              + ": empty (expected the header that the server writes when it starts)");
+    }
+    Malformed error = feed.put(entry, EntryLocation.NONE);
+    if (error != null) {
+      rejected.add(error.lines() + ": " + error.reason());
+    }
+  }
+
+  private CommandException toCommandException(ApiException e) {
+    String hint =
+        switch (e.kind()) {
+          case FENCED ->
+              " (another import runs under source "
+                  + feeder.source()
+                  + ", feeder "
+                  + feeder.feeder()
+                  + ", or this clock is behind: name another --feeder)";
+          case UNREACHABLE, UNKNOWN_OUTCOME, RESTORED ->
+              tally.counts().read() == 0
+                  ? ""
+                  : " (what is not acknowledged may or may not be held; to feed it all again is"
+                      + " safe)";
+          case REFUSED, NOT_FOUND, OTHER -> "";
+        };
+    return new CommandException(ApiErrors.of(e).exitCode(), e.getMessage() + hint, e);
+  }
+
+  private void printSummary() {
+    FeedTracker.Counts counts = tally.counts();
+    rejected.lines().forEach(err::println);
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
+    StringBuilder text = new StringBuilder();
+    text.append("read ").append(counts.read()).append(" lines");
+    text.append(", accepted ").append(counts.accepted());
+    text.append(", already known ").append(counts.stale());
+    text.append(", rejected ").append(counts.failures());
+    Map<String, Long> omitted = new TreeMap<>(counts.ignored());
+    omitted.forEach((kind, count) -> text.append(", left out ").append(kind + " " + count));
+    append(text, "skipped", counts.skipped());
+    append(text, "with warnings", counts.warned());
+    append(text, "applied before a resend", counts.seenBefore());
+    append(text, "not acknowledged", counts.waiting());
+    double rate = counts.read() / Math.max(seconds, 1e-3);
+    text.append(String.format(Locale.ROOT, "; %.1f s, %.0f lines/s", seconds, rate));
+    err.println(text);
+    if (isSync) {
+      err.println(
+          switch (syncPhase) {
+            case COMPLETE -> sweepSummary;
+            case INCOMPLETE ->
+                "nothing is let go of, since not every line could be fed: mend the input and feed"
+                    + " it again";
+            case OPEN ->
+                "the end of the resync is not acknowledged: feed it again, until then nothing may"
+                    + " be let go of";
+          });
+    }
+    err.flush();
+  }
+
+  private static void append(StringBuilder text, String name, long count) {
+    if (count > 0) {
+      text.append(", ").append(name).append(' ').append(count);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package bindery.cli.feed;
+
+import bindery.feeder.FeederId;
+import bindery.feeder.TailerOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Holds the {@code --follow} options of the commands that can tail a lease file. */
+final class FollowArguments {
+  @Option(
+      names = "--follow",
+      description = "Go on with what the server appends, until SIGTERM or Ctrl-C.")
+  private boolean isFollowing;
+
+  @Option(
+      names = "--position",
+      paramLabel = "FILE",
+      description =
+          "With --follow: keep there how far the cluster has acknowledged, and go on from there at"
+              + " the next start. Without it every start feeds everything.")
+  private @Nullable Path positionFile;
+
+  @Option(
+      names = "--interval",
+      paramLabel = "DURATION",
+      defaultValue = "200ms",
+      description =
+          "With --follow: how often to look for new rows, 500ms at most. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private Duration interval = Duration.ofMillis(200);
+
+  /**
+   * Returns whether {@code --follow} was given.
+   *
+   * @param dependentOptions the command's own options that require it
+   * @throws ParameterException if such an option was given without it
+   */
+  boolean isFollowing(CommandLine command, String... dependentOptions) {
+    if (isFollowing) {
+      return true;
+    }
+    rejectIfGiven(command, "--position", "--interval");
+    rejectIfGiven(command, dependentOptions);
+    return false;
+  }
+
+  /**
+   * Returns the default feeder name. A one-time feed has its own, so that it does not fence a
+   * feeder that tails the same file.
+   */
+  static String defaultFeederName(String command, boolean isFollowing) {
+    return isFollowing ? command : command + "-once";
+  }
+
+  private static void rejectIfGiven(CommandLine command, String... options) {
+    for (String option : options) {
+      if (command.getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            command, option + " says how to follow (expected --follow with it)");
+      }
+    }
+  }
+
+  /**
+   * Builds the options for tailing the file.
+   *
+   * @param isComplete whether the file has all leases of the source
+   * @throws ParameterException if an option is out of range
+   */
+  TailerOptions options(
+      CommandLine command, FeederId feeder, Path file, boolean isComplete, Duration callTimeout) {
+    try {
+      return new TailerOptions(
+          feeder.source(),
+          feeder.feeder(),
+          file,
+          isComplete,
+          interval,
+          Optional.ofNullable(positionFile),
+          callTimeout);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(command, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package bindery.cli.node;
+
+import bindery.model.DaemonThreads;
+import bindery.node.DirectMemoryCheck;
+import bindery.node.Logging;
+import bindery.node.Node;
+import bindery.node.NodeStartException;
+import bindery.node.config.ConfigException;
+import bindery.node.config.ConfigSource;
+import bindery.node.config.LoopbackWarnings;
+import bindery.node.config.MemberDnsCheck;
+import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
+import bindery.node.config.SampleConfig;
+import bindery.node.config.Setting;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code bindery node}, which runs one node until it is stopped. */
+@Command(
+    name = "node",
+    customSynopsis = {
+      "bindery node --config FILE          runs the node that the file describes",
+      "       bindery node --config FILE --check  tells what is wrong in the file",
+      "       bindery node --print-sample         prints a file to begin with",
+      ""
+    },
+    description = {
+      "Runs one node until it is told to stop (SIGTERM or Ctrl-C).",
+      "Without a file it is a working single node on loopback, with its data in the user's state"
+          + " folder. Port 547 needs root or the capability CAP_NET_BIND_SERVICE; without them name"
+          + " another, such as --leasequery-listen 127.0.0.1:15471."
+    },
+    footer = {
+      "",
+      "Every option may also stand in the file or in the environment: a flag wins over the"
+          + " environment, that over the file.",
+      "Exit codes: 0 stopped as asked, 1 could not start or go on, 2 wrong configuration."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public final class NodeCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(names = "--config", paramLabel = "FILE", description = "The configuration file (YAML).")
+  private @Nullable Path config;
+
+  @Option(
+      names = "--check",
+      description =
+          "Report every fault of the configuration and end, without starting. A member's host that"
+              + " is not known yet is a warning.")
+  private boolean check;
+
+  @Option(names = "--print-sample", description = "Print a commented sample configuration and end.")
+  private boolean printSample;
+
+  private NodeCommand() {}
+
+  /** Builds the command with a flag for every declared option. */
+  public static CommandLine create() {
+    CommandLine line = new CommandLine(new NodeCommand());
+    CommandSpec spec = line.getCommandSpec();
+    for (Setting<?> setting : NodeSettings.ALL) {
+      String defaultHelp =
+          setting.defaultText() == null ? "" : " Default: " + setting.defaultText() + ".";
+      spec.addOption(
+          OptionSpec.builder(setting.flag())
+              .paramLabel("VALUE")
+              .type(String.class)
+              .description(
+                  (setting.help() + defaultHelp + " [" + setting.environmentVariable() + "]")
+                      .replace("%", "%%"))
+              .build());
+    }
+    return line;
+  }
+
+  @Override
+  public Integer call() {
+    if (printSample) {
+      spec.commandLine().getOut().print(SampleConfig.generate());
+      spec.commandLine().getOut().flush();
+      return 0;
+    }
+    NodeConfig loaded;
+    ConfigSource source = new ConfigSource(flags(), System.getenv(), config);
+    try {
+      loaded = source.load();
+    } catch (ConfigException e) {
+      e.problems().forEach(problem -> spec.commandLine().getErr().println("Error: " + problem));
+      spec.commandLine().getErr().flush();
+      return CommandLine.ExitCode.USAGE;
+    }
+    List<String> fileProblems = loaded.fileProblems();
+    if (!fileProblems.isEmpty()) {
+      fileProblems.forEach(
+          fileProblem -> spec.commandLine().getErr().println("Error: " + fileProblem));
+      spec.commandLine().getErr().flush();
+      return CommandLine.ExitCode.USAGE;
+    }
+    Optional<String> memoryError =
+        DirectMemoryCheck.findError(
+            DirectMemoryCheck.maxDirectMemory(), loaded.leasequery().limits());
+    if (check) {
+      loaded.warnings().forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
+      LoopbackWarnings.of(loaded)
+          .forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
+      // Only a warning: the node may be started with other JVM options than this check.
+      memoryError.ifPresent(w -> spec.commandLine().getErr().println("Warning: " + w));
+      MemberDnsCheck.findUnresolved(loaded.identity().members())
+          .forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
+      spec.commandLine().getOut().println("OK");
+      spec.commandLine().getOut().flush();
+      return 0;
+    }
+    if (memoryError.isPresent()) {
+      spec.commandLine().getErr().println("Error: " + memoryError.get());
+      spec.commandLine().getErr().flush();
+      return CommandLine.ExitCode.USAGE;
+    }
+    return run(source, loaded);
+  }
+
+  private int run(ConfigSource source, NodeConfig loaded) {
+    Logging.enableNodeLogging(loaded.log());
+    loaded.warnings().forEach(w -> LOG.warn("event=config_warning {}", w));
+    // In the background, so that an unresponsive name server does not delay startup.
+    new DaemonThreads("member-hosts")
+        .newThread(
+            () ->
+                MemberDnsCheck.findUnresolved(loaded.identity().members())
+                    .forEach(w -> LOG.warn("event=member_unknown {}", w)))
+        .start();
+    try {
+      SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
+      Node node = Node.start(source, loaded);
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, systemd), "stop"));
+      systemd.notifyReady();
+      return node.awaitTermination();
+    } catch (NodeStartException e) {
+      LOG.error("event=start_failed {}", e.getMessage());
+      spec.commandLine().getErr().println("Error: " + e.getMessage());
+      spec.commandLine().getErr().flush();
+      return CommandLine.ExitCode.SOFTWARE;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return CommandLine.ExitCode.SOFTWARE;
+    }
+  }
+
+  // Without halt, the JVM's exit code would report the signal, as if the process had been killed.
+  private static void stop(Node node, SystemdNotifier systemd) {
+    systemd.notifyStopping();
+    node.close();
+    Runtime.getRuntime().halt(node.exitCode());
+  }
+
+  private Map<String, String> flags() {
+    Map<String, String> flags = new HashMap<>();
+    for (Setting<?> setting : NodeSettings.ALL) {
+      String text = spec.findOption(setting.flag()).getValue();
+      if (text != null) {
+        flags.put(setting.key(), text);
+      }
+    }
+    return flags;
+  }
+}

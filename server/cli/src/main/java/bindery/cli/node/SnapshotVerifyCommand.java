@@ -1,0 +1,65 @@
+package bindery.cli.node;
+
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.raft.storage.SnapshotRestore;
+import bindery.store.model.StoreException;
+import bindery.store.tool.StoreVerifier;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code bindery snapshot verify}, which checks the integrity of a snapshot or of a
+ * stopped node's store.
+ */
+@Command(
+    name = "verify",
+    description = {
+      "Reads a snapshot whole, every file of it by its hash, or the rows of a node that is stopped:"
+          + " every row, and that rows and indexes agree. It says nothing of the node's log.",
+      "A snapshot is unpacked beside itself for that, and rows are copied beside their folder; both"
+          + " are deleted again, and what is verified is only read."
+    },
+    footer = {
+      "",
+      "Example: bindery snapshot verify bindery.snapshot",
+      "         bindery snapshot verify /var/lib/bindery"
+    },
+    mixinStandardHelpOptions = true)
+public final class SnapshotVerifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(index = "0", paramLabel = "FILE|DATA", description = "The snapshot, or the folder.")
+  private Path target = Path.of("");
+
+  @Override
+  public Integer call() throws CommandException, IOException {
+    StoreVerifier.Report report;
+    try {
+      report =
+          Files.isDirectory(target)
+              ? SnapshotRestore.verifyDirectory(target)
+              : SnapshotRestore.verifySnapshot(target);
+    } catch (StoreException e) {
+      throw new CommandException(ExitCode.UNHEALTHY, String.valueOf(e.getMessage()), e);
+    }
+    printReport(report, spec.commandLine().getOut());
+    return report.errors().isEmpty() ? ExitCode.OK.number() : ExitCode.UNHEALTHY.number();
+  }
+
+  static void printReport(StoreVerifier.Report report, PrintWriter out) {
+    out.println("revision " + report.revision());
+    out.println("bindings " + report.bindings());
+    out.println("leases " + report.leases());
+    out.println("hash " + report.contentHash().hex());
+    report.errors().forEach(error -> out.println("fault " + error));
+    out.flush();
+  }
+}

@@ -1,0 +1,68 @@
+package bindery.cli.node;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies systemd when the node is ready and when it is stopping ({@code Type=notify}). Runs
+ * {@code systemd-notify}, because Java has no Unix datagram sockets.
+ */
+final class SystemdNotifier {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
+  private static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
+  private static final long TIMEOUT_SECONDS = 10;
+
+  private final boolean isEnabled;
+
+  private SystemdNotifier(boolean isEnabled) {
+    this.isEnabled = isEnabled;
+  }
+
+  /** Returns a notifier that does nothing unless {@code NOTIFY_SOCKET} is set. */
+  static SystemdNotifier of(Map<String, String> environment) {
+    return new SystemdNotifier(!environment.getOrDefault(SOCKET_VARIABLE, "").isEmpty());
+  }
+
+  void notifyReady() {
+    send("READY=1");
+  }
+
+  void notifyStopping() {
+    send("STOPPING=1");
+  }
+
+  private void send(String state) {
+    if (!isEnabled) {
+      return;
+    }
+    String reason;
+    try {
+      Process process =
+          new ProcessBuilder("systemd-notify", state)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      if (process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        reason = process.exitValue() == 0 ? "" : "it exited with " + process.exitValue();
+      } else {
+        process.destroyForcibly();
+        reason = "it took more than " + TIMEOUT_SECONDS + " s";
+      }
+    } catch (IOException e) {
+      reason = String.valueOf(e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reason = "interrupted";
+    }
+    if (!reason.isEmpty()) {
+      LOG.warn(
+          "event=supervisor_not_told word={}: {} (expected systemd-notify on the path, and"
+              + " NotifyAccess=all in the unit)",
+          state,
+          reason);
+    }
+  }
+}

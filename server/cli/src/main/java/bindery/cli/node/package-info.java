@@ -1,0 +1,5 @@
+/** The commands that run a node or work on a stopped node's data directory. */
+@NullMarked
+package bindery.cli.node;
+
+import org.jspecify.annotations.NullMarked;

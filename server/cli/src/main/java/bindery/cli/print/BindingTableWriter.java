@@ -1,0 +1,66 @@
+package bindery.cli.print;
+
+import bindery.command.Durations;
+import bindery.command.TableWriter;
+import bindery.wire.ClientData;
+import bindery.wire.LeaseOption;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Writes query results as a table with one row per lease. Relay data and options appear below the
+ * binding's last lease.
+ */
+public final class BindingTableWriter extends BindingWriter {
+  private static final int CLIENT = 0;
+
+  private final TableWriter table;
+  private final boolean includeQuery;
+  private final boolean includeServer;
+
+  public BindingTableWriter(
+      PrintWriter out, OptionalInt columns, boolean includeQuery, boolean includeServer) {
+    super(out);
+    this.includeQuery = includeQuery;
+    this.includeServer = includeServer;
+    List<String> headings =
+        new ArrayList<>(List.of("CLIENT", "LEASE", "PREFERRED", "VALID", "LAST HEARD"));
+    if (includeQuery) {
+      headings.add("ASKED FOR");
+    }
+    if (includeServer) {
+      headings.add("SERVER");
+    }
+    table = new TableWriter(out(), headings, columns, CLIENT);
+  }
+
+  @Override
+  void write(Origin origin, ClientData data) {
+    for (LeaseOption lease : data.leases()) {
+      List<String> cells = new ArrayList<>();
+      cells.add(data.client().toString());
+      cells.add(lease.key().toString());
+      cells.add(Durations.formatLifetime(lease.preferredLifetime()));
+      cells.add(Durations.formatLifetime(lease.validLifetime()));
+      cells.add(Durations.format(data.cltAge()) + " ago");
+      if (includeQuery) {
+        cells.add(QueryName.of(origin.query()));
+      }
+      if (includeServer) {
+        cells.add(origin.server());
+      }
+      table.row(cells);
+    }
+    data.relayData().ifPresent(relay -> RelayDataFormatter.lines(relay).forEach(table::detail));
+    if (!data.options().isEmpty()) {
+      table.detail(data.options().stream().map(OptionFormatter::formatWithName).toList());
+    }
+  }
+
+  @Override
+  void writePending() {
+    table.close();
+  }
+}

@@ -1,0 +1,5 @@
+/** The output formats of {@code bindery query}. */
+@NullMarked
+package bindery.cli.print;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,355 @@
+package bindery.cli.query;
+
+import bindery.argument.ArgumentConverters;
+import bindery.argument.ServerArguments;
+import bindery.argument.ServerArguments.Mode;
+import bindery.cli.print.QueryFormat;
+import bindery.command.CommandException;
+import bindery.command.CommandSuggester;
+import bindery.command.ExitCode;
+import bindery.command.Invocation;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements the {@code bindery query} subcommands: validates the options, runs the leasequery and
+ * returns the exit code. Each subclass defines one query type.
+ */
+@Command(
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:Answered; with --diff, both servers tell the same.",
+      "1:An error; with --diff, the servers do not tell the same.",
+      "2:The command line is wrong, or a key on standard input.",
+      "4:Answered, and nothing was found.",
+      "5:Refused by the server; its status says why.",
+      "6:The answer is not complete, or could not be written whole.",
+      "7:No server was reached.",
+      "141:Whoever read standard output went away before its end."
+    })
+public abstract sealed class QueryCommand implements Callable<Integer> {
+  /** The key that means "read keys from standard input". */
+  private static final String STANDARD_INPUT = "-";
+
+  private final Invocation invocation;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Mixin private QueryArguments arguments = new QueryArguments();
+
+  @Mixin private ServerArguments servers = new ServerArguments();
+
+  @Mixin private OutputArguments output = new OutputArguments();
+
+  @Option(
+      names = "--follow",
+      description = {
+        "Stay connected, and write each change (RFC 7653): + new, ~ renewed, - over. With -o json a"
+            + " lease that is over has lifetimes of 0."
+      })
+  private boolean follow;
+
+  /** Creates one command per query type, in help order. */
+  public static List<QueryCommand> all(Invocation invocation) {
+    return List.of(
+        new ByRelay(invocation),
+        new ByLink(invocation),
+        new ByRemote(invocation),
+        new ByClient(invocation),
+        new ByAddress(invocation));
+  }
+
+  private QueryCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
+  /** Returns the key argument, or {@code -}. */
+  abstract String key();
+
+  /**
+   * Builds the query for a key, without options.
+   *
+   * @throws IllegalArgumentException if the key is invalid for this query type
+   */
+  abstract LeaseQuery query(int transactionId, Duid requestor, String key);
+
+  @Override
+  public final Integer call() throws CommandException, InterruptedException {
+    PrintWriter err = spec.commandLine().getErr();
+    try {
+      ExitCode exitCode = run(err);
+      if (exitCode == ExitCode.UNREACHABLE) {
+        servers.unreachableHint().ifPresent(err::println);
+      }
+      return exitCode.number();
+    } catch (UncheckedIOException e) {
+      throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+    } finally {
+      err.flush();
+    }
+  }
+
+  private ExitCode run(PrintWriter err) throws CommandException, InterruptedException {
+    try {
+      Mode mode = servers.mode();
+      QueryPlan plan = plan(mode, err);
+      if (follow) {
+        checkFollow(mode);
+        if (arguments.hasTimeRange()) {
+          err.println(
+              "Warning: --start-time and --end-time have no effect with --follow, which tells all"
+                  + " that is held first");
+        }
+        return new ActiveQueryRunner(plan, plan.queries().next()).run();
+      }
+      return switch (mode) {
+        case FIRST -> new FailoverQueryRunner(plan).run();
+        case ALL -> new MultiServerQueryRunner(plan).merge();
+        case DIFF -> new MultiServerQueryRunner(plan).compare();
+      };
+    } catch (IllegalArgumentException | QueryKeyReader.BadKeyException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void checkFollow(Mode mode) {
+    boolean isSupportedFormat =
+        output.format() == QueryFormat.table || output.format() == QueryFormat.json;
+    if (mode != Mode.FIRST
+        || key().equals(STANDARD_INPUT)
+        || output.count()
+        || !isSupportedFormat) {
+      throw new IllegalArgumentException(
+          "--follow goes with one key, and with -o table or json; not with --all, --diff and --count"
+              + " (for example: bindery query relay 0003000102005e1000aa --follow)");
+    }
+  }
+
+  private QueryPlan plan(Mode mode, PrintWriter err) throws CommandException {
+    output.validate(mode, invocation.columns().isPresent());
+    boolean multipleQueries = key().equals(STANDARD_INPUT);
+    QueryKeyReader keyReader = keys(mode, arguments.requestor(invocation, err));
+    if (!keyReader.hasNext()) {
+      throw new IllegalArgumentException("no key on standard input (expected one a line)");
+    }
+    return new QueryPlan(
+        invocation,
+        servers.servers(),
+        servers.clientOptions(),
+        servers.retryOptions(),
+        keyReader,
+        multipleQueries,
+        output,
+        servers.slack(),
+        spec.commandLine().getOut(),
+        err);
+  }
+
+  private QueryKeyReader keys(Mode mode, Duid requestor) {
+    Set<Integer> codes = new TreeSet<>(output.requiredOptionCodes());
+    if (mode != Mode.FIRST) {
+      codes.add(OptionCode.LQ_BASE_TIME); // to compensate for clock differences between servers
+    }
+    QueryKeyReader.QueryFactory queryFactory =
+        (transactionId, key) ->
+            arguments.applyTo(queryOrSuggest(transactionId, requestor, key), codes);
+    return key().equals(STANDARD_INPUT)
+        ? new QueryKeyReader(invocation.in(), queryFactory)
+        : new QueryKeyReader(queryFactory, key());
+  }
+
+  /** Builds the query; if the key fits another query type, the error suggests that type. */
+  private LeaseQuery queryOrSuggest(int transactionId, Duid requestor, String key) {
+    try {
+      return query(transactionId, requestor, key);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          e.getMessage()
+              + CommandSuggester.suggestForKey(key)
+                  .map(suggestion -> "; did you mean: " + suggestion + "?")
+                  .orElse(""),
+          e);
+    }
+  }
+
+  /** Base class of the queries that {@code --link} can restrict. */
+  @Command
+  private abstract static sealed class LinkScoped extends QueryCommand {
+    @Option(
+        names = "--link",
+        paramLabel = "ADDR",
+        description = "Only on links that could contain this address.")
+    private @Nullable Ipv6Address link;
+
+    private LinkScoped(Invocation invocation) {
+      super(invocation);
+    }
+
+    abstract QueryKey queryKey(String key);
+
+    @Override
+    final LeaseQuery query(int transactionId, Duid requestor, String key) {
+      LeaseQuery query = LeaseQuery.of(transactionId, requestor, queryKey(key));
+      return Optional.ofNullable(link).map(query::onLink).orElse(query);
+    }
+  }
+
+  @Command(
+      name = "relay",
+      description = "Every binding of clients last heard through a relay.",
+      footer = {
+        "",
+        "Example: bindery query relay 0003000102005e1000aa --server 2001:db8::547",
+        "Routes:  bindery query relay 0003000102005e1000aa -o routes --interface eth1",
+        "Several: bindery query relay - < relays"
+      })
+  static final class ByRelay extends LinkScoped {
+    @Parameters(
+        index = "0",
+        paramLabel = "DUID|-",
+        description = "The relay-ID, in hexadecimal; or -, for one a line on standard input.")
+    private String key = "";
+
+    ByRelay(Invocation invocation) {
+      super(invocation);
+    }
+
+    @Override
+    String key() {
+      return key;
+    }
+
+    @Override
+    QueryKey queryKey(String key) {
+      return new QueryKey.ByRelayId(ArgumentConverters.parseDuid(key));
+    }
+  }
+
+  @Command(
+      name = "link",
+      description = "Every binding on the links that could contain an address.",
+      footer = {"", "Example: bindery query link 2001:db8:a::1 -o json"})
+  static final class ByLink extends QueryCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "ADDR|-",
+        description = "An address on the link; or -, for one a line on standard input.")
+    private String key = "";
+
+    ByLink(Invocation invocation) {
+      super(invocation);
+    }
+
+    @Override
+    String key() {
+      return key;
+    }
+
+    @Override
+    LeaseQuery query(int transactionId, Duid requestor, String key) {
+      return LeaseQuery.byLink(transactionId, requestor, Ipv6Address.parse(key));
+    }
+  }
+
+  @Command(
+      name = "remote",
+      description = "Every binding of clients last heard with a remote-ID.",
+      footer = {"", "Example: bindery query remote 32473:706f72742d3137"})
+  static final class ByRemote extends LinkScoped {
+    @Parameters(
+        index = "0",
+        paramLabel = "ENT:HEX|-",
+        description =
+            "Enterprise number and the remote-ID's octets; or -, for one a line on standard input.")
+    private String key = "";
+
+    ByRemote(Invocation invocation) {
+      super(invocation);
+    }
+
+    @Override
+    String key() {
+      return key;
+    }
+
+    @Override
+    QueryKey queryKey(String key) {
+      return new QueryKey.ByRemoteId(ArgumentConverters.parseRemoteId(key));
+    }
+  }
+
+  @Command(
+      name = "client",
+      description = "The bindings of a client, one for each link that knows it.",
+      footer = {"", "Example: bindery query client 0003000102005e20000b --relay-data"})
+  static final class ByClient extends LinkScoped {
+    @Parameters(
+        index = "0",
+        paramLabel = "DUID|-",
+        description = "The client's DUID, in hexadecimal; or -, for one a line on standard input.")
+    private String key = "";
+
+    ByClient(Invocation invocation) {
+      super(invocation);
+    }
+
+    @Override
+    String key() {
+      return key;
+    }
+
+    @Override
+    QueryKey queryKey(String key) {
+      return new QueryKey.ByClientId(ArgumentConverters.parseDuid(key));
+    }
+  }
+
+  @Command(
+      name = "address",
+      description = {
+        "The binding of the client that holds an address, or a delegated prefix with the address in"
+            + " it."
+      },
+      footer = {"", "Example: bindery query address 3fff:a00::42"})
+  static final class ByAddress extends LinkScoped {
+    @Parameters(
+        index = "0",
+        paramLabel = "ADDR|-",
+        description = "Any address; or -, for one a line on standard input.")
+    private String key = "";
+
+    ByAddress(Invocation invocation) {
+      super(invocation);
+    }
+
+    @Override
+    String key() {
+      return key;
+    }
+
+    @Override
+    QueryKey queryKey(String key) {
+      return new QueryKey.ByAddress(Ipv6Address.parse(key));
+    }
+  }
+}

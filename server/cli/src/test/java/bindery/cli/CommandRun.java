@@ -1,0 +1,55 @@
+package bindery.cli;
+
+import bindery.command.Invocation;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** Runs the {@code bindery} command in-process and holds its exit code and output. */
+public record CommandRun(int exit, String out, String err) {
+  /** Runs {@code bindery ARGUMENTS} with an empty environment and input. */
+  public static CommandRun of(String... arguments) {
+    return with(Map.of(), "", arguments);
+  }
+
+  /** Runs the command with the given environment and standard input. */
+  public static CommandRun with(
+      Map<String, String> environment, String input, String... arguments) {
+    Map<String, String> variables = new HashMap<>(environment);
+    InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+    CommandLine root = root(new Invocation(variables, in, false), arguments);
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    root.setOut(new PrintWriter(out));
+    root.setErr(new PrintWriter(err));
+    int exit = root.execute(arguments);
+    return new CommandRun(exit, out.toString(), err.toString());
+  }
+
+  /** Starts a long-running command on a new thread. It stops when writing to {@code out} fails. */
+  public static Thread startInBackground(Writer out, Writer err, String... arguments) {
+    InputStream in = new ByteArrayInputStream(new byte[0]);
+    CommandLine root = root(new Invocation(Map.of(), in, false), arguments);
+    root.setOut(new PrintWriter(out));
+    root.setErr(new PrintWriter(err));
+    Thread command = new Thread(() -> root.execute(arguments), "command");
+    command.start();
+    return command;
+  }
+
+  // Build only the named command, as the program does; building all takes longer than most tests.
+  private static CommandLine root(Invocation invocation, String... arguments) {
+    return Commands.forName(invocation, arguments.length == 0 ? "" : arguments[0], () -> {});
+  }
+
+  public List<String> lines() {
+    return out.lines().toList();
+  }
+}

@@ -1,0 +1,54 @@
+package bindery.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.cli.CommandRun;
+import bindery.cli.StubApiNode;
+import bindery.v1.SetSettingsRequest;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SettingsSetCommandTest {
+  @Test
+  void set_someSettings_sendsOnlyThose() throws IOException {
+    try (StubApiNode node = StubApiNode.start()) {
+      CommandRun run =
+          CommandRun.of(
+              "settings",
+              "set",
+              "--sweep-limit",
+              "2.5%",
+              "--retain-ended",
+              "7d",
+              "--server",
+              node.address());
+
+      assertThat(run.exit()).as(run.err()).isZero();
+      assertThat(run.err()).contains("set from revision 100 on");
+      assertThat(node.settings)
+          .containsExactly(
+              SetSettingsRequest.newBuilder()
+                  .setSweepLimitPermille(25)
+                  .setRetainEndedSeconds(604_800)
+                  .build());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "set",
+        "set --sweep-limit 10",
+        "set --sweep-limit 1e1%",
+        "set --retain-ended 1500ms",
+        ""
+      })
+  void set_missingOrInvalidValue_isUsageError(String arguments) {
+    CommandRun run = CommandRun.of(("settings " + arguments).strip().split(" "));
+
+    assertThat(run.exit()).isEqualTo(2);
+    assertThat(run.err()).startsWith("Error: ");
+  }
+}

@@ -1,0 +1,77 @@
+package bindery.cli.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FeedInput;
+import bindery.feeder.FeedTracker;
+import bindery.feeder.FeedTracker.EntryLocation;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class FeedProgressTest {
+  /** An input of which 500 bytes have been read. */
+  private record PartlyReadInput(long bytesTotal) implements FeedInput {
+    @Override
+    public @Nullable FeedEntry next() {
+      return null;
+    }
+
+    @Override
+    public long bytesRead() {
+      return 500;
+    }
+
+    @Override
+    public void close() {
+      // nothing is open
+    }
+  }
+
+  private static FeedTracker tally() {
+    return new FeedTracker(System::nanoTime, new RejectedLines(), (lines, message) -> {});
+  }
+
+  @Test
+  void progress_onTerminal_isDrawnAndErased() {
+    StringWriter err = new StringWriter();
+    FeedTracker tally = tally();
+    tally.recordMalformed(LineRange.of("f", 1), EntryLocation.NONE);
+    try (FeedProgress progress =
+        new FeedProgress(new PrintWriter(err), true, new PartlyReadInput(1_000), tally)) {
+      progress.start();
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> err.toString().contains("[############            ] 1 lines, "));
+    }
+
+    assertThat(err.toString()).endsWith("\r\033[K");
+  }
+
+  @Test
+  void progress_withoutTerminal_isNotDrawn() {
+    StringWriter err = new StringWriter();
+    try (FeedProgress progress =
+        new FeedProgress(new PrintWriter(err), false, new PartlyReadInput(1_000), tally())) {
+      progress.start();
+    }
+
+    assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void format_inputOfUnknownSize_hasNoBar() {
+    FeedTracker tally = tally();
+    tally.recordMalformed(LineRange.of("-", 1), EntryLocation.NONE);
+    try (FeedProgress progress =
+        new FeedProgress(
+            new PrintWriter(new StringWriter()), false, new PartlyReadInput(0), tally)) {
+      assertThat(progress.format(tally.counts(), 500_000_000L)).isEqualTo("1 lines, 2/s");
+    }
+  }
+}

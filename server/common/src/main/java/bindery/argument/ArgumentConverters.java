@@ -1,0 +1,168 @@
+package bindery.argument;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.HostPort;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.PlainName;
+import bindery.model.Quantity;
+import bindery.model.RemoteId;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+
+/**
+ * Parses command-line values such as DUIDs, durations, times and VPN identifiers, and registers the
+ * parsers with picocli.
+ */
+public final class ArgumentConverters {
+  // Longer durations are clamped, because a long holds only 292 years of nanoseconds.
+  private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+
+  // The types of the VSS option (RFC 6607 3.4).
+  private static final int VPN_NAME = 0;
+  private static final int VPN_ID = 1;
+  private static final int VPN_GLOBAL = 255;
+
+  // Linux interface names, without shell metacharacters.
+  public static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9_.:@-]{1,15}");
+
+  private ArgumentConverters() {}
+
+  /** A validated name of a source, feeder or member. */
+  public record Name(String text) {}
+
+  public record OptionNumber(int code) {}
+
+  /**
+   * A VPN identifier, encoded as the data of the VSS option (RFC 6607 3.2).
+   *
+   * @param octets the type, followed by the name or ID
+   */
+  public record Vpn(Bytes octets) {}
+
+  public record RaftEndpoint(String text) {}
+
+  public static void register(CommandLine root) {
+    register(root, Duid.class, ArgumentConverters::parseDuid);
+    register(root, Ipv6Address.class, Ipv6Address::parse);
+    register(root, Ipv6Prefix.class, Ipv6Prefix::parse);
+    register(root, Duration.class, ArgumentConverters::parseDuration);
+    register(root, Instant.class, text -> parseTime(text, Instant.now()));
+    register(root, OptionNumber.class, text -> new OptionNumber(OptionNames.parseCode(text)));
+    register(root, Vpn.class, ArgumentConverters::parseVpn);
+    register(root, Name.class, ArgumentConverters::parseName);
+    register(root, RaftEndpoint.class, text -> new RaftEndpoint(HostPort.parse(text).toString()));
+  }
+
+  private static <T> void register(CommandLine root, Class<T> type, Function<String, T> parse) {
+    root.registerConverter(type, text -> ArgumentConversion.convert(text, parse));
+  }
+
+  /**
+   * Parses a hexadecimal DUID of either case, with an optional {@code 0x} prefix and optional
+   * colons or hyphens between octets.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static Duid parseDuid(String text) {
+    try {
+      return Duid.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "not a DUID: \""
+              + text
+              + "\""
+              + oddDigitsHint(text)
+              + " (expected 3 to 130 octets, for example 0003000102005e1000aa or"
+              + " 00:03:00:01:02:00:5e:10:00:aa)",
+          e);
+    }
+  }
+
+  /**
+   * Parses a remote-ID: the enterprise number, then octets written like those of a DUID.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static RemoteId parseRemoteId(String text) {
+    try {
+      return RemoteId.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "not a remote-ID: \""
+              + text
+              + "\""
+              + oddDigitsHint(text.substring(text.indexOf(':') + 1))
+              + " (expected enterprise number and octets, for example 32473:706f72742d3137)",
+          e);
+    }
+  }
+
+  private static String oddDigitsHint(String digits) {
+    return Bytes.isOddHex(digits)
+        ? ", which has an odd number of digits: one is missing, or one too many"
+        : "";
+  }
+
+  private static Duration parseDuration(String text) {
+    Duration duration = Quantity.DURATION.parse(text);
+    return duration.compareTo(DURATION_MAX) > 0 ? DURATION_MAX : duration;
+  }
+
+  /** Parses an RFC 3339 time, Unix seconds, or a duration before {@code now}. */
+  static Instant parseTime(String text, Instant now) {
+    if (Quantity.DURATION.isForm(text)) {
+      return now.minus(Quantity.DURATION.parse(text));
+    }
+    try {
+      return text.matches("\\d{1,11}")
+          ? Instant.ofEpochSecond(Long.parseLong(text))
+          : OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeException e) {
+      throw new IllegalArgumentException(
+          "not a time: \""
+              + text
+              + "\" (expected for example 2026-11-28T10:00:00Z, 1795860000, or 10m for ten minutes"
+              + " ago)",
+          e);
+    }
+  }
+
+  private static Vpn parseVpn(String text) {
+    if (text.equals("global")) {
+      return new Vpn(Bytes.of(new byte[] {(byte) VPN_GLOBAL}));
+    }
+    Bytes octets = Bytes.EMPTY;
+    int type = VPN_NAME;
+    if (text.startsWith("name:") && text.matches("name:[!-~]{1,254}")) {
+      octets = Bytes.of(text.substring(5).getBytes(StandardCharsets.US_ASCII));
+    } else if (text.matches("id:[0-9a-fA-F]{14}")) {
+      octets = Bytes.parseHex(text.substring(3));
+      type = VPN_ID;
+    } else {
+      throw new IllegalArgumentException(
+          "not a VPN: \""
+              + text
+              + "\" (expected name:TEXT, id: with 14 hexadecimal digits, or global)");
+    }
+    byte[] data = new byte[1 + octets.size()];
+    data[0] = (byte) type;
+    octets.copyTo(data, 1);
+    return new Vpn(Bytes.wrap(data));
+  }
+
+  private static Name parseName(String text) {
+    if (!PlainName.matches(text)) {
+      throw new IllegalArgumentException(
+          "not a name: \"" + text + "\" (expected 1..64 of letters, digits, '.', '_' and '-')");
+    }
+    return new Name(text);
+  }
+}

@@ -1,0 +1,28 @@
+package bindery.argument;
+
+import bindery.client.LeasequeryClient;
+import bindery.model.HostPort;
+import bindery.model.NodeApi;
+import picocli.CommandLine.ITypeConverter;
+
+/**
+ * Provides picocli converters for {@code HOST[:PORT]} that default to the API or leasequery port.
+ */
+public final class ServerAddressConverters {
+  private ServerAddressConverters() {}
+
+  public static final class ApiAddress implements ITypeConverter<HostPort> {
+    @Override
+    public HostPort convert(String text) {
+      return ArgumentConversion.convert(text, value -> HostPort.parse(value, NodeApi.PORT));
+    }
+  }
+
+  public static final class LeasequeryAddress implements ITypeConverter<HostPort> {
+    @Override
+    public HostPort convert(String text) {
+      return ArgumentConversion.convert(
+          text, value -> HostPort.parse(value, LeasequeryClient.PORT));
+    }
+  }
+}

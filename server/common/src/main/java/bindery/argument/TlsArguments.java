@@ -1,0 +1,84 @@
+package bindery.argument;
+
+import bindery.command.InvalidOptionsException;
+import bindery.tls.ReloadingTls;
+import bindery.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Holds the {@code --ca}, {@code --cert} and {@code --key} options for mutual TLS with a node. */
+public final class TlsArguments {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description =
+          "The authority of the cluster (PEM), by whose certificates the nodes are known. With it"
+              + " TLS is spoken; --cert and --key go with it.")
+  private @Nullable Path ca;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "Your certificate (PEM), as bindery cert client makes it.")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "Its key (PEM, PKCS #8, without a password), which no other user may read.")
+  private @Nullable Path key;
+
+  /**
+   * Loads the TLS files.
+   *
+   * @return empty if none of the options is given
+   * @throws ParameterException listing all problems, if the files are unusable
+   */
+  public Optional<ReloadingTls> load() {
+    List<String> problems = new ArrayList<>();
+    TlsFiles files = TlsFiles.of(ca, certificate, key, TlsArguments::flagName, problems);
+    if (files != null) {
+      problems.addAll(files.problems(TlsArguments::flagName));
+    }
+    if (problems.isEmpty() && files != null) {
+      try {
+        return Optional.of(ReloadingTls.open(files));
+      } catch (IOException e) {
+        problems.add(String.valueOf(e.getMessage())); // a file changed after the check
+      }
+    }
+    if (problems.isEmpty()) {
+      return Optional.empty();
+    }
+    throw new InvalidOptionsException(spec.commandLine(), problems);
+  }
+
+  /**
+   * Loads the TLS files that another option requires.
+   *
+   * @throws ParameterException if they are not given or unusable
+   */
+  public ReloadingTls loadRequired(String requiredBy) {
+    return load()
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    spec.commandLine(),
+                    requiredBy + ": without --ca, --cert and --key (expected all)"));
+  }
+
+  private static String flagName(String option) {
+    return "--" + option;
+  }
+}

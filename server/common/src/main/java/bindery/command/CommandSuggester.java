@@ -1,0 +1,77 @@
+package bindery.command;
+
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.RemoteId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Suggests the omitted subcommand of {@code bindery query} or {@code bindery feed} from the form of
+ * the key or file name.
+ */
+public final class CommandSuggester {
+  private CommandSuggester() {}
+
+  /**
+   * Returns a suggested command line, if any.
+   *
+   * @param group the command as typed, without options
+   * @param unmatched the arguments that picocli could not match
+   */
+  static Optional<String> suggest(String group, List<String> unmatched) {
+    if (unmatched.isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (group) {
+      case "bindery query" -> suggestForKey(unmatched.get(0));
+      case "bindery feed" -> suggestForFile(unmatched.get(0));
+      default -> Optional.empty();
+    };
+  }
+
+  /** Suggests the query types that accept the key; for an address, the link query comes first. */
+  public static Optional<String> suggestForKey(String key) {
+    int slash = key.indexOf('/');
+    String address = slash < 0 ? key : key.substring(0, slash);
+    if (parses(address, Ipv6Address::parse)) {
+      return Optional.of(
+          "bindery query link "
+              + address
+              + " (who is on its link), or bindery query address "
+              + address
+              + " (who holds it)");
+    }
+    if (parses(key, Duid::parse)) {
+      return Optional.of(
+          "bindery query relay " + key + " (if it is a relay's), or bindery query client " + key);
+    }
+    return parses(key, RemoteId::parse)
+        ? Optional.of("bindery query remote " + key)
+        : Optional.empty();
+  }
+
+  private static Optional<String> suggestForFile(String file) {
+    String name = file.toLowerCase(Locale.ROOT);
+    if (name.endsWith(".csv")) {
+      return Optional.of("bindery feed kea-csv " + file);
+    }
+    if (name.endsWith(".leases")) {
+      return Optional.of("bindery feed dhcpd " + file);
+    }
+    return name.endsWith(".json") || name.endsWith(".jsonl") || name.equals("-")
+        ? Optional.of("bindery feed json " + file)
+        : Optional.empty();
+  }
+
+  private static boolean parses(String text, Consumer<String> parser) {
+    try {
+      parser.accept(text);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package bindery.command;
+
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Thrown to report one or more invalid command-line options at once; each problem is printed on its
+ * own line.
+ */
+public final class InvalidOptionsException extends ParameterException {
+  private static final long serialVersionUID = 1L;
+
+  @SuppressWarnings("serial") // never serialized
+  private final List<String> problems;
+
+  public InvalidOptionsException(CommandLine command, List<String> problems) {
+    super(command, String.join("; ", problems));
+    this.problems = List.copyOf(problems);
+  }
+
+  public List<String> problems() {
+    return problems;
+  }
+}

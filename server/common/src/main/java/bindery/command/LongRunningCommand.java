@@ -1,0 +1,39 @@
+package bindery.command;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/** Runs a command until SIGTERM or SIGINT, then exits the process with 0 after a clean shutdown. */
+public final class LongRunningCommand {
+  private LongRunningCommand() {}
+
+  /**
+   * Runs the task on this thread. A signal calls {@code stop}; the process then exits with 0 when
+   * the task returns, or with 1 after the timeout. By default the JVM would exit as if it had been
+   * killed.
+   *
+   * @param stop asks the task to stop; must be thread-safe and must not block
+   * @param timeout must be longer than the task waits for in-flight work
+   * @param err receives an error on timeout
+   * @return the task's result, if it finished by itself
+   */
+  public static <T> T run(Callable<T> task, Runnable stop, Duration timeout, PrintWriter err)
+      throws Exception {
+    try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err))) {
+      hook.start();
+      return task.call();
+    }
+  }
+
+  private static void halt(boolean stopped, Duration timeout, PrintWriter err) {
+    if (!stopped) {
+      err.println(
+          "Error: could not end within "
+              + timeout.toSeconds()
+              + " s; what was in flight may be told again at the next start");
+      err.flush();
+    }
+    Runtime.getRuntime().halt((stopped ? ExitCode.OK : ExitCode.ERROR).number());
+  }
+}

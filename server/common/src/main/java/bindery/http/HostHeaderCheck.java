@@ -1,0 +1,88 @@
+package bindery.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.resolver.HostsFileEntriesResolver;
+import io.netty.resolver.ResolvedAddressTypes;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates the {@code Host} header (RFC 9110 7.2) of HTTP requests to prevent DNS rebinding. In
+ * that attack, a web page resolves its own name to 127.0.0.1 so that the browser lets it read local
+ * services.
+ *
+ * <p>A loopback listener accepts an IP address, {@code localhost}, this host's name, or a name in
+ * its hosts file as of startup. Other listeners accept any name, since theirs cannot be listed
+ * here. Requests without {@code Host} or with HTTP/1.0 do not come from a browser, and pass.
+ * Thread-safe.
+ */
+public final class HostHeaderCheck {
+  /** Describes the accepted values, for error messages. */
+  public static final String EXPECTED =
+      "Host: an address, localhost, or a name of this host in its hosts file, since this port"
+          + " listens on loopback";
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostHeaderCheck.class);
+  private static final Path HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");
+  private static final String LOCAL = "localhost";
+
+  private final boolean isAnyAllowed;
+  private final String hostname;
+
+  private HostHeaderCheck(boolean isAnyAllowed, String hostname) {
+    this.isAnyAllowed = isAnyAllowed;
+    this.hostname = hostname;
+  }
+
+  public static HostHeaderCheck forListener(InetSocketAddress listener) {
+    return listener.getAddress().isLoopbackAddress()
+        ? new HostHeaderCheck(false, readHostname())
+        : new HostHeaderCheck(true, "");
+  }
+
+  // The JDK would also resolve the name, which takes seconds if a name server is down.
+  private static String readHostname() {
+    try {
+      return Files.readString(HOSTNAME_FILE).strip().toLowerCase(Locale.ROOT);
+    } catch (IOException e) {
+      LOG.debug("event=host_name_unknown {}", e.toString());
+      return LOCAL;
+    }
+  }
+
+  public boolean allows(HttpRequest request) {
+    return isAnyAllowed
+        || request.protocolVersion().equals(HttpVersion.HTTP_1_0)
+        || request.headers().getAll(HttpHeaderNames.HOST).stream().allMatch(this::isLocalHost);
+  }
+
+  private boolean isLocalHost(String header) {
+    String host = withoutPort(header.strip());
+    if (host.isEmpty() || NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
+      return true;
+    }
+    String name = (host.endsWith(".") ? host.substring(0, host.length() - 1) : host);
+    String lowerCase = name.toLowerCase(Locale.ROOT);
+    return lowerCase.equals(LOCAL)
+        || lowerCase.endsWith("." + LOCAL) // reserved for loopback (RFC 6761 6.3)
+        || lowerCase.equals(hostname)
+        || HostsFileEntriesResolver.DEFAULT.address(lowerCase, ResolvedAddressTypes.IPV4_PREFERRED)
+            != null;
+  }
+
+  // Kea writes an IPv6 address without the brackets that separate it from a port.
+  private static String withoutPort(String header) {
+    int colon = header.lastIndexOf(':');
+    boolean isPort =
+        colon >= 0 && (header.indexOf(':') == colon || header.startsWith("]", colon - 1));
+    return isPort ? header.substring(0, colon) : header;
+  }
+}

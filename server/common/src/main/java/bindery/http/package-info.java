@@ -1,0 +1,8 @@
+/**
+ * A small Netty HTTP server for read-only pages, with a check of the Host header against DNS
+ * rebinding.
+ */
+@NullMarked
+package bindery.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package bindery.metric;
+
+import bindery.model.Timings;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+
+/** Exposes a {@link Timings} as a Prometheus histogram, read at scrape time. */
+final class TimingsCollector implements Collector {
+  private final String name;
+  private final String help;
+  private final Timings timings;
+
+  TimingsCollector(String name, String help, Timings timings) {
+    this.name = name;
+    this.help = help;
+    this.timings = timings;
+  }
+
+  @Override
+  public MetricSnapshot collect() {
+    return HistogramSnapshot.builder()
+        .name(name)
+        .help(help)
+        .dataPoint(
+            HistogramDataPointSnapshot.builder()
+                .classicHistogramBuckets(
+                    ClassicHistogramBuckets.of(Timings.boundsSeconds(), timings.counts()))
+                .sum(timings.sumSeconds())
+                .build())
+        .build();
+  }
+
+  @Override
+  public String getPrometheusName() {
+    return name;
+  }
+}

@@ -1,0 +1,64 @@
+package bindery.tls;
+
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates the other end of a connection to a node by its certificate. It repeats the
+ * handshake's checks for each call or connection. Thread-safe.
+ *
+ * @param isMember tests whether a node is currently a member; a removed machine's key is no longer
+ *     guarded
+ */
+public record CertificateAuthenticator(
+    ReloadingTls tls, String cluster, Predicate<String> isMember) {
+  /**
+   * Returns the principal that the session's certificate names.
+   *
+   * @param session null without TLS
+   * @throws CertificateException if the certificate is not acceptable now
+   */
+  public CertificatePrincipal authenticate(@Nullable SSLSession session)
+      throws CertificateException {
+    Certificate[] chain = chain(session);
+    if (!(chain[0] instanceof X509Certificate leaf)) {
+      throw new CertificateException("what was shown is no certificate by X.509");
+    }
+    tls.checkRevoked(chain);
+    try {
+      leaf.checkValidity();
+    } catch (CertificateException e) {
+      throw new CertificateException("the certificate is not valid any more: " + e.getMessage(), e);
+    }
+    CertificatePrincipal principal;
+    try {
+      principal = CertificatePrincipal.of(leaf, cluster);
+    } catch (NoPrincipalException e) {
+      throw new CertificateException(e.getMessage(), e);
+    }
+    if (principal.role() == Role.NODE && !isMember.test(principal.name())) {
+      throw new CertificateException(
+          principal
+              + " is no member of cluster "
+              + cluster
+              + " (expected the certificate of a member, or of an operator)");
+    }
+    return principal;
+  }
+
+  private static Certificate[] chain(@Nullable SSLSession session) throws CertificateException {
+    if (session == null) {
+      throw new CertificateException("there is no TLS, and so no certificate");
+    }
+    try {
+      return session.getPeerCertificates();
+    } catch (SSLPeerUnverifiedException e) {
+      throw new CertificateException("no certificate was shown", e);
+    }
+  }
+}

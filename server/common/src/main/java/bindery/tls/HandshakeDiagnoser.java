@@ -1,0 +1,97 @@
+package bindery.tls;
+
+import bindery.model.FutureFailure;
+import java.security.cert.CertificateException;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Translates a failed TLS handshake into a message that an operator can act on. */
+public final class HandshakeDiagnoser {
+  private static final String ALERT = "Received fatal alert: ";
+
+  private HandshakeDiagnoser() {}
+
+  public static String explainAtServer(Throwable failure) {
+    Optional<String> certificateError = certificateError(failure);
+    if (certificateError.isPresent()) {
+      return certificateError.get();
+    }
+    String text = FutureFailure.rootText(failure);
+    if (text.contains("mpty client certificate chain") || text.contains("null cert chain")) {
+      return "no certificate was shown (expected one of this cluster's authority: --ca, --cert and"
+          + " --key)";
+    }
+    if (isPlaintext(text)) {
+      return "what came is no TLS (expected a client with --ca, --cert and --key)";
+    }
+    Optional<String> alert = alert(text);
+    return alert.isPresent()
+        ? "the other end refused this node's certificate: "
+            + alert.get()
+            + " (does it trust this node's authority, and ask by a name that is in the"
+            + " certificate?)"
+        : text;
+  }
+
+  /** Explains a failure at a client that has a certificate; empty if it is unrelated to TLS. */
+  public static Optional<String> explainAtClient(Throwable failure, ReloadingTls own) {
+    Optional<String> certificateError = certificateError(failure);
+    if (certificateError.isPresent()) {
+      return certificateError;
+    }
+    @Nullable SSLException tls = null;
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SSLException found) {
+        tls = found;
+      }
+    }
+    if (tls == null) {
+      return Optional.empty();
+    }
+    String text = FutureFailure.rootText(tls);
+    if (isPlaintext(text)) {
+      return Optional.of("what answers there does not speak TLS (is the port right?)");
+    }
+    return Optional.of(
+        alert(text)
+            .map(
+                alert ->
+                    "the node refused this certificate: "
+                        + alert
+                        + ": "
+                        + own.files().certificate()
+                        + ", "
+                        + CertificatePrincipal.describe(own.certificate())
+                        + " signed by "
+                        + own.certificate().getIssuerX500Principal().getName()
+                        + ", until "
+                        + own.expiry()
+                        + " (its log says why: event=tls_refused)")
+            .orElse("TLS failed: " + text));
+  }
+
+  // Finds this program's own reason for rejecting the peer's certificate.
+  private static Optional<String> certificateError(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException found && found.getMessage() != null) {
+        return Optional.of(found.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isPlaintext(String text) {
+    return text.contains("not an SSL/TLS record")
+        || text.contains("Unsupported or unrecognized SSL message");
+  }
+
+  private static Optional<String> alert(String text) {
+    int index = text.indexOf(ALERT);
+    return index < 0
+        ? Optional.empty()
+        : Optional.of(
+            text.substring(index + ALERT.length()).replace('_', ' ').toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,13 @@
+package bindery.tls;
+
+/**
+ * Thrown when a certificate names no valid principal in the cluster. The message lists what it
+ * names.
+ */
+public final class NoPrincipalException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  NoPrincipalException(String message) {
+    super(message);
+  }
+}

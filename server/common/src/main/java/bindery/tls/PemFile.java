@@ -1,0 +1,185 @@
+package bindery.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads certificates, CRLs or a private key from a PEM file. Text outside the blocks is ignored.
+ */
+public final class PemFile {
+  private static final int BYTES_MAX = 16 << 20; // a CRL of 300,000 certificates
+  private static final Pattern BLOCK =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+  private static final Pattern CRL_BEGIN = Pattern.compile("-----BEGIN [A-Z0-9 ]*CRL-----");
+  private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
+
+  private final Path file;
+  private final String text;
+
+  private PemFile(Path file, String text) {
+    this.file = file;
+    this.text = text;
+  }
+
+  /** Reads the file without parsing it. */
+  public static PemFile read(Path file) throws IOException {
+    try {
+      if (Files.isDirectory(file)) {
+        throw new IOException(file + ": a folder (expected a PEM file)");
+      }
+      if (Files.size(file) > BYTES_MAX) {
+        throw new IOException(file + ": more than " + BYTES_MAX + " octets (expected a PEM file)");
+      }
+      // ISO 8859-1 maps every byte, so binary content causes no decoding error.
+      return new PemFile(file, Files.readString(file, StandardCharsets.ISO_8859_1));
+    } catch (NoSuchFileException e) {
+      throw new IOException(file + ": no such file (expected a PEM file)", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException(file + ": may not be read by this user (expected a PEM file)", e);
+    }
+  }
+
+  /**
+   * Returns all certificates in order.
+   *
+   * @throws IOException if there is none, or one is damaged
+   */
+  public List<X509Certificate> certificates() throws IOException {
+    List<X509Certificate> certificates = new ArrayList<>();
+    Matcher block = BLOCK.matcher(text);
+    try {
+      while (block.find()) {
+        if (block.group(1).endsWith("CERTIFICATE")) {
+          byte[] der = Base64.getMimeDecoder().decode(block.group(2));
+          certificates.add(
+              (X509Certificate)
+                  CertificateFactory.getInstance("X.509")
+                      .generateCertificate(new ByteArrayInputStream(der)));
+        }
+      }
+    } catch (CertificateException | IllegalArgumentException e) {
+      throw new IOException(file + ": a damaged certificate: " + e.getMessage(), e);
+    }
+    if (certificates.isEmpty()) {
+      throw new IOException(
+          file + ": no certificate in it (expected PEM: -----BEGIN CERTIFICATE----- and so on)");
+    }
+    return certificates;
+  }
+
+  /**
+   * Returns all CRLs in order, if any.
+   *
+   * @throws IOException if one is damaged
+   */
+  public List<X509CRL> revocationLists() throws IOException {
+    List<X509CRL> lists = new ArrayList<>();
+    Matcher block = BLOCK.matcher(text);
+    try {
+      while (block.find()) {
+        if (block.group(1).endsWith("CRL")) {
+          byte[] der = Base64.getMimeDecoder().decode(block.group(2));
+          lists.add(
+              (X509CRL)
+                  CertificateFactory.getInstance("X.509")
+                      .generateCRL(new ByteArrayInputStream(der)));
+        }
+      }
+    } catch (CertificateException | CRLException | IllegalArgumentException e) {
+      throw new IOException(
+          file + ": a damaged list of revoked certificates: " + e.getMessage(), e);
+    }
+    // Otherwise a truncated file would admit the certificates on its last CRL.
+    if (CRL_BEGIN.matcher(text).results().count() != lists.size()) {
+      throw new IOException(
+          file
+              + ": a list of revoked certificates that breaks off (expected -----END X509 CRL-----)");
+    }
+    return lists;
+  }
+
+  public boolean hasCertificates() {
+    return BLOCK.matcher(text).results().anyMatch(block -> block.group(1).endsWith("CERTIFICATE"));
+  }
+
+  /**
+   * Returns the private key.
+   *
+   * @throws IOException if there is no usable one; the message never quotes the file's content
+   */
+  public PrivateKey key() throws IOException {
+    Matcher block = BLOCK.matcher(text);
+    while (block.find()) {
+      switch (block.group(1)) {
+        case "PRIVATE KEY" -> {
+          return parseKey(block.group(2));
+        }
+        case "ENCRYPTED PRIVATE KEY" -> throw encryptedKeyError();
+        case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> {
+          if (block.group(2).contains("ENCRYPTED")) {
+            throw encryptedKeyError();
+          }
+          throw new IOException(
+              file
+                  + ": a key of the old form \""
+                  + block.group(1)
+                  + "\" (expected PKCS #8; make it so by: openssl pkcs8 -topk8 -nocrypt -in "
+                  + file
+                  + " -out NEW)");
+        }
+        default -> {
+          // A certificate, or parameters of the key.
+        }
+      }
+    }
+    throw new IOException(
+        file + ": no private key in it (expected PEM: -----BEGIN PRIVATE KEY----- and so on)");
+  }
+
+  private IOException encryptedKeyError() {
+    return new IOException(
+        file
+            + ": the key is protected by a password, which nobody could enter here (expected one"
+            + " without, readable by this user alone; make it so by: openssl pkcs8 -topk8 -nocrypt"
+            + " -in "
+            + file
+            + " -out NEW)");
+  }
+
+  private PrivateKey parseKey(String base64) throws IOException {
+    try {
+      PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
+      for (String algorithm : ALGORITHMS) {
+        try {
+          return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
+        } catch (InvalidKeySpecException e) {
+          // try the next algorithm
+        }
+      }
+    } catch (IllegalArgumentException | GeneralSecurityException e) {
+      throw new IOException(file + ": a damaged private key", e);
+    }
+    throw new IOException(
+        file + ": a private key that is damaged, or of none of " + ALGORITHMS + " (expected one)");
+  }
+}

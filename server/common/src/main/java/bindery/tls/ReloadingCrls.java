@@ -1,0 +1,144 @@
+package bindery.tls;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the certificate revocation lists (CRLs) from a file, and reloads them when it changes.
+ *
+ * <p>It is separate from the other TLS files, so that an error in those cannot delay a revocation.
+ * An unusable file is ignored and an overdue CRL stays in force, since admitting everyone would be
+ * as wrong as admitting no one. Both cases are logged. Thread-safe.
+ */
+final class ReloadingCrls {
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadingCrls.class);
+
+  private final Optional<Path> file;
+  private final ReloadErrorTracker reloadError = new ReloadErrorTracker();
+  private volatile RevocationLists lists;
+
+  @GuardedBy("this") private String stamp;
+
+  @GuardedBy("this") private List<X509Certificate> issuers;
+
+  @GuardedBy("this") private boolean isOverdueLogged;
+
+  private ReloadingCrls(
+      Optional<Path> file, String stamp, List<X509Certificate> issuers, RevocationLists lists) {
+    this.file = file;
+    this.stamp = stamp;
+    this.issuers = issuers;
+    this.lists = lists;
+  }
+
+  /**
+   * Reads the file.
+   *
+   * @param file empty if nothing is revoked
+   * @param issuers the CAs whose CRLs are accepted
+   */
+  static ReloadingCrls open(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
+    if (file.isEmpty()) {
+      return new ReloadingCrls(file, "", issuers, RevocationLists.NONE);
+    }
+    String stamp = FileChangeStamp.of(file.get());
+    return new ReloadingCrls(file, stamp, issuers, RevocationLists.read(file.get(), issuers));
+  }
+
+  RevocationLists lists() {
+    return lists;
+  }
+
+  /** Reloads if the file or the issuers changed, and returns whether new CRLs are in force. */
+  synchronized boolean reloadIfChanged(List<X509Certificate> currentIssuers) {
+    if (file.isEmpty()) {
+      return false;
+    }
+    logIfOverdue(file.get());
+    String currentStamp = FileChangeStamp.of(file.get());
+    if (currentStamp.equals(stamp) && currentIssuers.equals(issuers)) {
+      reloadError.clear();
+      return false;
+    }
+    try {
+      RevocationLists loaded = RevocationLists.read(file.get(), currentIssuers);
+      Optional<String> rollback = loaded.findRollback(lists, currentIssuers);
+      if (rollback.isPresent()) {
+        throw new IOException(file.get() + ": " + rollback.get());
+      }
+      lists = loaded;
+      stamp = currentStamp;
+      issuers = currentIssuers;
+      isOverdueLogged = false;
+      reloadError.clear();
+      LOG.info(
+          "event=tls_revocations_reloaded crl={} revoked={} next_update={}",
+          file.get(),
+          loaded.revokedCount(),
+          loaded.nextUpdate());
+      return true;
+    } catch (IOException | RuntimeException e) {
+      String error = String.valueOf(e.getMessage());
+      if (reloadError.recordAndShouldLog(error)) {
+        LOG.error(
+            "event=tls_revocations_refused the list before it, of {} certificates, stays in force:"
+                + " {}",
+            lists.revokedCount(),
+            error);
+      }
+      return false;
+    }
+  }
+
+  @GuardedBy("this") private void logIfOverdue(Path from) {
+    if (!isOverdueLogged && isOverdue()) {
+      isOverdueLogged = true;
+      LOG.warn("event=tls_revocations_overdue {}", overdueMessage(from));
+    }
+  }
+
+  private boolean isOverdue() {
+    return Instant.now().isAfter(lists.nextUpdate());
+  }
+
+  private String overdueMessage(Path from) {
+    return from
+        + " was to be followed by a newer list by "
+        + lists.nextUpdate()
+        + ": it stays in force, and whoever was revoked since is let in (expected the newest list of"
+        + " the authority)";
+  }
+
+  /** Returns the current warnings, including one if the local certificate is revoked. */
+  List<String> warnings(Certificate localCertificate) {
+    List<String> warnings = new ArrayList<>();
+    reloadError
+        .current()
+        .ifPresent(
+            error ->
+                warnings.add(
+                    "the list of revoked certificates has changed and cannot be used; the one before"
+                        + " it, of "
+                        + lists.revokedCount()
+                        + " certificates, stays in force: "
+                        + error));
+    if (isOverdue()) {
+      file.ifPresent(from -> warnings.add(overdueMessage(from)));
+    }
+    if (lists.isRevoked(localCertificate)) {
+      warnings.add(
+          "this node's own certificate is revoked: the others refuse it (expected a new one: bindery"
+              + " cert renew)");
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,259 @@
+package bindery.tls;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds one endpoint's TLS certificate, key, CAs and CRLs, and reloads them when their files
+ * change.
+ *
+ * <p>Handshakes check for changes at most once a second; {@link #reloadIfChanged} checks
+ * immediately. Unusable files are logged, and the previous contents stay in force. Open connections
+ * are unaffected unless the peer's certificate is revoked; see {@link #addRevocationListener}.
+ * Thread-safe, and needs no closing.
+ */
+public final class ReloadingTls {
+  /** How long before a certificate's expiry the warnings start. */
+  public static final Duration WARN_BEFORE = Duration.ofDays(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
+  private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
+
+  private final TlsFiles files;
+  private final CertificateNameVerifier localVerifier;
+  private final ReloadingKeySelector keyManager;
+  private final ReloadingCrls revocations;
+  private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
+  private final ReloadErrorTracker reloadError = new ReloadErrorTracker();
+  private volatile TlsMaterial material;
+  private volatile long lastCheckNanos = System.nanoTime();
+
+  @GuardedBy("this") private String stamp;
+
+  private ReloadingTls(
+      TlsFiles files,
+      CertificateNameVerifier localVerifier,
+      String stamp,
+      TlsMaterial material,
+      ReloadingCrls revocations) {
+    this.files = files;
+    this.localVerifier = localVerifier;
+    this.stamp = stamp;
+    this.material = material;
+    this.revocations = revocations;
+    keyManager = new ReloadingKeySelector(this, material);
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @throws IOException for the first of the {@link TlsFiles#problems}
+   */
+  public static ReloadingTls open(TlsFiles files) throws IOException {
+    return open(files, CertificateNameVerifier.ANY);
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @param localVerifier verifies the local certificate, now and at each reload
+   */
+  public static ReloadingTls open(TlsFiles files, CertificateNameVerifier localVerifier)
+      throws IOException {
+    String stamp = stamp(files);
+    TlsMaterial material = read(files, localVerifier);
+    return new ReloadingTls(
+        files, localVerifier, stamp, material, ReloadingCrls.open(files.crl(), material.issuers()));
+  }
+
+  private static String stamp(TlsFiles files) {
+    return FileChangeStamp.of(files.ca(), files.certificate(), files.key());
+  }
+
+  private static TlsMaterial read(TlsFiles files, CertificateNameVerifier localVerifier)
+      throws IOException {
+    TlsMaterial material = files.read();
+    try {
+      localVerifier.check(material.certificate(), "");
+    } catch (CertificateException e) {
+      throw new IOException(files.certificate() + ": " + e.getMessage(), e);
+    }
+    return material;
+  }
+
+  public TlsFiles files() {
+    return files;
+  }
+
+  public X509Certificate certificate() {
+    return material.certificate();
+  }
+
+  /** Returns the earliest expiry in the local certificate chain. */
+  public Instant expiry() {
+    return material.expiry();
+  }
+
+  /** Returns the expiry of the CA that signed the local chain. */
+  public Instant caExpiry() {
+    return material.caExpiry();
+  }
+
+  /** Returns when the next CRL is due; {@link Instant#MAX} if none is. */
+  public Instant crlNextUpdate() {
+    return revocations.lists().nextUpdate();
+  }
+
+  TlsMaterial material() {
+    return material;
+  }
+
+  /** Throws if any of these certificates is revoked. */
+  public void checkRevoked(Certificate... chain) throws CertificateException {
+    for (Certificate certificate : chain) {
+      if (revocations.lists().isRevoked(certificate)) {
+        throw TrustDiagnoser.revokedError((X509Certificate) certificate);
+      }
+    }
+  }
+
+  /**
+   * Returns the reason if the peer's certificate is now revoked. Call it after a handshake too,
+   * because session resumption verifies nothing.
+   */
+  public Optional<String> revocationReason(SSLSession session) {
+    try {
+      checkRevoked(session.getPeerCertificates());
+      return Optional.empty();
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty(); // no certificate was presented yet
+    } catch (CertificateException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Registers a listener that closes revoked connections after a CRL reload. It must not block. */
+  public void addRevocationListener(Runnable listener) {
+    revocationListeners.add(listener);
+  }
+
+  public X509ExtendedKeyManager keyManager() {
+    return keyManager;
+  }
+
+  /** Returns a trust manager that verifies the peer against the CAs and then with {@code names}. */
+  public X509ExtendedTrustManager trustManager(
+      CertificateNameVerifier names, CertificateRejectionListener rejectionListener) {
+    return new ReloadingTrustVerifier(this, false, names, rejectionListener);
+  }
+
+  /**
+   * Returns a trust manager for clients that also verifies the host name (RFC 2818), and logs
+   * nothing. The SSLEngine must enable endpoint identification, as gRPC does.
+   */
+  public X509ExtendedTrustManager hostVerifyingTrustManager() {
+    return new ReloadingTrustVerifier(
+        this, true, CertificateNameVerifier.ANY, (peerAddress, reason) -> {});
+  }
+
+  /** Calls {@link #reloadIfChanged} unless it ran within the last second. */
+  public void reloadIfDue() {
+    if (System.nanoTime() - lastCheckNanos >= CHECK_INTERVAL_NANOS) {
+      reloadIfChanged();
+    }
+  }
+
+  public synchronized void reloadIfChanged() {
+    lastCheckNanos = System.nanoTime();
+    reloadMaterialIfChanged();
+    if (revocations.reloadIfChanged(material.issuers())) {
+      revocationListeners.forEach(Runnable::run);
+    }
+  }
+
+  @GuardedBy("this") private void reloadMaterialIfChanged() {
+    String currentStamp = stamp(files);
+    if (currentStamp.equals(stamp)) {
+      reloadError.clear();
+      return;
+    }
+    try {
+      TlsMaterial loaded = read(files, localVerifier);
+      keyManager.use(loaded);
+      material = loaded;
+      stamp = currentStamp;
+      reloadError.clear();
+      LOG.info(
+          "event=tls_reloaded cert={} subject=\"{}\" number={} until={} authorities={}",
+          files.certificate(),
+          loaded.certificate().getSubjectX500Principal().getName(),
+          loaded.certificate().getSerialNumber().toString(16),
+          loaded.expiry(),
+          loaded.caCertificates().size());
+    } catch (IOException | RuntimeException e) {
+      String error = String.valueOf(e.getMessage());
+      if (reloadError.recordAndShouldLog(error)) {
+        LOG.error(
+            "event=tls_files_refused the certificate until {} stays in force: {}",
+            material.expiry(),
+            error);
+      }
+    }
+  }
+
+  /** Returns the current warnings: unusable files, revocation, an overdue CRL or a near expiry. */
+  public List<String> warnings() {
+    TlsMaterial current = material;
+    List<String> warnings = revocations.warnings(current.certificate());
+    Optional<String> reloadFailure = reloadError.current();
+    if (reloadFailure.isPresent()) {
+      warnings.add(
+          "the files of TLS have changed and cannot be used; the certificate until "
+              + current.expiry()
+              + " stays in force: "
+              + reloadFailure.get());
+      return warnings;
+    }
+    addExpiryWarning(
+        files.certificate(),
+        current.expiry(),
+        "a new one",
+        "bindery cert renew; it is read without a restart",
+        warnings);
+    addExpiryWarning(
+        files.ca(),
+        current.caExpiry(),
+        "another authority in its place",
+        "in three steps, docs/secure.md",
+        warnings);
+    return warnings;
+  }
+
+  private static void addExpiryWarning(
+      Path file, Instant expiry, String expected, String remedy, List<String> warnings) {
+    if (Instant.now().isAfter(expiry)) {
+      warnings.add(
+          "%s expired on %s: new connections are refused (expected %s: %s)"
+              .formatted(file, expiry, expected, remedy));
+    } else if (Instant.now().plus(WARN_BEFORE).isAfter(expiry)) {
+      warnings.add(
+          "%s expires on %s (expected %s before that: %s)"
+              .formatted(file, expiry, expected, remedy));
+    }
+  }
+}

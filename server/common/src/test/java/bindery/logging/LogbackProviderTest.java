@@ -1,0 +1,48 @@
+package bindery.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+
+/** Tests the choice between the built-in logging configuration and a user's file. */
+final class LogbackProviderTest {
+  @AfterEach
+  void clearProperty() {
+    System.clearProperty(ClassicConstants.CONFIG_FILE_PROPERTY);
+  }
+
+  private static LoggerContext initialized() {
+    LogbackProvider provider = new LogbackProvider();
+    provider.initialize();
+    return (LoggerContext) provider.getLoggerFactory();
+  }
+
+  @Test
+  void initialize_withoutUserFile_usesTheBuiltInConfiguration() {
+    LoggerContext context = initialized();
+
+    assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")).isNotNull();
+    assertThat(context.getLogger("bindery.kea").getLevel()).isEqualTo(Level.INFO);
+  }
+
+  @Test
+  void initialize_withUserFile_usesThatFile(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("own.xml");
+    Files.writeString(file, "<configuration><logger name='own' level='TRACE'/></configuration>");
+    System.setProperty(ClassicConstants.CONFIG_FILE_PROPERTY, file.toString());
+
+    LoggerContext context = initialized();
+
+    assertThat(context.getLogger("own").getLevel()).isEqualTo(Level.TRACE);
+    assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")).isNull();
+  }
+}

@@ -1,0 +1,260 @@
+package bindery.dhcpd;
+
+import bindery.dhcpd.Declaration.State;
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FileIdentity;
+import bindery.feeder.FilePosition;
+import bindery.feeder.GapException;
+import bindery.feeder.IdentifiedFile;
+import bindery.feeder.LeaseJournal;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tails an ISC dhcpd lease file across rewrites, returning each declaration once and in order.
+ *
+ * <p>At startup and once an hour, dhcpd writes all leases to a new file and keeps the old one as
+ * {@code FILE~}. The tail checks for a new file before it reads the open one to its end, because
+ * only then has dhcpd stopped writing to it. The new file is accepted as the successor if the
+ * previous one is now {@code FILE~}; anything else is a gap. It is read from the start, which
+ * repeats known leases.
+ *
+ * <p>Holds one declaration and two open files. Not thread-safe; the caller closes it.
+ */
+final class DhcpdLeaseTail implements LeaseJournal.Tail {
+  private final Path base;
+  private final Duration interval;
+  private final LongSupplier nanoClock;
+  private OpenFile current;
+  private @Nullable OpenFile next; // read after the current file
+  private final long sizeAtOpen;
+  private long rotations;
+  private long lastSeenNanos;
+  private long lastPollNanos;
+
+  private DhcpdLeaseTail(Path base, Duration interval, LongSupplier nanoClock, OpenFile current)
+      throws IOException {
+    this.base = base;
+    this.interval = interval;
+    this.nanoClock = nanoClock;
+    this.current = current;
+    sizeAtOpen = current.channel.size();
+    lastSeenNanos = nanoClock.getAsLong();
+    lastPollNanos = lastSeenNanos;
+  }
+
+  static DhcpdLeaseTail open(Path base, Duration interval, LongSupplier nanoClock)
+      throws IOException {
+    return new DhcpdLeaseTail(base, interval, nanoClock, OpenFile.open(base));
+  }
+
+  static DhcpdLeaseTail resume(
+      Path base, FilePosition position, Duration interval, LongSupplier nanoClock)
+      throws IOException, GapException {
+    for (Path path : new Path[] {base, backupPath(base)}) {
+      if (FileIdentity.find(path).equals(Optional.of(position.file()))) {
+        OpenFile file = OpenFile.open(path);
+        boolean isResumed = false;
+        try {
+          isResumed = file.identity.equals(position.file()) && file.resumeFrom(position);
+        } finally {
+          if (!isResumed) {
+            file.close();
+          }
+        }
+        if (isResumed) {
+          return new DhcpdLeaseTail(base, interval, nanoClock, file);
+        }
+      }
+    }
+    throw new GapException(
+        base
+            + ": neither it nor its "
+            + backupPath(base).getFileName()
+            + " holds what was read last, at "
+            + position
+            + " of "
+            + position.file()
+            + " (expected one of them; dhcpd wrote it anew more than once, or it was replaced)");
+  }
+
+  private static Path backupPath(Path base) {
+    return base.resolveSibling(base.getFileName() + "~");
+  }
+
+  @Override
+  public @Nullable FeedEntry next() throws IOException, GapException {
+    pollIfDue();
+    FeedEntry entry = current.next();
+    while (entry == null && next != null) {
+      OpenFile finished = current;
+      current = next;
+      next = null;
+      rotations++;
+      finished.close();
+      entry = current.next();
+    }
+    return entry;
+  }
+
+  @Override
+  public void pollIfDue() throws IOException, GapException {
+    long now = nanoClock.getAsLong();
+    if (now - lastPollNanos < interval.toNanos()) {
+      return;
+    }
+    lastPollNanos = now;
+    if (current.channel.size() < current.offset) {
+      throw new GapException(
+          base + ": has fewer octets than were read of it (expected dhcpd to append)");
+    }
+    OpenFile last = next == null ? current : next;
+    Optional<FileIdentity> identityAtPath = FileIdentity.find(base);
+    if (identityAtPath.isEmpty() || identityAtPath.get().equals(last.identity)) {
+      lastSeenNanos = identityAtPath.isEmpty() ? lastSeenNanos : now;
+      return;
+    }
+    OpenFile found;
+    try {
+      found = OpenFile.open(base);
+    } catch (NoSuchFileException e) {
+      return; // rewritten again; the next poll handles it
+    }
+    if (next != null || !FileIdentity.find(backupPath(base)).equals(Optional.of(last.identity))) {
+      found.close();
+      throw new GapException(
+          base
+              + ": is another file than before, which is not kept as "
+              + backupPath(base).getFileName()
+              + " (expected dhcpd to have written it anew once)");
+    }
+    next = found;
+    lastSeenNanos = now;
+  }
+
+  @Override
+  public Optional<FilePosition> position() {
+    return Optional.ofNullable(current.position);
+  }
+
+  @Override
+  public boolean hasReadInitialContent() {
+    return rotations > 0 || Math.max(current.offset, current.exhaustedSize) >= sizeAtOpen;
+  }
+
+  @Override
+  public boolean hasHeader() {
+    return current.converter.isRecognized();
+  }
+
+  @Override
+  public long unreadBytes() throws IOException {
+    long waiting = next == null ? 0 : next.channel.size();
+    return Math.max(0, current.channel.size() - Math.max(current.offset, current.whitespaceEnd))
+        + waiting;
+  }
+
+  @Override
+  public long fileNumber() {
+    return rotations;
+  }
+
+  @Override
+  public boolean isCleanedUp(long fileNumber) {
+    return rotations > fileNumber;
+  }
+
+  @Override
+  public Duration missingFor() {
+    return Duration.ofNanos(Math.max(0, lastPollNanos - lastSeenNanos));
+  }
+
+  @Override
+  public void close() throws IOException {
+    current.close();
+    if (next != null) {
+      next.close();
+    }
+  }
+
+  /** Reads one file through an open descriptor, so that renames do not affect it. */
+  private static final class OpenFile {
+    private final FileChannel channel;
+    private final FileIdentity identity;
+    private final DeclarationConverter converter;
+    private long offset; // after the last complete declaration and trailing whitespace
+    private long line = 1;
+    private long whitespaceEnd; // end of the whitespace after the offset
+    // file size at which no complete declaration followed the offset
+    private long exhaustedSize = -1;
+    private @Nullable DhcpdTokenizer tokenizer; // null if it must be recreated
+    private @Nullable FilePosition position;
+
+    private OpenFile(Path path, FileChannel channel, FileIdentity identity) {
+      this.channel = channel;
+      this.identity = identity;
+      converter = new DeclarationConverter(path.toString());
+    }
+
+    static OpenFile open(Path path) throws IOException {
+      IdentifiedFile opened = IdentifiedFile.open(path);
+      return new OpenFile(path, opened.channel(), opened.identity());
+    }
+
+    boolean resumeFrom(FilePosition from) throws IOException {
+      // Read from the start, because the header gives the byte order.
+      while (offset < from.offset() && next() != null) {
+        if (position != null && position.offset() == from.offset()) {
+          break;
+        }
+      }
+      return from.equals(position);
+    }
+
+    @Nullable FeedEntry next() throws IOException {
+      long size = channel.size();
+      if (size == exhaustedSize || size <= offset) {
+        return null;
+      }
+      if (tokenizer == null) {
+        channel.position(offset);
+        tokenizer = new DhcpdTokenizer(Channels.newInputStream(channel), offset, line);
+        converter.begin(tokenizer);
+      }
+      while (true) {
+        tokenizer.mark();
+        Declaration declaration = Declaration.read(tokenizer);
+        FeedEntry entry = declaration == null ? null : converter.convert(declaration);
+        if (declaration == null || declaration.state() == State.UNFINISHED) {
+          whitespaceEnd = declaration == null ? tokenizer.offset() : whitespaceEnd;
+          tokenizer = null; // end of file: resume from the offset when more is appended
+          exhaustedSize = size;
+          return null;
+        }
+        offset = tokenizer.offset();
+        line = tokenizer.line();
+        if (entry != null) {
+          position =
+              new FilePosition(
+                  identity,
+                  offset,
+                  Math.max(2, declaration.lastLine()),
+                  Math.min(tokenizer.bytesSinceMark(), offset - 1),
+                  tokenizer.crcSinceMark());
+          return entry;
+        }
+      }
+    }
+
+    void close() throws IOException {
+      channel.close();
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package bindery.dhcpd;
+
+import bindery.dhcpd.Token.Kind;
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.v1.EndReason;
+import bindery.v1.Exchange;
+import bindery.v1.LeaseKind;
+import bindery.v1.LeaseUpdate;
+import bindery.v1.LeaseUpdate.Operation;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Parses an {@code ia-na} or {@code ia-pd} declaration of a dhcpd lease file into an exchange with
+ * the client's leases for one IAID.
+ */
+final class IaDeclarationParser {
+  private static final int IAID_BYTES = 4;
+  private static final DateTimeFormatter TIMESTAMP_FORMAT =
+      DateTimeFormatter.ofPattern("uuuu/M/d H:m:s", Locale.ROOT);
+
+  private final List<Token> tokens;
+  private final LeaseKind kind;
+  private int index = 1; // after the name
+
+  private IaDeclarationParser(Declaration declaration) {
+    tokens = declaration.tokens();
+    kind = tokens.get(0).isWord("ia-pd") ? LeaseKind.PREFIX : LeaseKind.ADDRESS;
+  }
+
+  /**
+   * Parses the declaration. The DUID size is not validated.
+   *
+   * @param order the byte order of the machine that wrote the file
+   */
+  static Exchange parse(Declaration declaration, ByteOrder order)
+      throws MalformedDeclarationException {
+    return new IaDeclarationParser(declaration).parse(order);
+  }
+
+  private Exchange parse(ByteOrder order) throws MalformedDeclarationException {
+    ByteBuffer id = ByteBuffer.wrap(parseBytes(next())).order(order);
+    if (id.remaining() < IAID_BYTES) {
+      throw new MalformedDeclarationException(
+          id.remaining() + " octets of IAID and DUID (expected 4 and at least 3)");
+    }
+    int iaid = id.getInt();
+    byte[] duid = new byte[id.remaining()];
+    id.get(duid);
+    Exchange.Builder exchange = Exchange.newBuilder().setClient(ByteString.copyFrom(duid));
+    expectSymbol('{');
+    long cltt = 0;
+    while (index < tokens.size()) {
+      Token token = next();
+      if (token.isWord("cltt")) {
+        cltt = parseTimestamp();
+      } else if (token.isWord(kind == LeaseKind.PREFIX ? "iaprefix" : "iaaddr")) {
+        exchange.addLeases(parseLease().setIaid(iaid));
+      } else {
+        throw unexpected(token, "cltt, iaaddr or iaprefix");
+      }
+    }
+    return exchange.setCltt(cltt == 0 ? latestGrant(exchange) : cltt).build();
+  }
+
+  // dhcpd omits cltt if it knows none; the latest grant is used instead.
+  private static long latestGrant(Exchange.Builder exchange) {
+    return exchange.getLeasesList().stream().mapToLong(LeaseUpdate::getGranted).max().orElse(0);
+  }
+
+  private LeaseUpdate.Builder parseLease() throws MalformedDeclarationException {
+    LeaseUpdate.Builder lease = LeaseUpdate.newBuilder().setKind(kind);
+    parseAddress(lease, next());
+    expectSymbol('{');
+    String state = "";
+    long preferred = 0;
+    long valid = 0;
+    long ends = 0;
+    Token token = next();
+    while (!token.isSymbol('}')) {
+      if (token.isWord("binding")) {
+        expectWord("state");
+        state = next().text().toLowerCase(Locale.ROOT);
+        skipSemicolon();
+      } else if (token.isWord("preferred-life")) {
+        preferred = parseSeconds();
+      } else if (token.isWord("max-life")) {
+        valid = parseSeconds();
+      } else if (token.isWord("ends")) {
+        ends = parseTimestamp();
+      } else if (token.isWord("set")) {
+        parseVariable(lease);
+      } else if (token.isWord("on")) {
+        skipBlock();
+      } else {
+        throw unexpected(token, "what a lease has");
+      }
+      token = next();
+    }
+    switch (state) {
+      case "active" -> setActive(lease, preferred, valid, ends);
+      case "released" -> setEnded(lease, EndReason.RELEASED);
+      case "expired" -> setEnded(lease, EndReason.EXPIRED);
+      case "abandoned" -> setEnded(lease, EndReason.DECLINED);
+      case "free" -> setEnded(lease, EndReason.REMOVED);
+      default ->
+          throw new MalformedDeclarationException(
+              "binding state '"
+                  + state
+                  + "' (expected active, released, expired, abandoned or free)");
+    }
+    return lease;
+  }
+
+  private void parseAddress(LeaseUpdate.Builder lease, Token token)
+      throws MalformedDeclarationException {
+    try {
+      if (kind == LeaseKind.PREFIX) {
+        Ipv6Prefix prefix = Ipv6Prefix.parse(token.text());
+        lease
+            .setAddress(ByteString.copyFrom(prefix.address().toArray()))
+            .setPrefixLength(prefix.length());
+      } else {
+        lease.setAddress(ByteString.copyFrom(Ipv6Address.parse(token.text()).toArray()));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new MalformedDeclarationException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static void setActive(LeaseUpdate.Builder lease, long preferred, long valid, long ends)
+      throws MalformedDeclarationException {
+    if (valid == 0) {
+      throw new MalformedDeclarationException("an active lease without max-life");
+    }
+    lease
+        .setOperation(Operation.PUT)
+        .setPreferred((int) Math.min(preferred, valid))
+        .setValid((int) valid)
+        .setGranted(valid == DhcpTime.INFINITY || ends < valid ? 0 : ends - valid);
+  }
+
+  private static void setEnded(LeaseUpdate.Builder lease, EndReason reason) {
+    lease.setOperation(Operation.END).setEndReason(reason);
+  }
+
+  // Of all variables, only the name that dhcpd registered in DNS is used, as the hostname.
+  private void parseVariable(LeaseUpdate.Builder lease) throws MalformedDeclarationException {
+    boolean isHostname = next().isWord("ddns-fwd-name");
+    expectSymbol('=');
+    Token token = next();
+    if (isHostname && token.kind() == Kind.STRING) {
+      lease.setHostnameBytes(ByteString.copyFromUtf8(token.text()));
+    }
+    while (!token.isSymbol(';')) {
+      token = next();
+    }
+  }
+
+  private void skipBlock() throws MalformedDeclarationException {
+    Token token = next();
+    while (!token.isSymbol('{')) {
+      token = next();
+    }
+    for (int depth = 1; depth > 0; ) {
+      token = next();
+      depth += token.isSymbol('{') ? 1 : token.isSymbol('}') ? -1 : 0;
+    }
+  }
+
+  /** Returns seconds since 1970, or infinity for {@code never}. */
+  private long parseTimestamp() throws MalformedDeclarationException {
+    Token first = next();
+    long timestamp;
+    if (first.isWord("never")) {
+      timestamp = DhcpTime.INFINITY;
+    } else if (first.isWord("epoch")) {
+      timestamp = parseNumber(next(), Long.MAX_VALUE);
+    } else {
+      // The unused day of the week is followed by the date and time in UTC.
+      String text = next().text() + " " + next().text();
+      try {
+        timestamp = LocalDateTime.parse(text, TIMESTAMP_FORMAT).toEpochSecond(ZoneOffset.UTC);
+      } catch (DateTimeException e) {
+        throw new MalformedDeclarationException(
+            "'" + text + "' (expected a date as in 2026/12/31 23:59:59)", e);
+      }
+    }
+    skipSemicolon();
+    return timestamp;
+  }
+
+  private long parseSeconds() throws MalformedDeclarationException {
+    long seconds = parseNumber(next(), DhcpTime.INFINITY);
+    skipSemicolon();
+    return seconds;
+  }
+
+  private static long parseNumber(Token token, long max) throws MalformedDeclarationException {
+    try {
+      long number = Long.parseLong(token.text());
+      if (number >= 0 && number <= max) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      throw new MalformedDeclarationException("'" + token.text() + "' (expected a number)", e);
+    }
+    throw new MalformedDeclarationException(token.text() + " (expected 0 to " + max + ")");
+  }
+
+  // Either a quoted string or colon-separated hexadecimal (lease-id-format hex).
+  private static byte[] parseBytes(Token token) throws MalformedDeclarationException {
+    if (token.kind() == Kind.STRING) {
+      return token.text().getBytes(StandardCharsets.ISO_8859_1);
+    }
+    String[] digits = token.text().split(":", -1);
+    byte[] bytes = new byte[digits.length];
+    for (int i = 0; i < digits.length; i++) {
+      try {
+        bytes[i] = (byte) Integer.parseInt(digits[i], 16);
+      } catch (NumberFormatException e) {
+        throw new MalformedDeclarationException(
+            "'" + token.text() + "' (expected IAID and DUID in quotation marks, or 01:02:...)", e);
+      }
+    }
+    return bytes;
+  }
+
+  private Token next() throws MalformedDeclarationException {
+    if (index == tokens.size()) {
+      throw new MalformedDeclarationException("ends in the middle");
+    }
+    return tokens.get(index++);
+  }
+
+  // Old dhcpd versions write no semicolon after lifetimes.
+  private void skipSemicolon() {
+    if (index < tokens.size() && tokens.get(index).isSymbol(';')) {
+      index++;
+    }
+  }
+
+  private void expectSymbol(char symbol) throws MalformedDeclarationException {
+    Token token = next();
+    if (!token.isSymbol(symbol)) {
+      throw unexpected(token, String.valueOf(symbol));
+    }
+  }
+
+  private void expectWord(String word) throws MalformedDeclarationException {
+    Token token = next();
+    if (!token.isWord(word)) {
+      throw unexpected(token, word);
+    }
+  }
+
+  private static MalformedDeclarationException unexpected(Token token, String expected) {
+    return new MalformedDeclarationException(
+        "'" + token.text() + "' at line " + token.line() + " (expected " + expected + ")");
+  }
+}

@@ -1,0 +1,78 @@
+package bindery.feeder;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Holds the window sizes and timeouts of a {@link FeedStream}.
+ *
+ * @param windowItems the maximum number of unacknowledged items; {@code put} blocks beyond it
+ * @param windowBytes their maximum encoded size, which one item may exceed
+ * @param openTimeout how long to wait for a session before trying the next server
+ * @param ackTimeout how long to wait for an acknowledgement before trying the next server
+ * @param giveUpAfter how long to retry without progress; each server gets at most an equal share
+ * @param sourceClockMillis the source's clock in milliseconds since 1970, read once per batch; 0 if
+ *     unknown
+ * @param isService whether the feeder runs unattended, and so retries UNAUTHENTICATED even before
+ *     its first session: the certificate files may be renewed at any time
+ */
+public record FeedOptions(
+    int windowItems,
+    int windowBytes,
+    Duration openTimeout,
+    Duration ackTimeout,
+    Duration giveUpAfter,
+    LongSupplier sourceClockMillis,
+    boolean isService) {
+  /**
+   * Defaults for an import: 16,384 items or 4 MiB in flight; gives up after a minute without
+   * progress.
+   */
+  public static final FeedOptions DEFAULT =
+      new FeedOptions(
+          16_384,
+          4 << 20,
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(60),
+          () -> 0,
+          false);
+
+  public FeedOptions {
+    if (windowItems < 1 || windowBytes < 1) {
+      throw new IllegalArgumentException(
+          "a window of " + windowItems + " items and " + windowBytes + " octets (expected >= 1)");
+    }
+    for (Duration time : new Duration[] {openTimeout, ackTimeout, giveUpAfter}) {
+      if (time.isNegative() || time.isZero()) {
+        throw new IllegalArgumentException("a time of " + time + " (expected > 0)");
+      }
+    }
+  }
+
+  public FeedOptions withGiveUpAfter(Duration time) {
+    return new FeedOptions(
+        windowItems, windowBytes, openTimeout, ackTimeout, time, sourceClockMillis, isService);
+  }
+
+  public FeedOptions withTimeouts(Duration open, Duration ack) {
+    return new FeedOptions(
+        windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis, isService);
+  }
+
+  public FeedOptions withWindow(int items, int bytes) {
+    return new FeedOptions(
+        items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, isService);
+  }
+
+  public FeedOptions withSourceClock(LongSupplier millis) {
+    return new FeedOptions(
+        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, millis, isService);
+  }
+
+  /** Returns the same options for a feeder that runs unattended. */
+  public FeedOptions asService() {
+    return new FeedOptions(
+        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, true);
+  }
+}

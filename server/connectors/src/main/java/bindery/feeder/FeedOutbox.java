@@ -1,0 +1,190 @@
+package bindery.feeder;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiException.Kind;
+import bindery.feeder.AckListener.Committed;
+import bindery.model.UpdateLimits;
+import bindery.v1.Ack;
+import bindery.v1.Batch;
+import bindery.v1.Item;
+import bindery.v1.Opened;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches a feeder's items and keeps them in sequence order until they are acknowledged. It holds
+ * the batch being filled, the batches waiting to be sent and the batches sent. Guarded by its
+ * stream's lock.
+ */
+final class FeedOutbox {
+  /** A batch of this size is sent without waiting for earlier acknowledgements. */
+  private static final int BATCH_BYTES_TARGET = 48 << 10;
+
+  // Limit for a batch of several items, leaving space for the batch's own fields.
+  private static final int BATCH_BYTES_MAX = UpdateLimits.BATCH_BYTES_MAX - 64;
+  // Tag and length of an item within a batch.
+  private static final int ITEM_FRAME_BYTES = 5;
+
+  private final Deque<SealedBatch> waiting = new ArrayDeque<>();
+  private final Deque<SealedBatch> sent = new ArrayDeque<>();
+  private Batch.Builder filling;
+  private int fillingBytes;
+  private final ByteString incarnation;
+  private long acknowledged;
+  private int itemCount;
+  private long bytes;
+
+  /**
+   * Returns the encoded size of an item.
+   *
+   * @throws IllegalArgumentException if it is too large to send
+   */
+  static int sizeOf(Item item) {
+    int size = item.getSerializedSize();
+    if (size > FeedStream.ITEM_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "an item of " + size + " octets (expected at most " + FeedStream.ITEM_BYTES_MAX + ")");
+    }
+    return size;
+  }
+
+  /** Continues after the last sequence that the cluster reported for the first session. */
+  FeedOutbox(Opened first) {
+    incarnation = first.getIncarnation();
+    acknowledged = first.getLastSequence();
+    filling = Batch.newBuilder().setFirstSequence(acknowledged + 1);
+  }
+
+  /**
+   * Returns an error if the new session shows that the cluster lost acknowledged items, or that
+   * another program uses this name and epoch. Otherwise returns null.
+   */
+  @Nullable ApiException checkSession(Opened session, FeederId feeder) {
+    long storedSequence = session.getLastSequence();
+    if (!session.getIncarnation().equals(incarnation) || storedSequence < acknowledged) {
+      return new ApiException(
+          Kind.RESTORED,
+          "the cluster was restored: it holds sequence "
+              + storedSequence
+              + " of "
+              + feeder
+              + ", but had acknowledged "
+              + acknowledged
+              + "; feed everything again");
+    }
+    if (storedSequence >= nextSequence()) {
+      return new ApiException(
+          Kind.FENCED,
+          "another program feeds as "
+              + feeder
+              + ": sequence "
+              + storedSequence
+              + " is held, but only "
+              + (nextSequence() - 1)
+              + " was put");
+    }
+    return null;
+  }
+
+  record SealedBatch(Batch batch, int bytes) {
+    long throughSequence() {
+      return batch.getFirstSequence() + batch.getItemsCount() - 1;
+    }
+
+    Committed committed(Ack ack) {
+      return new Committed(
+          batch.getFirstSequence(),
+          throughSequence(),
+          ack.getRevision(),
+          ack.getResultsList(),
+          ack.getWarningsList());
+    }
+  }
+
+  long nextSequence() {
+    return filling.getFirstSequence() + filling.getItemsCount();
+  }
+
+  int itemCount() {
+    return itemCount;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  boolean isEmpty() {
+    return itemCount == 0;
+  }
+
+  boolean hasSent() {
+    return !sent.isEmpty();
+  }
+
+  long put(Item item) {
+    int size = item.getSerializedSize() + ITEM_FRAME_BYTES;
+    if (filling.getItemsCount() == UpdateLimits.BATCH_ITEMS_MAX
+        || (filling.getItemsCount() > 0 && fillingBytes + size > BATCH_BYTES_MAX)) {
+      seal();
+    }
+    long sequence = nextSequence();
+    filling.addItems(item);
+    fillingBytes += size;
+    itemCount++;
+    bytes += size;
+    return sequence;
+  }
+
+  private void seal() {
+    long next = nextSequence();
+    waiting.add(new SealedBatch(filling.build(), fillingBytes));
+    filling = Batch.newBuilder().setFirstSequence(next);
+    fillingBytes = 0;
+  }
+
+  /**
+   * Returns the next batch and marks it as sent; null if none is ready.
+   *
+   * @param flush whether to send a batch that is not full
+   */
+  @Nullable SealedBatch next(boolean flush) {
+    if (waiting.isEmpty() && filling.getItemsCount() > 0) {
+      boolean full =
+          fillingBytes >= BATCH_BYTES_TARGET
+              || filling.getItemsCount() == UpdateLimits.BATCH_ITEMS_MAX;
+      // With nothing in flight, there is no acknowledgement to wait for.
+      if (full || flush || sent.isEmpty()) {
+        seal();
+      }
+    }
+    SealedBatch next = waiting.poll();
+    if (next != null) {
+      sent.add(next);
+    }
+    return next;
+  }
+
+  /**
+   * Removes the oldest sent batch, or returns null if it does not end with {@code throughSequence}.
+   */
+  @Nullable SealedBatch acknowledge(long throughSequence) {
+    SealedBatch oldest = sent.peek();
+    if (oldest == null || oldest.throughSequence() != throughSequence) {
+      return null;
+    }
+    sent.remove();
+    acknowledged = throughSequence;
+    itemCount -= oldest.batch().getItemsCount();
+    bytes -= oldest.bytes();
+    return oldest;
+  }
+
+  /** Requeues all sent batches in order, for a resend. */
+  void rewind() {
+    while (!sent.isEmpty()) {
+      waiting.addFirst(sent.removeLast());
+    }
+  }
+}

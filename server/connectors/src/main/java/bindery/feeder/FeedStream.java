@@ -1,0 +1,472 @@
+package bindery.feeder;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiException.Kind;
+import bindery.apiclient.ServerList;
+import bindery.feeder.AckListener.Committed;
+import bindery.model.DaemonThreads;
+import bindery.model.HostPort;
+import bindery.model.LineLimit;
+import bindery.model.UpdateLimits;
+import bindery.v1.Ack;
+import bindery.v1.FeedRequest;
+import bindery.v1.FeedResponse;
+import bindery.v1.Item;
+import bindery.v1.Opened;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Streams a feeder's numbered items to the cluster exactly once, failing over between nodes.
+ *
+ * <p>Items are sent in batches and kept until acknowledged. After a lost connection, unacknowledged
+ * items are resent to the next server with the same sequence numbers. Fencing and PERMISSION_DENIED
+ * are permanent failures. After UNAUTHENTICATED the stream reconnects with the current certificate
+ * files, unless it is a one-time feeder that never had a session. Memory is bounded by the window
+ * in {@link FeedOptions}.
+ *
+ * <p>{@link #put}, {@link #flush} and {@link #close} are thread-safe; sequence numbers follow the
+ * order of the calls to {@link #put}. The caller closes the stream, which leaves the server list
+ * open.
+ */
+public final class FeedStream implements AutoCloseable {
+  public static final int ITEM_BYTES_MAX = UpdateLimits.BATCH_OF_ONE_BYTES_MAX - (1 << 10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(FeedStream.class);
+  // Retries are logged only above this deadline; below it, the caller soon gets the reason as an
+  // exception.
+  private static final Duration RETRY_WARNING_THRESHOLD = Duration.ofHours(1);
+  private static final long TICK_MILLIS = 200;
+
+  private final LineLimit retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private final ServerList servers;
+  private final FeederId feeder;
+  private final FeedOptions options;
+  private final AckListener listener;
+  private final FeedCall.Listener callbacks = new Callbacks();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("feed-stream"));
+
+  // Held while calling the listener, to keep the calls in order. Acquired before the monitor.
+  private final ReentrantLock deliveryLock = new ReentrantLock();
+
+  @GuardedBy("this") private @Nullable FeedOutbox outbox; // null until the first session opens
+
+  @GuardedBy("this") private @Nullable FeedCall call;
+
+  @GuardedBy("this") private @Nullable Opened opened;
+
+  @GuardedBy("this") private @Nullable ApiException failure;
+
+  @GuardedBy("this") private boolean closed;
+
+  @GuardedBy("this") private boolean hasUnconfirmedOpen; // an open request may still be committed
+
+  @GuardedBy("this") private int flushers;
+
+  @GuardedBy("this") private long deliveredThrough;
+
+  @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
+
+  private FeedStream(
+      ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
+    this.servers = servers;
+    this.feeder = feeder;
+    this.options = options;
+    this.listener = listener;
+    retryPolicy = new FeedRetryPolicy(options, servers.addresses().size());
+  }
+
+  /**
+   * Opens a session on the first server that grants one.
+   *
+   * @throws ApiException {@code UNREACHABLE} if none does within {@code giveUpAfter}, {@code
+   *     FENCED} if the cluster has a higher epoch, {@code REFUSED} if the name or epoch is invalid
+   */
+  public static FeedStream open(
+      ServerList servers, FeederId feeder, FeedOptions options, AckListener listener)
+      throws ApiException, InterruptedException {
+    FeedStream stream = new FeedStream(servers, feeder, options, listener);
+    try {
+      stream.begin();
+      return stream;
+    } catch (ApiException | InterruptedException | RuntimeException e) {
+      stream.close();
+      throw e;
+    }
+  }
+
+  private void begin() throws ApiException, InterruptedException {
+    connect();
+    var unused =
+        timer.scheduleWithFixedDelay(
+            this::checkTimeout, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    Set<HostPort> probed = new HashSet<>();
+    Set<HostPort> wrongPorts = new HashSet<>();
+    Optional<FeedCall> unanswered = awaitSession();
+    while (unanswered.isPresent()) {
+      FeedCall call = unanswered.get();
+      // Probe outside the monitor: it may take a second.
+      if (probed.add(call.server().address())) {
+        Optional<String> diagnosis = servers.diagnoseWrongPort(call.server());
+        diagnosis.ifPresent(
+            text -> {
+              wrongPorts.add(call.server().address());
+              leaveWrongPort(call, text, wrongPorts.size() == servers.addresses().size());
+            });
+      }
+      unanswered = awaitSession();
+    }
+  }
+
+  /**
+   * Waits for the first session. Returns early with the current call if that stays unanswered for a
+   * while.
+   */
+  private synchronized Optional<FeedCall> awaitSession() throws ApiException, InterruptedException {
+    FeedCall watched = call;
+    long sinceNanos = System.nanoTime();
+    while (outbox == null) {
+      throwIfFailed();
+      if (watched != null
+          && watched == call
+          && System.nanoTime() - sinceNanos > ServerList.PROBE_DELAY.toNanos()) {
+        return Optional.of(watched);
+      }
+      if (watched != call) {
+        watched = call;
+        sinceNanos = System.nanoTime();
+      }
+      wait(TICK_MILLIS);
+    }
+    return Optional.empty();
+  }
+
+  /** Fails over to the next server, or fails the stream if no address is a node's API port. */
+  private synchronized void leaveWrongPort(FeedCall from, String text, boolean isLast) {
+    if (isLast) {
+      fail(new ApiException(Kind.UNREACHABLE, from.server().address() + ": " + text));
+    } else if (from == call) {
+      from.cancel(text);
+      onCallFailed(from, Status.UNAVAILABLE.withDescription(text));
+    }
+  }
+
+  public synchronized Opened opened() {
+    if (opened == null) {
+      throw new IllegalStateException("a stream that was never opened");
+    }
+    return opened;
+  }
+
+  public synchronized long nextSequence() {
+    return outbox().nextSequence();
+  }
+
+  /**
+   * Queues an item, blocking while the window is full. The cluster validates it and reports errors
+   * in the acknowledgement.
+   *
+   * @return its sequence number
+   * @throws ApiException if the stream has failed permanently; unacknowledged items may or may not
+   *     be stored
+   * @throws IllegalArgumentException if the item exceeds {@link #ITEM_BYTES_MAX}; the stream stays
+   *     usable
+   */
+  public synchronized long put(Item item) throws ApiException, InterruptedException {
+    OptionalLong sequence = offer(item);
+    while (sequence.isEmpty()) {
+      wait(TICK_MILLIS);
+      sequence = offer(item);
+    }
+    return sequence.getAsLong();
+  }
+
+  /** Like {@link #put}, but returns empty instead of blocking if the window is full. */
+  public synchronized OptionalLong offer(Item item) throws ApiException {
+    int size = FeedOutbox.sizeOf(item);
+    throwIfFailed();
+    if (!hasCapacity(size)) {
+      return OptionalLong.empty();
+    }
+    long sequence = outbox().put(item);
+    sendPending();
+    return OptionalLong.of(sequence);
+  }
+
+  /**
+   * Waits until all queued items are acknowledged and the listener has been called. The stream
+   * stays usable.
+   *
+   * @throws ApiException if the stream has failed permanently
+   */
+  public synchronized void flush() throws ApiException, InterruptedException {
+    long through = outbox().nextSequence() - 1;
+    flushers++;
+    try {
+      sendPending();
+      while (deliveredThrough < through) {
+        throwIfFailed();
+        wait(TICK_MILLIS);
+      }
+    } finally {
+      flushers--;
+    }
+  }
+
+  /** Closes the session. Unacknowledged items may or may not be stored. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      if (call != null) {
+        if (outbox != null && outbox.isEmpty()) {
+          call.complete();
+        } else {
+          call.cancel("the feeder closed its stream");
+        }
+      }
+      notifyAll();
+    }
+    timer.shutdownNow();
+  }
+
+  @GuardedBy("this") private boolean hasCapacity(int size) {
+    FeedOutbox buffer = outbox();
+    return buffer.isEmpty()
+        || (buffer.itemCount() < options.windowItems()
+            && buffer.bytes() + size <= options.windowBytes());
+  }
+
+  @GuardedBy("this") private FeedOutbox outbox() {
+    if (outbox == null) {
+      throw new IllegalStateException("a stream that was never opened");
+    }
+    return outbox;
+  }
+
+  /** Throws if the stream has failed permanently or is closed. */
+  public synchronized void throwIfFailed() throws ApiException {
+    if (failure != null) {
+      throw new ApiException(failure.kind(), String.valueOf(failure.getMessage()), failure);
+    }
+    if (closed) {
+      throw new IllegalStateException("a closed stream of feeder " + feeder.feeder());
+    }
+  }
+
+  private synchronized void connect() {
+    if (closed || failure != null) {
+      return;
+    }
+    retryPolicy.startWaiting(System.nanoTime());
+    try {
+      call = new FeedCall(callbacks, servers.current());
+      call.start(feeder);
+    } catch (RuntimeException e) {
+      fail(new ApiException(Kind.OTHER, "cannot call a server", e));
+    }
+  }
+
+  @GuardedBy("this") private void sendPending() {
+    FeedCall current = call;
+    // The transport is ready before the server has opened the session.
+    if (current == null || !current.isOpened() || failure != null || closed) {
+      return;
+    }
+    FeedOutbox buffer = outbox();
+    while (current.isReady()) {
+      boolean idle = !buffer.hasSent();
+      FeedOutbox.SealedBatch next = buffer.next(flushers > 0);
+      if (next == null) {
+        return;
+      }
+      if (idle) {
+        retryPolicy.startWaiting(System.nanoTime());
+      }
+      current.send(
+          FeedRequest.newBuilder()
+              .setBatch(
+                  next.batch().toBuilder()
+                      .setSourceClockMillis(options.sourceClockMillis().getAsLong()))
+              .build());
+    }
+  }
+
+  private synchronized void checkTimeout() {
+    FeedCall unanswered = call;
+    if (unanswered == null || closed || failure != null) {
+      return;
+    }
+    String reason =
+        isAwaiting(unanswered)
+            ? retryPolicy.timeoutMessage(unanswered.isOpened(), System.nanoTime())
+            : null;
+    if (reason != null) {
+      unanswered.cancel(reason);
+      onCallFailed(unanswered, servers.timeoutStatus(unanswered.server(), reason));
+    }
+  }
+
+  @GuardedBy("this") private boolean isAwaiting(FeedCall from) {
+    return !from.isOpened() || outbox().hasSent();
+  }
+
+  @GuardedBy("this") private void fail(ApiException reason) {
+    failure = reason;
+    if (call != null) {
+      call.cancel(String.valueOf(reason.getMessage()));
+      call = null;
+    }
+    notifyAll();
+  }
+
+  @GuardedBy("this") private void onCallFailed(FeedCall failedCall, Status status) {
+    String text =
+        failedCall.server().address() + ": " + servers.describe(failedCall.server(), status);
+    boolean wasAwaiting = isAwaiting(failedCall);
+    call = null;
+    if (outbox != null) {
+      outbox.rewind();
+    }
+    hasUnconfirmedOpen |= !failedCall.isOpened();
+    // After a first session the certificate is known to be the right one, and has only expired.
+    boolean awaitsRenewal = options.isService() || outbox != null;
+    Kind failureKind =
+        FeedCall.permanentFailureKind(
+            status, hasUnconfirmedOpen ? feeder.epoch() : 0, awaitsRenewal);
+    boolean isUnauthenticated = status.getCode() == Status.Code.UNAUTHENTICATED;
+    if (isUnauthenticated) {
+      servers.reauthenticate();
+    }
+    if (failureKind == null && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+      servers.failOver(failedCall.server());
+    }
+    if (failureKind == null && !retryPolicy.recordFailure(wasAwaiting, System.nanoTime())) {
+      failureKind = Kind.UNREACHABLE;
+      text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last " + text;
+    }
+    if (failureKind != null) {
+      fail(new ApiException(failureKind, text));
+      return;
+    }
+    boolean isPersistent =
+        options.giveUpAfter().compareTo(RETRY_WARNING_THRESHOLD) > 0
+            && retryPolicy.hasFailedRepeatedly();
+    if ((isPersistent || isUnauthenticated) && retryLogLimit.admits()) {
+      // the caller gets no exception, so log the reason
+      LOG.warn("event=feed_tried_again {}", text);
+    } else {
+      LOG.debug("feeder {} tries again after {}", feeder, text);
+    }
+    // The stream is closed only under the monitor, so the timer still accepts tasks.
+    var unused = timer.schedule(this::connect, retryPolicy.backoffMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @GuardedBy("this") private void onSessionOpened(FeedCall from, Opened response) {
+    if (outbox == null) {
+      outbox = new FeedOutbox(response);
+      deliveredThrough = response.getLastSequence();
+    }
+    ApiException mismatch = outbox.checkSession(response, feeder);
+    if (mismatch != null) {
+      fail(mismatch);
+      return;
+    }
+    opened = response;
+    from.setOpened();
+    if (outbox().isEmpty()) {
+      retryPolicy.recordProgress();
+    }
+    notifyAll();
+    sendPending();
+  }
+
+  // Releases an acknowledged batch. Returns null and fails the stream if the acknowledgement
+  // matches no batch.
+  @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
+    FeedOutbox.SealedBatch batch = outbox().acknowledge(ack.getThroughSequence());
+    if (batch == null) {
+      String text = ": acknowledged " + ack.getThroughSequence() + ", no batch's end";
+      fail(new ApiException(Kind.OTHER, from.server().address() + text));
+      return null;
+    }
+    retryPolicy.recordProgress();
+    retryPolicy.startWaiting(System.nanoTime());
+    notifyAll();
+    sendPending();
+    return batch.committed(ack);
+  }
+
+  private final class Callbacks implements FeedCall.Listener {
+    @Override
+    public void onReady(FeedCall from) {
+      synchronized (FeedStream.this) {
+        if (from == call) {
+          sendPending();
+        }
+      }
+    }
+
+    @Override
+    public void onResponse(FeedCall from, FeedResponse response) {
+      deliveryLock.lock();
+      try {
+        Committed committed = null;
+        synchronized (FeedStream.this) {
+          if (from != call) {
+            return;
+          }
+          if (response.hasOpened()) {
+            onSessionOpened(from, response.getOpened());
+          } else if (response.hasAck()) {
+            committed = onAck(from, response.getAck());
+          }
+        }
+        if (committed != null) {
+          notifyListener(committed);
+        }
+      } finally {
+        deliveryLock.unlock();
+      }
+    }
+
+    private void notifyListener(Committed committed) {
+      try {
+        listener.committed(committed);
+      } catch (RuntimeException e) {
+        synchronized (FeedStream.this) {
+          fail(new ApiException(Kind.OTHER, "the listener failed", e));
+        }
+      }
+      synchronized (FeedStream.this) {
+        deliveredThrough = committed.throughSequence();
+        FeedStream.this.notifyAll();
+      }
+    }
+
+    @Override
+    public void onClosed(FeedCall from, Status status) {
+      synchronized (FeedStream.this) {
+        if (from == call && !closed && failure == null) {
+          onCallFailed(from, status);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package bindery.feeder;
+
+/**
+ * Identifies a feeder session by source, feeder name and epoch.
+ *
+ * @param source the DHCPv6 server or HA set that owns the bindings: 1..64 characters of {@code
+ *     [A-Za-z0-9._-]}
+ * @param feeder the feeding program, with the same syntax
+ * @param epoch at least 1. Reuse it to resume, or raise it to start over; a feeder that cannot
+ *     resume can use {@link System#currentTimeMillis}
+ */
+public record FeederId(String source, String feeder, long epoch) {
+  @Override
+  public String toString() {
+    return source + "/" + feeder + " epoch " + epoch;
+  }
+}

@@ -1,0 +1,30 @@
+package bindery.feeder;
+
+/**
+ * Marks the position just after a row of a lease file, with a checksum to verify that row when
+ * resuming.
+ *
+ * @param offset in bytes
+ * @param line the row's line number; the header is line 1
+ * @param rowBytes the row's length, including its line feed
+ * @param rowCrc the CRC-32 of those bytes
+ */
+public record FilePosition(FileIdentity file, long offset, long line, long rowBytes, int rowCrc) {
+  public FilePosition {
+    if (rowBytes < 1 || offset <= rowBytes || line < 2) {
+      throw new IllegalArgumentException(
+          "a row of "
+              + rowBytes
+              + " octets that ends at offset "
+              + offset
+              + " as line "
+              + line
+              + " (expected one behind a header)");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "line " + line + ", offset " + offset;
+  }
+}

@@ -1,0 +1,46 @@
+package bindery.feeder;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.model.Quantity;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes a feeder's heartbeat interval as a third of the cluster's {@code source-silent-after}
+ * setting. The interval is at most one minute, so that a changed setting is noticed soon. Not
+ * thread-safe.
+ */
+public final class HeartbeatInterval {
+  private static final Logger LOG = LoggerFactory.getLogger(HeartbeatInterval.class);
+
+  /** Used until the cluster's setting has been fetched. */
+  private static final Duration DEFAULT_SILENT_AFTER = Duration.ofMinutes(15);
+
+  private static final Duration INTERVAL_MIN = Duration.ofMillis(300);
+  private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+
+  private final AdminClient cluster;
+  private Duration silentAfter = DEFAULT_SILENT_AFTER;
+
+  public HeartbeatInterval(AdminClient cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Fetches the current setting, which may block, and returns the interval. */
+  public Duration fetch() throws InterruptedException {
+    try {
+      String setting = cluster.status().getSettingsOrDefault("source-silent-after", "");
+      if (Quantity.DURATION.isForm(setting)) {
+        silentAfter = Quantity.DURATION.read(setting);
+      }
+    } catch (ApiException e) {
+      LOG.debug("cannot ask for source-silent-after, goes by {}: {}", silentAfter, e.getMessage());
+    }
+    Duration third = silentAfter.dividedBy(3);
+    return third.compareTo(INTERVAL_MIN) < 0
+        ? INTERVAL_MIN
+        : third.compareTo(INTERVAL_MAX) > 0 ? INTERVAL_MAX : third;
+  }
+}

@@ -1,0 +1,98 @@
+package bindery.feeder;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.v1.StatusResponse;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the progress of a lease file tailer: a status line every minute if it changed, a warning
+ * while the cluster acknowledges nothing, and a notice on recovery. Not thread-safe.
+ */
+final class TailerProgressReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(TailerProgressReporter.class);
+
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final long STALL_SECONDS = 10;
+  private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration WARN_INTERVAL = Duration.ofMinutes(10);
+
+  private final FeedTracker tracker;
+  private final TailerState state;
+  private final AdminClient cluster;
+  private final Consumer<String> reporter;
+  private final LongSupplier nanoClock;
+  private String lastReport = "";
+  private long reportedNanos;
+  private boolean isStalled;
+  private long warnedNanos;
+
+  TailerProgressReporter(
+      FeedTracker tracker,
+      TailerState state,
+      AdminClient cluster,
+      Consumer<String> reporter,
+      LongSupplier nanoClock) {
+    this.tracker = tracker;
+    this.state = state;
+    this.cluster = cluster;
+    this.reporter = reporter;
+    this.nanoClock = nanoClock;
+    reportedNanos = nanoClock.getAsLong();
+  }
+
+  /** Reports whatever is due. During a stall, queries the cluster for the cause. */
+  void check() throws InterruptedException {
+    long now = nanoClock.getAsLong();
+    long seconds = Math.max(tracker.waitingSeconds(), state.waitingSeconds());
+    if (seconds < STALL_SECONDS) {
+      if (isStalled) {
+        LOG.warn("event=feed_goes_on the cluster acknowledges again");
+      }
+      isStalled = false;
+    } else if (!isStalled || now - warnedNanos >= WARN_INTERVAL.toNanos()) {
+      isStalled = true;
+      warnedNanos = now;
+      LOG.warn(
+          "event=feed_waits no acknowledgement for {} s: waits, and reads no more than it may keep"
+              + " ({})",
+          seconds,
+          stallReason());
+    }
+    if (now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+      reportedNanos = now;
+      String report = statusLine();
+      if (!report.equals(lastReport)) {
+        lastReport = report;
+        reporter.accept(report);
+      }
+    }
+  }
+
+  String statusLine() {
+    return tracker.counts().summary()
+        + ", behind "
+        + state.unreadBytes()
+        + " octets, gaps "
+        + state.gaps()
+        + ", resyncs "
+        + state.resyncs();
+  }
+
+  private String stallReason() throws InterruptedException {
+    try {
+      StatusResponse status = cluster.status();
+      return "node "
+          + status.getNode()
+          + " answers, leader "
+          + (status.getLeader().isEmpty() ? "none" : status.getLeader());
+    } catch (ApiException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

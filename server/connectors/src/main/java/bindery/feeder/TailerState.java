@@ -1,0 +1,109 @@
+package bindery.feeder;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the stop signal, flags and counters that the threads of a lease file tailer share.
+ * Thread-safe.
+ */
+final class TailerState {
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final AtomicBoolean heartbeatRequested = new AtomicBoolean();
+  private final AtomicLong gaps = new AtomicLong();
+  private final AtomicLong resyncs = new AtomicLong();
+  private final AtomicLong unreadBytes = new AtomicLong();
+  private final AtomicBoolean caughtUp = new AtomicBoolean();
+
+  // waiting for a server; safe to interrupt
+  @GuardedBy("this") private @Nullable Thread waitingThread;
+
+  @GuardedBy("this") private long waitingSinceNanos;
+
+  /** Requests a stop, and interrupts a thread that is waiting for a server. */
+  synchronized void stop() {
+    stopping.countDown();
+    if (waitingThread != null) {
+      waitingThread.interrupt();
+    }
+  }
+
+  boolean isStopping() {
+    return stopping.getCount() == 0;
+  }
+
+  void sleep(Duration time) throws InterruptedException {
+    var unused = stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Marks the calling thread as waiting for a server.
+   *
+   * @throws InterruptedException if a stop was requested
+   */
+  synchronized void beginWaiting() throws InterruptedException {
+    if (isStopping()) {
+      throw new InterruptedException("the follower is to end");
+    }
+    waitingThread = Thread.currentThread();
+    waitingSinceNanos = System.nanoTime();
+  }
+
+  synchronized void endWaiting() {
+    waitingThread = null;
+  }
+
+  /** Returns how long a thread has been waiting for a server; 0 if none is. */
+  synchronized long waitingSeconds() {
+    return waitingThread == null
+        ? 0
+        : TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - waitingSinceNanos);
+  }
+
+  void requestHeartbeat() {
+    heartbeatRequested.set(true);
+  }
+
+  boolean takeHeartbeatRequest() {
+    return heartbeatRequested.getAndSet(false);
+  }
+
+  void countGap() {
+    gaps.incrementAndGet();
+  }
+
+  long gaps() {
+    return gaps.get();
+  }
+
+  void countResync() {
+    resyncs.incrementAndGet();
+  }
+
+  long resyncs() {
+    return resyncs.get();
+  }
+
+  void setUnreadBytes(long bytes) {
+    unreadBytes.set(bytes);
+  }
+
+  /** Returns the number of unread bytes at the last poll. */
+  long unreadBytes() {
+    return unreadBytes.get();
+  }
+
+  void setCaughtUp(boolean value) {
+    caughtUp.set(value);
+  }
+
+  /** Returns whether the initial contents of the file are acknowledged. */
+  boolean isCaughtUp() {
+    return caughtUp.get();
+  }
+}

@@ -1,0 +1,15 @@
+package bindery.kea;
+
+import bindery.feeder.FeedEntry.Skipped;
+
+/**
+ * Signals a lease that is well-formed except for the size of its DUID. A resync skips such a lease
+ * and still counts as complete; see {@link Skipped}.
+ */
+public final class InvalidClientException extends MalformedLeaseException {
+  private static final long serialVersionUID = 1L;
+
+  InvalidClientException(int duidSize) {
+    super("duid: " + Skipped.invalidDuid(duidSize));
+  }
+}

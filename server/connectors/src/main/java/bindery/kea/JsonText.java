@@ -1,0 +1,48 @@
+package bindery.kea;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/**
+ * Decodes external JSON input as UTF-8, and formats JSON values and parse errors for error
+ * messages.
+ */
+public final class JsonText {
+  /**
+   * Matches the parts of Jackson's messages that only help programmers: source locations, options
+   * and class names.
+   */
+  private static final Pattern PARSER_DETAILS =
+      Pattern.compile(
+          " \\((?:start marker|for \\w+ starting) at \\[Source:.*]\\)"
+              + "| \\(bound as `[^`]*`\\)"
+              + "|[:,] (?:enable|from|not allowed as per) `[^`]*`(?: to allow)?");
+
+  private static final Pattern DUPLICATE_FIELD = Pattern.compile("^Duplicate field '(.*?)'.*$");
+
+  private static final int DISPLAY_CHARS_MAX = 60;
+
+  private JsonText() {}
+
+  /** Decodes strictly as UTF-8, without encoding detection. */
+  public static String decodeUtf8(byte[] bytes) throws CharacterCodingException {
+    return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+  }
+
+  public static String describeError(JsonProcessingException e) {
+    String text = String.valueOf(e.getOriginalMessage());
+    int end = text.indexOf('\n');
+    String line = PARSER_DETAILS.matcher(end < 0 ? text : text.substring(0, end)).replaceAll("");
+    return DUPLICATE_FIELD.matcher(line).replaceAll("$1 stands twice");
+  }
+
+  /** Formats a value for an error message, truncated to 60 characters. */
+  static String abbreviate(JsonNode value) {
+    String text = value.isMissingNode() ? "missing" : value.toString();
+    return text.length() <= DISPLAY_CHARS_MAX ? text : text.substring(0, DISPLAY_CHARS_MAX) + "...";
+  }
+}

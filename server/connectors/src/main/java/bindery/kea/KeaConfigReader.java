@@ -1,0 +1,297 @@
+package bindery.kea;
+
+import bindery.feeder.FileSignature;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.UpdateLimits;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Parses a kea-dhcp6 configuration and extracts its subnets and shared networks as links.
+ *
+ * <p>The input is a response to {@code config-get}, or Kea's extended JSON: it allows trailing
+ * commas and the comment forms {@code //}, {@code #} and {@code /* *}{@code /}. Only {@code
+ * subnet6} and {@code shared-networks} are read, with their {@code pd-pools} and {@code relay}
+ * addresses (also the older {@code ip-address}). Invalid entries are reported and do not block the
+ * others.
+ */
+public final class KeaConfigReader {
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder()
+          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+          .enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
+          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+          .enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
+          .enable(JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
+          .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+
+  private static final char REPLACEMENT_CHARACTER = '\ufffd';
+
+  private static final long ID_MAX = 0xffff_fffeL;
+
+  private final String source;
+  private final List<String> problems = new ArrayList<>();
+  private final Map<Long, String> locationsById = new HashMap<>();
+  private final Map<Ipv6Prefix, String> locationsByPrefix = new HashMap<>();
+  private long nextId = 1;
+
+  private KeaConfigReader(String source) {
+    this.source = source;
+  }
+
+  /**
+   * Reads a configuration file.
+   *
+   * @param source the source name of this Kea server
+   * @throws KeaFormatException if the file is not a kea-dhcp6 configuration
+   */
+  public static KeaConfigLinks read(Path file, String source)
+      throws IOException, KeaFormatException {
+    return read(new FileConfigProvider(file).read(), file.toString(), source);
+  }
+
+  /**
+   * Parses a configuration.
+   *
+   * @param location its origin, for messages
+   * @param source the source name of this Kea server
+   */
+  static KeaConfigLinks read(byte[] bytes, String location, String source)
+      throws KeaFormatException {
+    JsonNode root = parse(bytes, location);
+    JsonNode dhcp6 = findDhcp6(root);
+    if (!dhcp6.isObject()) {
+      throw new KeaFormatException(
+          location + ": no object \"Dhcp6\" at the top (expected a configuration of kea-dhcp6)");
+    }
+    KeaConfigReader reader = new KeaConfigReader(source);
+    List<KeaLink> links = reader.parseLinks(dhcp6);
+    return new KeaConfigLinks(
+        links,
+        reader.problems.stream().map(problem -> location + ": " + problem).toList(),
+        root.has("Dhcp6") && !dhcp6.at("/config-control/config-databases").isEmpty());
+  }
+
+  // A config-get response nests it one level deeper, or two if several servers were queried.
+  private static JsonNode findDhcp6(JsonNode root) {
+    JsonNode dhcp6 = root.path("Dhcp6");
+    for (JsonNode response : root.isArray() ? root : List.of(root)) {
+      dhcp6 = dhcp6.isMissingNode() ? response.path("arguments").path("Dhcp6") : dhcp6;
+    }
+    return dhcp6;
+  }
+
+  private static JsonNode parse(byte[] bytes, String origin) throws KeaFormatException {
+    // Invalid UTF-8 can only matter in a comment or a name.
+    String decoded = new String(bytes, StandardCharsets.UTF_8);
+    String text =
+        decoded.startsWith(BYTE_ORDER_MARK) ? decoded.substring(BYTE_ORDER_MARK.length()) : decoded;
+    try {
+      return MAPPER.readTree(text);
+    } catch (JsonProcessingException e) {
+      Optional<String> problem = FileSignature.problem(bytes);
+      if (problem.isPresent()) {
+        throw new KeaFormatException(origin + ": not JSON: " + problem.get(), e);
+      }
+      int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+      String location = IncludeExpander.locate(text, origin, line) + ": ";
+      throw new KeaFormatException(location + "not JSON: " + JsonText.describeError(e), e);
+    }
+  }
+
+  private List<KeaLink> parseLinks(JsonNode dhcp6) {
+    // Subnets without an id are numbered in Kea's reading order: shared networks first.
+    List<KeaLink> networks = new ArrayList<>();
+    forEachElement(
+        dhcp6,
+        "Dhcp6",
+        "shared-networks",
+        (network, location) -> {
+          LinkBuilder builder = new LinkBuilder();
+          forEachElement(
+              network,
+              location,
+              "subnet6",
+              (subnet, jsonPath) -> parseSubnet(subnet, jsonPath, builder));
+          String name = network.path("name").asText("");
+          if (name.isEmpty()) {
+            problems.add(location + ": a shared network without a name (expected a name)");
+          } else if (!builder.subnetIds.isEmpty()) {
+            parseRelays(network, location, builder);
+            networks.add(builder.build(linkName(name, location, builder)));
+          }
+        });
+    List<KeaLink> links = new ArrayList<>();
+    forEachElement(
+        dhcp6,
+        "Dhcp6",
+        "subnet6",
+        (subnet, location) -> {
+          LinkBuilder builder = new LinkBuilder();
+          parseSubnet(subnet, location, builder);
+          if (!builder.subnetIds.isEmpty()) {
+            links.add(builder.build(source + "/" + builder.subnetIds.get(0)));
+          }
+        });
+    links.addAll(networks);
+    return links;
+  }
+
+  // Link names may not contain whitespace or unprintable characters.
+  private String linkName(String name, String location, LinkBuilder builder) {
+    if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+      String fallbackName = source + "/" + builder.subnetIds.get(0);
+      problems.add(
+          location
+              + ".name is not UTF-8, so its link is called "
+              + fallbackName
+              + " (expected UTF-8, as iconv -f WINDOWS-1252 -t UTF-8 makes it)");
+      return fallbackName;
+    }
+    String visible = name.replaceAll("[\\s\\p{C}\\p{Z}]", "-");
+    int length = visible.codePointCount(0, visible.length());
+    return visible.substring(
+        0, visible.offsetByCodePoints(0, Math.min(length, UpdateLimits.LINK_NAME_MAX)));
+  }
+
+  private void parseSubnet(JsonNode subnet, String jsonPath, LinkBuilder builder) {
+    String text = subnet.path("subnet").asText("");
+    String location = text.isEmpty() ? jsonPath : "subnet " + text + ", " + jsonPath;
+    long id = parseSubnetId(subnet.path("id"), location);
+    List<Ipv6Prefix> prefix = new ArrayList<>();
+    parseInto(
+        subnet.path("subnet"),
+        location + ".subnet",
+        subnetText -> KeaPrefixParser.parse(subnetText.replaceAll("[ \\t]", "")),
+        prefix);
+    if (id == 0 || prefix.isEmpty()) {
+      return;
+    }
+    String sameId = locationsById.putIfAbsent(id, jsonPath);
+    String samePrefix = locationsByPrefix.putIfAbsent(prefix.get(0), jsonPath);
+    if (sameId != null) {
+      problems.add(
+          location
+              + ".id is "
+              + id
+              + ", as "
+              + sameId
+              + ".id is (expected another of each subnet)");
+    } else if (samePrefix != null) {
+      problems.add(
+          location
+              + ".subnet is "
+              + prefix.get(0)
+              + ", as "
+              + samePrefix
+              + ".subnet is (expected another of each subnet)");
+    } else {
+      builder.subnetIds.add(id);
+      builder.prefixes.addAll(prefix);
+      forEachElement(
+          subnet,
+          location,
+          "pd-pools",
+          (pool, poolPath) ->
+              parseInto(
+                  pool.path("prefix").asText() + "/" + pool.path("prefix-len").asText(),
+                  poolPath,
+                  KeaPrefixParser::parse,
+                  builder.pools));
+      parseRelays(subnet, location, builder);
+    }
+  }
+
+  // Returns 0 if the id is invalid. Kea assigns the next number if the id is missing or 0.
+  private long parseSubnetId(JsonNode id, String location) {
+    if (id.isMissingNode() || (id.isIntegralNumber() && id.longValue() == 0)) {
+      return nextId++;
+    }
+    if (id.isIntegralNumber()
+        && id.canConvertToLong()
+        && id.longValue() > 0
+        && id.longValue() <= ID_MAX) {
+      return id.longValue();
+    }
+    problems.add(location + ".id is " + JsonText.abbreviate(id) + " (expected 1.." + ID_MAX + ")");
+    return 0;
+  }
+
+  private void parseRelays(JsonNode node, String location, LinkBuilder builder) {
+    JsonNode relay = node.path("relay");
+    List<Ipv6Address> relays = new ArrayList<>();
+    if (relay.has("ip-address")) {
+      parseInto(
+          relay.get("ip-address"), location + ".relay.ip-address", Ipv6Address::parse, relays);
+    }
+    forEachElement(
+        relay,
+        location + ".relay",
+        "ip-addresses",
+        (address, jsonPath) -> parseInto(address, jsonPath, Ipv6Address::parse, relays));
+    // Kea prints :: where no relay is configured.
+    relays.removeIf(Ipv6Address::isUnspecified);
+    builder.relays.addAll(relays);
+  }
+
+  private <T> void parseInto(
+      JsonNode text, String location, Function<String, T> parse, List<T> into) {
+    if (text.isTextual()) {
+      parseInto(text.textValue(), location, parse, into);
+    } else {
+      problems.add(
+          location + " is " + (text.isMissingNode() ? "missing" : text) + " (expected a text)");
+    }
+  }
+
+  private <T> void parseInto(
+      String text, String location, Function<String, T> parse, List<T> into) {
+    try {
+      into.add(parse.apply(text.strip()));
+    } catch (IllegalArgumentException e) {
+      problems.add(location + ": " + e.getMessage());
+    }
+  }
+
+  private interface ElementVisitor {
+    void visit(JsonNode element, String location);
+  }
+
+  private void forEachElement(JsonNode node, String location, String key, ElementVisitor visitor) {
+    JsonNode list = node.path(key);
+    if (!list.isArray() && !list.isMissingNode()) {
+      problems.add(location + "." + key + " is no list (expected [ ... ])");
+    }
+    for (int i = 0; list.isArray() && i < list.size(); i++) {
+      visitor.visit(list.get(i), location + "." + key + "[" + i + "]");
+    }
+  }
+
+  private static final class LinkBuilder {
+    private final List<Ipv6Prefix> prefixes = new ArrayList<>();
+    private final List<Ipv6Prefix> pools = new ArrayList<>();
+    private final List<Ipv6Address> relays = new ArrayList<>();
+    private final List<Long> subnetIds = new ArrayList<>();
+
+    private KeaLink build(String name) {
+      return new KeaLink(name, prefixes, pools, relays, subnetIds);
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package bindery.kea;
+
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.LeaseKey.Kind;
+import bindery.model.UpdateLimits;
+import bindery.v1.EndReason;
+import bindery.v1.Exchange;
+import bindery.v1.LeaseKind;
+import bindery.v1.LeaseUpdate;
+import bindery.v1.LeaseUpdate.Operation;
+import bindery.v1.RelayHop;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds one Kea lease, parsed from CSV or JSON, and converts it to a feed exchange.
+ *
+ * <p>State 0 with a non-zero valid lifetime means that the lease is held; anything else ends it. A
+ * declined lease, or an ended lease without a client, ends the address for any holder, because its
+ * DUID does not identify a client.
+ *
+ * @param state 0 held, 1 declined, 2 expired, 3 released, 4 registered by the client (RFC 9686)
+ * @param valid seconds from {@code cltt}; {@code 0xffffffff} is infinite
+ * @param preferred like {@code valid}
+ * @param cltt seconds since 1970
+ * @param iaid 32 bits, signed or unsigned, because the SQL backends store it signed
+ * @param duid in Kea's notation
+ * @param hardwareAddress in Kea's notation; empty if absent, ignored if invalid
+ * @param relays from the user context
+ */
+public record KeaLease(
+    LeaseKey key,
+    int state,
+    long valid,
+    long preferred,
+    long cltt,
+    long subnetId,
+    long iaid,
+    long poolId,
+    String duid,
+    String hardwareAddress,
+    String hostname,
+    RelaySupplier relays) {
+  static final int STATE_HELD = 0;
+  static final int STATE_DECLINED = 1;
+  static final int STATE_EXPIRED = 2;
+  static final int STATE_REGISTERED = 4;
+
+  // Kea's DUID for "no client": the first form up to 2.2.0, the second in newer versions.
+  private static final Set<String> NO_CLIENT = Set.of("00", "00:00:00");
+
+  @FunctionalInterface
+  public interface RelaySupplier {
+    /**
+     * Returns the relays, outermost first; empty for a direct exchange or if Kea does not store
+     * them.
+     *
+     * @throws MalformedLeaseException if they do not match the format in {@link RelayInfoParser}
+     */
+    List<RelayHop> read() throws MalformedLeaseException;
+  }
+
+  /**
+   * Computes the CLT as the expiry time minus the valid lifetime. Kea counts an infinite lifetime
+   * as 4294967295 s, but for that case the SQL backends store the CLT itself as the expiry time.
+   *
+   * @param name the field name of the valid lifetime, for messages
+   * @throws MalformedLeaseException if the CLT would be negative
+   */
+  static long cltt(long expire, long valid, String name) throws MalformedLeaseException {
+    if (expire >= valid) {
+      return expire - valid;
+    }
+    if (valid == DhcpTime.INFINITY) {
+      return expire;
+    }
+    throw new MalformedLeaseException(
+        "expire is " + expire + " (expected at least " + name + ", " + valid + ")");
+  }
+
+  public Optional<IgnoreReason> ignoreReason() {
+    return ignoreReason(state);
+  }
+
+  static Optional<IgnoreReason> ignoreReason(int state) {
+    return state == STATE_REGISTERED ? Optional.of(IgnoreReason.REGISTERED) : Optional.empty();
+  }
+
+  /** Returns whether a client holds the lease at {@code now}, in seconds since 1970. */
+  public boolean isActive(long now) {
+    return isHeld() && (valid == DhcpTime.INFINITY || cltt + valid >= now);
+  }
+
+  private boolean isHeld() {
+    return state == STATE_HELD && valid > 0;
+  }
+
+  /**
+   * Converts the lease to an exchange. Kea does not report the source address of the relayed
+   * packet, so the outermost link-address is used instead (T-10).
+   */
+  public Exchange toExchange() throws MalformedLeaseException {
+    boolean noClient = NO_CLIENT.contains(duid);
+    if (state == STATE_DECLINED || (noClient && !isHeld())) {
+      return exchangeWithoutClient()
+          .addLeases(leaseUpdate().setOperation(Operation.END).setEndReason(EndReason.DECLINED))
+          .build();
+    }
+    // Kea 2.2 grants leases to a client whose DUID is 00:00:00, so a held lease keeps that client.
+    return exchangeWithClient().addLeases(isHeld() ? putUpdate() : endUpdate()).build();
+  }
+
+  /** Returns an exchange that ends the lease, whatever its state. */
+  public Exchange toRemoval() throws MalformedLeaseException {
+    if (NO_CLIENT.contains(duid)) {
+      return toExchange();
+    }
+    return exchangeWithoutClient()
+        .setClient(parseDuid())
+        .addLeases(leaseUpdate().setOperation(Operation.END).setEndReason(EndReason.REMOVED))
+        .build();
+  }
+
+  private Exchange.Builder exchangeWithoutClient() {
+    return Exchange.newBuilder().setCltt(cltt).setSubnetId(subnetId);
+  }
+
+  private Exchange.Builder exchangeWithClient() throws MalformedLeaseException {
+    // Relays first: a damaged row must fail as malformed, not as an invalid client.
+    return exchangeWithoutClient()
+        .addAllRelays(relays.read())
+        .setClient(parseDuid())
+        .setHardwareAddress(parseHardwareAddress());
+  }
+
+  private LeaseUpdate.Builder leaseUpdate() {
+    return LeaseUpdate.newBuilder()
+        .setKind(key.kind() == Kind.PREFIX ? LeaseKind.PREFIX : LeaseKind.ADDRESS)
+        .setAddress(ByteString.copyFrom(key.prefix().address().toArray()))
+        .setPrefixLength(key.prefix().length())
+        .setIaid((int) iaid)
+        .setPoolId(poolId);
+  }
+
+  private LeaseUpdate.Builder putUpdate() {
+    return leaseUpdate()
+        .setOperation(Operation.PUT)
+        .setValid((int) valid)
+        .setPreferred((int) Math.min(preferred, valid)) // Kea accepts preferred > valid
+        .setHostname(hostname);
+  }
+
+  private LeaseUpdate.Builder endUpdate() {
+    return leaseUpdate()
+        .setOperation(Operation.END)
+        .setEndReason(state == STATE_EXPIRED ? EndReason.EXPIRED : EndReason.RELEASED);
+  }
+
+  private ByteString parseDuid() throws MalformedLeaseException {
+    try {
+      Bytes bytes = Bytes.parse(duid);
+      if (bytes.isEmpty()) { // Kea never writes that, so the row is damaged
+        throw new MalformedLeaseException("duid is empty (expected a DUID in hexadecimal)");
+      }
+      if (!Duid.isValidSize(bytes.size())) {
+        throw new InvalidClientException(bytes.size());
+      }
+      return ByteString.copyFrom(bytes.toArray());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedLeaseException("duid: " + e.getMessage(), e);
+    }
+  }
+
+  // An invalid hardware address is dropped and the lease is kept, as in Kea.
+  private ByteString parseHardwareAddress() {
+    try {
+      Bytes bytes = hardwareAddress.isEmpty() ? Bytes.EMPTY : Bytes.parseHex(hardwareAddress);
+      return bytes.size() <= UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
+          ? ByteString.copyFrom(bytes.toArray())
+          : ByteString.EMPTY;
+    } catch (IllegalArgumentException e) {
+      return ByteString.EMPTY;
+    }
+  }
+}

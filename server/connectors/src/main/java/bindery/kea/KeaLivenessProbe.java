@@ -1,0 +1,49 @@
+package bindery.kea;
+
+import bindery.apiclient.AdminClient;
+import bindery.feeder.HeartbeatInterval;
+import bindery.feeder.LeaseFileTailer.BackgroundTask;
+import java.io.IOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls Kea's control socket and triggers a heartbeat to the cluster whenever Kea responds. The
+ * interval comes from {@link HeartbeatInterval}. Not thread-safe.
+ */
+final class KeaLivenessProbe implements BackgroundTask {
+  private static final Logger LOG = LoggerFactory.getLogger(KeaLivenessProbe.class);
+  private final KeaControlSocket control;
+  private final HeartbeatInterval interval;
+  private final Runnable sendHeartbeat;
+  private boolean isResponding = true;
+
+  KeaLivenessProbe(KeaControlSocket control, AdminClient cluster, Runnable sendHeartbeat) {
+    this.control = control;
+    interval = new HeartbeatInterval(cluster);
+    this.sendHeartbeat = sendHeartbeat;
+  }
+
+  @Override
+  public Duration runOnce() throws InterruptedException {
+    probe();
+    return interval.fetch();
+  }
+
+  private void probe() {
+    try {
+      control.checkStatus();
+      sendHeartbeat.run();
+      if (!isResponding) {
+        LOG.warn("event=kea_answers again");
+      }
+      isResponding = true;
+    } catch (IOException e) {
+      if (isResponding) {
+        LOG.warn("event=kea_silent {}; no sign of life is told until it answers", e.getMessage());
+      }
+      isResponding = false;
+    }
+  }
+}

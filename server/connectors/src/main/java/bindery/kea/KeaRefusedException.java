@@ -1,0 +1,35 @@
+package bindery.kea;
+
+import java.io.IOException;
+
+/**
+ * Thrown when Kea responds to a command with an error result. The message names the server, the
+ * command and the result.
+ */
+public final class KeaRefusedException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  // Kea's result codes for an unknown command and for one that this peer may not send.
+  private static final int UNSUPPORTED = 2;
+  private static final int FORBIDDEN = 403;
+
+  private final int result;
+
+  public KeaRefusedException(int result, String message) {
+    super(message);
+    this.result = result;
+  }
+
+  public KeaRefusedException(String message) {
+    this(-1, message);
+  }
+
+  public KeaRefusedException(String message, Throwable cause) {
+    super(message, cause);
+    result = -1;
+  }
+
+  public boolean isPermanent() {
+    return result == UNSUPPORTED || result == FORBIDDEN;
+  }
+}

@@ -1,0 +1,109 @@
+package bindery.kea;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.v1.Link;
+import bindery.v1.Prefix;
+import bindery.v1.SourceSubnet;
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Holds the prefixes, pools, aliases and subnet ids of a link, keeping one source's subnet ids
+ * separate from those of other sources. Mutable and not thread-safe.
+ */
+final class LinkContents {
+  final Set<Ipv6Prefix> prefixes = new TreeSet<>();
+  final Set<Ipv6Prefix> pools = new TreeSet<>();
+  final Set<Ipv6Address> aliases = new TreeSet<>();
+  final Set<Long> subnetIds = new TreeSet<>();
+  final Set<SourceSubnet> otherSourceSubnets = new HashSet<>();
+
+  static LinkContents of(Link link, String source) {
+    LinkContents contents = new LinkContents();
+    link.getPrefixesList().forEach(prefix -> contents.prefixes.add(fromProto(prefix)));
+    link.getPoolsList().forEach(pool -> contents.pools.add(fromProto(pool)));
+    link.getAliasesList()
+        .forEach(alias -> contents.aliases.add(Ipv6Address.of(alias.toByteArray())));
+    for (SourceSubnet subnet : link.getSubnetsList()) {
+      if (subnet.getSource().equals(source)) {
+        contents.subnetIds.add(subnet.getSubnetId());
+      } else {
+        contents.otherSourceSubnets.add(subnet);
+      }
+    }
+    return contents;
+  }
+
+  LinkContents copy() {
+    LinkContents copy = new LinkContents();
+    copy.add(this);
+    return copy;
+  }
+
+  void add(LinkContents added) {
+    addRanges(added);
+    subnetIds.addAll(added.subnetIds);
+    otherSourceSubnets.addAll(added.otherSourceSubnets);
+  }
+
+  void addRanges(LinkContents added) {
+    prefixes.addAll(added.prefixes);
+    pools.addAll(added.pools);
+    aliases.addAll(added.aliases);
+  }
+
+  void add(KeaLink link) {
+    prefixes.addAll(link.prefixes());
+    pools.addAll(link.pools());
+    subnetIds.addAll(link.subnetIds());
+    // An address inside the prefixes needs no alias.
+    link.relays().stream()
+        .filter(relay -> prefixes.stream().noneMatch(prefix -> prefix.contains(relay)))
+        .forEach(aliases::add);
+  }
+
+  Link toLink(String name, String source) {
+    Link.Builder link = Link.newBuilder().setName(name);
+    prefixes.forEach(prefix -> link.addPrefixes(toProto(prefix)));
+    pools.forEach(pool -> link.addPools(toProto(pool)));
+    aliases.forEach(alias -> link.addAliases(ByteString.copyFrom(alias.toArray())));
+    otherSourceSubnets.stream()
+        .sorted(
+            Comparator.comparing(SourceSubnet::getSource).thenComparing(SourceSubnet::getSubnetId))
+        .forEach(link::addSubnets);
+    subnetIds.forEach(
+        id -> link.addSubnets(SourceSubnet.newBuilder().setSource(source).setSubnetId(id)));
+    return link.build();
+  }
+
+  private static Ipv6Prefix fromProto(Prefix prefix) {
+    return new Ipv6Prefix(Ipv6Address.of(prefix.getAddress().toByteArray()), prefix.getLength());
+  }
+
+  private static Prefix toProto(Ipv6Prefix prefix) {
+    return Prefix.newBuilder()
+        .setAddress(ByteString.copyFrom(prefix.address().toArray()))
+        .setLength(prefix.length())
+        .build();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof LinkContents contents
+        && prefixes.equals(contents.prefixes)
+        && pools.equals(contents.pools)
+        && aliases.equals(contents.aliases)
+        && subnetIds.equals(contents.subnetIds)
+        && otherSourceSubnets.equals(contents.otherSourceSubnets);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(prefixes, pools, aliases, subnetIds, otherSourceSubnets);
+  }
+}

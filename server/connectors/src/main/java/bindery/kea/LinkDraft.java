@@ -1,0 +1,42 @@
+package bindery.kea;
+
+import bindery.v1.Link;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the current and the desired contents of one link while a link import is planned. Mutable
+ * and not thread-safe.
+ */
+final class LinkDraft {
+  final String name;
+
+  /** Version of the stored link; 0 for a new link. */
+  final long version;
+
+  final LinkContents before;
+  final LinkContents after;
+
+  /** True if a link of the Kea configuration maps to this link. */
+  boolean isClaimed;
+
+  /**
+   * True if leases are assigned to this link by address instead of by subnet id, because its ids
+   * used to belong to other subnets.
+   */
+  boolean isMatchedByAddress;
+
+  /** The link that took over this link's prefixes; null while any prefix remains here. */
+  @Nullable LinkDraft successor;
+
+  LinkDraft(Link stored, String source) {
+    name = stored.getName();
+    version = stored.getVersion();
+    before = LinkContents.of(stored, source);
+    after = before.copy();
+    isMatchedByAddress = before.subnetIds.stream().anyMatch(LinkChangeSequencer::isPlaceholder);
+  }
+
+  boolean shouldDelete() {
+    return successor != null;
+  }
+}

@@ -1,0 +1,272 @@
+package bindery.kea;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LinkClient;
+import bindery.v1.ChangeLinksResponse;
+import bindery.v1.DeleteLinkResponse;
+import bindery.v1.PutLinkResponse;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Applies the links of a Kea configuration to the cluster. The changes planned by {@link
+ * LinkMergePlanner} are submitted together, and none is applied if one link is refused.
+ *
+ * <p>Links that the configuration does not mention are kept, and the import is idempotent. Not
+ * thread-safe; blocks like {@link LinkClient}.
+ */
+public final class LinkImporter {
+  private static final String NOT_ATOMIC_NOTICE =
+      "links are put one by one, as with each feeder's certificate and by earlier nodes: if one is"
+          + " refused, the others are put all the same";
+
+  private final LinkClient client;
+  private final Consumer<String> listener;
+  private final boolean isAtomic;
+
+  /**
+   * Creates an importer that falls back to changing links one at a time if the cluster refuses one.
+   *
+   * @param listener receives {@code new NAME}, {@code changed NAME} or {@code deleted NAME} after
+   *     each change, so that progress is known if a later call fails
+   */
+  public LinkImporter(LinkClient client, Consumer<String> listener) {
+    this(client, listener, false);
+  }
+
+  private LinkImporter(LinkClient client, Consumer<String> listener, boolean isAtomic) {
+    this.client = client;
+    this.listener = listener;
+    this.isAtomic = isAtomic;
+  }
+
+  /**
+   * Creates an importer that changes nothing if the cluster refuses a link. If the cluster does not
+   * support batches, it changes links one at a time and notifies the listener.
+   */
+  public static LinkImporter atomic(LinkClient client, Consumer<String> listener) {
+    return new LinkImporter(client, listener, true);
+  }
+
+  public record Refusal(String link, String reason) {
+    @Override
+    public String toString() {
+      return "link " + link + ": " + reason;
+    }
+  }
+
+  /**
+   * The result of an import.
+   *
+   * @param deleted links whose contents all moved to other links
+   * @param refused links that stayed as they were
+   * @param bindingsMoved bindings moved to another link so far
+   * @param job the job that moves the remaining bindings; 0 if none remain
+   */
+  public record Result(
+      List<String> added,
+      List<String> changed,
+      List<String> deleted,
+      int unchanged,
+      List<Refusal> refused,
+      long bindingsMoved,
+      long job) {
+    public Result {
+      added = List.copyOf(added);
+      changed = List.copyOf(changed);
+      deleted = List.copyOf(deleted);
+      refused = List.copyOf(refused);
+    }
+
+    public boolean hasChanges() {
+      return !added.isEmpty() || !changed.isEmpty() || !deleted.isEmpty();
+    }
+
+    public String summary() {
+      return added.size()
+          + " new, "
+          + changed.size()
+          + " changed, "
+          + unchanged
+          + " unchanged"
+          + (deleted.isEmpty() ? "" : ", " + deleted.size() + " deleted")
+          + (refused.isEmpty() ? "" : ", " + refused.size() + " refused");
+    }
+  }
+
+  /**
+   * Updates the cluster's links to match the given ones.
+   *
+   * @param source the source name of this Kea server
+   * @throws ApiException if a call fails, or is refused for a reason that is not specific to one
+   *     link
+   */
+  public Result apply(List<KeaLink> links, String source)
+      throws ApiException, InterruptedException {
+    ImportRun run = new ImportRun();
+    LinkMergePlanner.Plan plan = plan(links, source);
+    try {
+      if (run.applyInBatches(plan)) {
+        return run.result(plan);
+      }
+      if (isAtomic) {
+        listener.accept(NOT_ATOMIC_NOTICE);
+      }
+    } catch (ApiException e) {
+      if (e.kind() != ApiException.Kind.REFUSED && e.kind() != ApiException.Kind.UNKNOWN_OUTCOME) {
+        throw e;
+      }
+      // The HA partner may have imported first; plan again to merge with its link.
+      LinkMergePlanner.Plan previous = plan;
+      plan = plan(links, source);
+      if (isAtomic && plan.equals(previous)) {
+        throw e;
+      }
+      if (isAtomic && run.applyInBatches(plan)) {
+        return run.result(plan);
+      }
+    }
+    run.applyIndividually(plan);
+    if (!run.refused.isEmpty()) {
+      plan = plan(links, source);
+      run.applyIndividually(plan);
+    }
+    return run.result(plan);
+  }
+
+  private LinkMergePlanner.Plan plan(List<KeaLink> links, String source)
+      throws ApiException, InterruptedException {
+    return LinkMergePlanner.plan(links, source, client.list().getLinksList());
+  }
+
+  private final class ImportRun {
+    private final Set<String> added = new LinkedHashSet<>();
+    private final Set<String> changed = new LinkedHashSet<>();
+    private final Set<String> deleted = new LinkedHashSet<>();
+    private Map<LinkMergePlanner.Change, String> refused = Map.of();
+    private final Map<String, Long> versions = new HashMap<>();
+    private final Set<String> reasons = new HashSet<>();
+    private long moved;
+    private long job;
+
+    /**
+     * Applies the changes atomically, or in several requests if they exceed the size limit of one.
+     *
+     * @return false if the cluster does not support batches
+     */
+    boolean applyInBatches(LinkMergePlanner.Plan plan) throws ApiException, InterruptedException {
+      for (LinkChangeBatcher.Batch batch : LinkChangeBatcher.batch(plan.changes())) {
+        Optional<ChangeLinksResponse> response = client.change(batch.request());
+        if (response.isEmpty()) {
+          return false;
+        }
+        moved += response.get().getBindingsMoved();
+        for (LinkMergePlanner.Change change : batch.changes()) {
+          recordChange(change, 0, response.get().getJob());
+        }
+      }
+      return true;
+    }
+
+    /** Applies the changes one at a time, skipping those already refused in identical form. */
+    void applyIndividually(LinkMergePlanner.Plan plan) throws ApiException, InterruptedException {
+      Map<LinkMergePlanner.Change, String> previous = refused;
+      refused = new LinkedHashMap<>();
+      versions.clear();
+      reasons.clear();
+      Set<String> blockedLinks = new HashSet<>();
+      for (LinkMergePlanner.Change change : plan.changes()) {
+        // Later changes to a link depend on the refused one.
+        if (!blockedLinks.contains(change.link().getName())) {
+          String reason =
+              previous.containsKey(change) ? previous.get(change) : applyIndividually(change);
+          if (!reason.isEmpty()) {
+            refused.put(change, reason);
+            blockedLinks.add(change.link().getName());
+          }
+        }
+      }
+    }
+
+    /** Returns the reason for a refusal, or an empty string on success. */
+    private String applyIndividually(LinkMergePlanner.Change change)
+        throws ApiException, InterruptedException {
+      String name = change.link().getName();
+      OptionalLong version = OptionalLong.of(versions.getOrDefault(name, change.storedVersion()));
+      try {
+        if (change.isDeletion()) {
+          DeleteLinkResponse response = client.delete(name, version);
+          recordChange(change, response.getBindingsMoved(), response.getJob());
+        } else {
+          PutLinkResponse response = client.put(change.link(), version);
+          versions.put(name, response.getLink().getVersion());
+          recordChange(change, response.getBindingsMoved(), response.getJob());
+        }
+        return "";
+      } catch (ApiException e) {
+        String reason = String.valueOf(e.getMessage());
+        if (e.kind() != ApiException.Kind.REFUSED || e.isUnauthenticated()) {
+          throw e;
+        }
+        if (change.isDeletion()) {
+          // Feeders may not delete links. Kea's leases are already on the other link.
+          return "all of it is on other links now, and only an operator may delete it (bindery link"
+              + " delete): "
+              + reason;
+        }
+        // The same error for two links is a general one, such as a missing permission.
+        if (!reasons.add(reason)) {
+          throw e;
+        }
+        return reason;
+      }
+    }
+
+    private void recordChange(LinkMergePlanner.Change change, long bindings, long latestJob) {
+      moved += bindings;
+      job = latestJob; // a later change takes the job over
+      String name = change.link().getName();
+      if (change.isDeletion()) {
+        notifyOnce("deleted ", name, deleted);
+      } else if (change.storedVersion() == 0) {
+        notifyOnce("new ", name, added);
+      } else {
+        notifyOnce("changed ", name, changed);
+      }
+    }
+
+    private void notifyOnce(String prefix, String name, Set<String> names) {
+      if (names.add(name)) {
+        listener.accept(prefix + name);
+      }
+    }
+
+    Result result(LinkMergePlanner.Plan plan) {
+      changed.removeAll(deleted);
+      long unchanged =
+          plan.unchanged().stream()
+              .filter(link -> !added.contains(link) && !changed.contains(link))
+              .count();
+      List<Refusal> refusals =
+          refused.entrySet().stream()
+              .map(entry -> new Refusal(entry.getKey().link().getName(), entry.getValue()))
+              .toList();
+      return new Result(
+          List.copyOf(added),
+          List.copyOf(changed),
+          List.copyOf(deleted),
+          (int) unchanged,
+          refusals,
+          moved,
+          job);
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package bindery.kea;
+
+import bindery.model.Ipv6Prefix;
+import bindery.v1.Link;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Computes the link changes that merge a Kea configuration into the cluster's existing links.
+ *
+ * <p>A configured link is merged into a stored link that shares a prefix with it, so that both
+ * servers of an HA pair use one link although they name it differently. Otherwise it is merged into
+ * the stored link of the same name, if they share a subnet id. Otherwise it is new.
+ *
+ * <p>Merging adds prefixes, pools, aliases and subnets. Anything that the configuration now has on
+ * another link moves there, for example a subnet that joined or left a shared network. A link left
+ * empty is deleted. Anything that the configuration does not mention stays.
+ *
+ * <p>Tools that number subnets by list position can reuse an id for another subnet. Such an id is
+ * removed from all links, because leases of both subnets carry it until they are renewed. These
+ * leases are assigned to a link by their relay or address.
+ */
+public final class LinkMergePlanner {
+  private final String source;
+  private final Map<String, LinkDraft> drafts = new LinkedHashMap<>();
+  // Indexed because an import may have thousands of links.
+  private final Map<Ipv6Prefix, List<LinkDraft>> byPrefix = new HashMap<>();
+  private final Map<Ipv6Prefix, List<LinkDraft>> byPool = new HashMap<>();
+  private final Map<Long, LinkDraft> bySubnet = new HashMap<>();
+
+  private LinkMergePlanner(String source, List<Link> stored) {
+    this.source = source;
+    for (Link link : stored) {
+      LinkDraft draft = new LinkDraft(link, source);
+      drafts.put(draft.name, draft);
+      draft.before.prefixes.forEach(prefix -> bucket(byPrefix, prefix).add(draft));
+      draft.before.pools.forEach(pool -> bucket(byPool, pool).add(draft));
+      draft.before.subnetIds.forEach(id -> bySubnet.put(id, draft));
+    }
+  }
+
+  private static List<LinkDraft> bucket(Map<Ipv6Prefix, List<LinkDraft>> index, Ipv6Prefix key) {
+    return index.computeIfAbsent(key, absent -> new ArrayList<>());
+  }
+
+  /**
+   * The planned changes.
+   *
+   * @param changes in execution order; a link may be put several times, so that no subnet is ever
+   *     on two links
+   * @param unchanged names of the links that already match the configuration
+   */
+  public record Plan(List<Change> changes, List<String> unchanged) {
+    public Plan {
+      changes = List.copyOf(changes);
+      unchanged = List.copyOf(unchanged);
+    }
+  }
+
+  /**
+   * A put or deletion of one link.
+   *
+   * @param storedVersion the stored version that the change is based on; 0 for a new link
+   */
+  public record Change(Link link, long storedVersion, boolean isDeletion) {}
+
+  public static Plan plan(List<KeaLink> links, String source, List<Link> stored) {
+    LinkMergePlanner merge = new LinkMergePlanner(source, stored);
+    Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
+    targets.forEach(merge::removeFromOtherLinks);
+    targets.forEach(merge::add);
+    merge.moveToSuccessors();
+    List<String> unchanged =
+        targets.values().stream()
+            .filter(draft -> draft.version > 0 && draft.after.equals(draft.before))
+            .map(draft -> draft.name)
+            .toList();
+    Collection<LinkDraft> inOrder = new ArrayList<>(targets.values());
+    merge.drafts.values().stream().filter(draft -> !draft.isClaimed).forEach(inOrder::add);
+    return new Plan(LinkChangeSequencer.order(inOrder, source), unchanged);
+  }
+
+  /** Maps each configured link to a distinct target link, in configuration order. */
+  private Map<KeaLink, LinkDraft> assignTargets(List<KeaLink> links) {
+    Map<KeaLink, LinkDraft> found = new HashMap<>();
+    // Matching by name comes first, so that a link keeps its name if possible.
+    for (Function<KeaLink, Optional<LinkDraft>> search :
+        List.<Function<KeaLink, Optional<LinkDraft>>>of(
+            this::findByPrefixAndName, this::findByPrefix, this::findRenumbered)) {
+      for (KeaLink link : links) {
+        if (!found.containsKey(link)) {
+          search.apply(link).ifPresent(draft -> found.put(link, claim(draft)));
+        }
+      }
+    }
+    Map<KeaLink, LinkDraft> targets = new LinkedHashMap<>();
+    for (KeaLink link : links) {
+      LinkDraft draft = found.get(link);
+      targets.put(link, draft == null ? claim(createDraft(link)) : draft);
+    }
+    return targets;
+  }
+
+  private static LinkDraft claim(LinkDraft draft) {
+    draft.isClaimed = true;
+    return draft;
+  }
+
+  private Optional<LinkDraft> findByPrefixAndName(KeaLink link) {
+    return candidates(link).filter(draft -> draft.name.equals(link.name())).findFirst();
+  }
+
+  private Optional<LinkDraft> findByPrefix(KeaLink link) {
+    // Choose the largest overlap, so that the same configuration always finds the same link.
+    return candidates(link)
+        .reduce((one, other) -> overlap(other, link) > overlap(one, link) ? other : one);
+  }
+
+  private Stream<LinkDraft> candidates(KeaLink link) {
+    return link.prefixes().stream()
+        .flatMap(prefix -> bucket(byPrefix, prefix).stream())
+        .distinct()
+        .filter(draft -> !draft.isClaimed);
+  }
+
+  private static long overlap(LinkDraft draft, KeaLink link) {
+    return Stream.concat(
+            link.subnetIds().stream().filter(draft.before.subnetIds::contains),
+            link.prefixes().stream().filter(draft.before.prefixes::contains))
+        .count();
+  }
+
+  // Matches a subnet whose prefix changed while clients still have leases from the old one.
+  private Optional<LinkDraft> findRenumbered(KeaLink link) {
+    return Optional.ofNullable(drafts.get(link.name()))
+        .filter(draft -> !draft.isClaimed)
+        .filter(draft -> link.subnetIds().stream().anyMatch(draft.before.subnetIds::contains));
+  }
+
+  private LinkDraft createDraft(KeaLink link) {
+    String qualifiedName =
+        link.name().startsWith(source + "/") ? link.name() : source + "/" + link.name();
+    String name =
+        Stream.concat(
+                Stream.of(link.name(), qualifiedName),
+                link.prefixes().stream().map(prefix -> source + "/" + prefix))
+            .filter(candidate -> !drafts.containsKey(candidate))
+            .findFirst()
+            .orElse(link.name());
+    LinkDraft draft = new LinkDraft(Link.newBuilder().setName(name).build(), source);
+    drafts.put(name, draft);
+    return draft;
+  }
+
+  private void removeFromOtherLinks(KeaLink link, LinkDraft to) {
+    for (int i = 0; i < link.subnetIds().size(); i++) {
+      Long id = link.subnetIds().get(i);
+      LinkDraft from = bySubnet.get(id);
+      if (from != null && from != to) {
+        from.after.subnetIds.remove(id);
+        to.isMatchedByAddress |= !from.before.prefixes.contains(link.prefixes().get(i));
+      }
+    }
+    for (Ipv6Prefix pool : link.pools()) {
+      previousOwners(byPool, pool, to).forEach(from -> from.after.pools.remove(pool));
+    }
+    for (Ipv6Prefix prefix : link.prefixes()) {
+      previousOwners(byPrefix, prefix, to)
+          .forEach(
+              from -> {
+                from.after.prefixes.remove(prefix);
+                link.relays().forEach(from.after.aliases::remove);
+                if (from.after.prefixes.isEmpty() && !from.isClaimed) {
+                  from.successor = to;
+                }
+              });
+    }
+  }
+
+  private void add(KeaLink link, LinkDraft draft) {
+    draft.after.add(link);
+    if (draft.isMatchedByAddress) {
+      draft.after.subnetIds.retainAll(draft.before.subnetIds);
+    }
+  }
+
+  // Links that do not belong to this source are never changed.
+  private static Stream<LinkDraft> previousOwners(
+      Map<Ipv6Prefix, List<LinkDraft>> index, Ipv6Prefix range, LinkDraft to) {
+    return index.getOrDefault(range, List.of()).stream()
+        .filter(from -> from != to && (from.isClaimed || !from.before.subnetIds.isEmpty()));
+  }
+
+  // Moves the remaining contents of deleted links, such as the HA partner's subnets, to their
+  // successors.
+  private void moveToSuccessors() {
+    for (LinkDraft draft : drafts.values()) {
+      LinkDraft successor = draft.successor;
+      if (successor != null) {
+        draft.after.subnetIds.removeIf(LinkChangeSequencer::isPlaceholder);
+        successor.after.add(draft.after);
+        draft.after.subnetIds.clear();
+      }
+    }
+  }
+}

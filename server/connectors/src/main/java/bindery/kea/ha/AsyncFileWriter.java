@@ -1,0 +1,47 @@
+package bindery.kea.ha;
+
+import bindery.model.DaemonThreads;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs file writes in order on a background thread, so that a slow disk does not delay responses to
+ * Kea. Thread-safe.
+ */
+final class AsyncFileWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AsyncFileWriter.class);
+  static final int CLOSE_TIMEOUT_SECONDS = 1;
+
+  private final ExecutorService executor;
+
+  AsyncFileWriter(String threadName) {
+    executor = Executors.newSingleThreadExecutor(new DaemonThreads(threadName));
+  }
+
+  /** Queues a write; does nothing after {@link #close}. */
+  synchronized void submit(Runnable write) {
+    if (!executor.isShutdown()) {
+      executor.execute(write);
+    }
+  }
+
+  /** Waits up to {@value #CLOSE_TIMEOUT_SECONDS} s for the queued writes. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      executor.shutdown();
+    }
+    try {
+      if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn(
+            "event=kea_state_unwritten the disk did not take all within {} s",
+            CLOSE_TIMEOUT_SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

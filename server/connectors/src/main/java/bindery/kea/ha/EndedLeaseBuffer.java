@@ -1,0 +1,64 @@
+package bindery.kea.ha;
+
+import bindery.kea.KeaLease;
+import bindery.kea.MalformedLeaseException;
+import bindery.v1.Item;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Buffers the released or expired leases found on one HA server during a reconciliation, because
+ * its partner may still hold them as active. After all servers have been read, they are sent as
+ * updates with their own CLT, so the newest state wins in any order.
+ *
+ * <p>If the buffer overflows, the caller must read the servers again. Not thread-safe.
+ */
+final class EndedLeaseBuffer {
+  private final int capacity;
+  private final List<byte[]> encodedItems = new ArrayList<>();
+  private boolean hasOverflowed;
+
+  EndedLeaseBuffer(int capacity) {
+    this.capacity = capacity;
+  }
+
+  void add(KeaLease lease) {
+    if (encodedItems.size() >= capacity) {
+      hasOverflowed = true;
+    } else if (!hasOverflowed) {
+      toEndItem(lease).ifPresent(item -> encodedItems.add(item.toByteArray()));
+    }
+  }
+
+  boolean hasOverflowed() {
+    return hasOverflowed;
+  }
+
+  Iterable<Item> items() {
+    return () -> encodedItems.stream().map(EndedLeaseBuffer::parse).iterator();
+  }
+
+  /**
+   * Returns an item that ends the lease and carries no other client data; empty if the lease is
+   * ignored or its client is invalid.
+   */
+  static Optional<Item> toEndItem(KeaLease lease) {
+    try {
+      return lease.ignoreReason().isPresent()
+          ? Optional.empty()
+          : Optional.of(Item.newBuilder().setExchange(lease.toRemoval()).build());
+    } catch (MalformedLeaseException e) {
+      return Optional.empty(); // the lease is not held, so nothing is lost
+    }
+  }
+
+  private static Item parse(byte[] bytes) {
+    try {
+      return Item.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("an item that was kept in memory", e);
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package bindery.kea.ha;
+
+import bindery.base.DurableFiles;
+import bindery.model.DhcpTime;
+import bindery.model.VisibleText;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks whether the cluster may have missed lease updates from Kea, since when, and why. Such a
+ * gap stays open until a reconciliation that started after its last cause succeeds. It is stored in
+ * a file, so it survives a restart.
+ *
+ * <pre>{@code
+ * since 2026-11-28T10:15:30Z
+ * reason no acknowledgement within 2 s
+ * }</pre>
+ *
+ * <p>A second file, {@code epoch}, stores the feeder's last epoch. Thread-safe.
+ */
+final class GapTracker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GapTracker.class);
+
+  private final Path file;
+  private final HaMetrics metrics;
+  private final AsyncFileWriter writer = new AsyncFileWriter("kea-gaps");
+
+  @GuardedBy("this") private @Nullable Gap current;
+
+  @GuardedBy("this") private long causeCount;
+
+  record Gap(Instant since, String reason) {
+    /** Returns the start in seconds since 1970, no earlier than 2000 as the API requires. */
+    long sinceSeconds() {
+      return Math.max(since.getEpochSecond(), DhcpTime.EPOCH_UNIX_SECONDS);
+    }
+  }
+
+  /** Loads the gap left by an earlier run, if any. */
+  GapTracker(Path directory, HaMetrics metrics) throws IOException {
+    Files.createDirectories(directory);
+    this.file = directory.resolve("gap");
+    this.metrics = metrics;
+    if (Files.exists(file)) {
+      current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+      LOG.warn("event=kea_gap_open since {}: {}", current.since(), current.reason());
+    }
+    metrics.registerGapAge(() -> currentGap().map(Gap::since));
+  }
+
+  private static Gap parse(String text) {
+    Instant since = Instant.EPOCH;
+    String reason = "unknown: its file is damaged";
+    for (String line : text.lines().toList()) {
+      if (line.startsWith("since ")) {
+        try {
+          since = Instant.parse(line.substring("since ".length()));
+        } catch (DateTimeParseException e) {
+          LOG.warn("event=kea_gap_damaged {}", line);
+        }
+      } else if (line.startsWith("reason ")) {
+        reason = line.substring("reason ".length());
+      }
+    }
+    return new Gap(since, reason);
+  }
+
+  /** Opens a gap for the time before this process started. */
+  void openAtStart() {
+    open("this connector was started: what Kea told before may be missing");
+  }
+
+  synchronized void open(String reason) {
+    causeCount++;
+    if (current != null) {
+      return;
+    }
+    current = new Gap(Instant.now(), VisibleText.of(reason)); // must fit on one line of the file
+    metrics.countGap();
+    LOG.warn(
+        "event=kea_gap_opened {}; everything is compared with Kea once the cluster acknowledges",
+        reason);
+    Gap opened = current;
+    writer.submit(() -> writeFile(opened));
+  }
+
+  private void writeFile(Gap opened) {
+    try {
+      DurableFiles.write(file, "since " + opened.since() + "\nreason " + opened.reason() + "\n");
+    } catch (IOException e) {
+      LOG.error("event=kea_gap_unwritten cannot write {}: {}", file, e.toString());
+    }
+  }
+
+  private void deleteFile() {
+    try {
+      DurableFiles.deleteDurably(file);
+    } catch (IOException e) {
+      LOG.error("event=kea_gap_undeleted cannot delete {}: {}", file, e.toString());
+    }
+  }
+
+  /**
+   * Returns and stores an epoch above all earlier ones, even if the clock went backwards. Blocks on
+   * the write.
+   *
+   * @param last the last epoch of this process; 0 if none
+   */
+  long nextEpoch(long last) {
+    Path epochFile = file.resolveSibling("epoch");
+    long previous = last;
+    try {
+      previous = Math.max(last, Long.parseLong(Files.readString(epochFile).strip()));
+    } catch (NoSuchFileException e) {
+      LOG.debug("event=kea_epoch_first");
+    } catch (IOException | NumberFormatException e) {
+      LOG.warn("event=kea_epoch_unreadable {}: {}", epochFile, e.toString());
+    }
+    long next = Math.max(System.currentTimeMillis(), previous + 1);
+    try {
+      DurableFiles.write(epochFile, next + "\n");
+    } catch (IOException e) {
+      LOG.warn("event=kea_epoch_unwritten cannot write {}: {}", epochFile, e.toString());
+    }
+    return next;
+  }
+
+  /**
+   * Returns the number of causes so far. Read it before a reconciliation and pass it to {@link
+   * #closeIfReconciled}.
+   */
+  synchronized long causeCount() {
+    return causeCount;
+  }
+
+  /**
+   * Closes the gap after a successful reconciliation, unless a new cause arose since it started.
+   */
+  synchronized void closeIfReconciled(long causeCountAtStart) {
+    Gap closed = current;
+    if (closed == null || causeCount != causeCountAtStart) {
+      return;
+    }
+    current = null;
+    writer.submit(this::deleteFile);
+    LOG.info("event=kea_gap_closed open since {}: {}", closed.since(), closed.reason());
+  }
+
+  /** Waits briefly for pending writes. */
+  @Override
+  public void close() {
+    writer.close();
+  }
+
+  synchronized Optional<Gap> currentGap() {
+    return Optional.ofNullable(current);
+  }
+}

@@ -1,0 +1,248 @@
+package bindery.kea.ha;
+
+import bindery.feeder.FeedStream;
+import bindery.kea.MalformedLeaseException;
+import bindery.kea.ha.DeliveryResult.State;
+import bindery.model.Ipv6Address;
+import bindery.model.LineLimit;
+import bindery.v1.Exchange;
+import bindery.v1.Item;
+import bindery.v1.LeaseKind;
+import bindery.v1.LeaseUpdate;
+import bindery.v1.LeaseUpdate.Operation;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes Kea's HA commands as a backup server would, submitting lease updates to the cluster. An
+ * update that is not committed in time is acknowledged anyway, because Kea would not resend it and
+ * might drop its client's query. A later reconciliation repairs the gap. Thread-safe.
+ */
+final class HaCommandHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(HaCommandHandler.class);
+  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+  private static final DateTimeFormatter DATE_TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+  private static final List<String> COMMANDS =
+      List.of(
+          "dhcp-disable",
+          "dhcp-enable",
+          "ha-heartbeat",
+          "lease6-bulk-apply",
+          "list-commands",
+          "status-get");
+
+  private static final int OK = 0;
+  private static final int ERROR = 1;
+  private static final int UNSUPPORTED = 2;
+
+  private final HaFeed feed;
+  private final ReorderDetector reorderDetector;
+  private final LeaseRollbackDetector rollbackDetector;
+  private final UnreportedLeaseDetector unreported;
+  private final GapTracker gaps;
+  private final HaMetrics metrics;
+  private final String peerName;
+  private final InstantSource clock;
+  private final LineLimit refusalLogLimit =
+      new LineLimit(20, Duration.ofMinutes(1), System::nanoTime);
+  private final long startedMillis;
+
+  HaCommandHandler(
+      HaFeed feed,
+      LeaseTrackers trackers,
+      GapTracker gaps,
+      HaMetrics metrics,
+      String peerName,
+      InstantSource clock) {
+    this.feed = feed;
+    reorderDetector = trackers.reorderDetector();
+    rollbackDetector = trackers.rollbackDetector();
+    unreported = trackers.unreported();
+    this.gaps = gaps;
+    this.metrics = metrics;
+    this.peerName = peerName;
+    this.clock = clock;
+    startedMillis = clock.millis();
+  }
+
+  /**
+   * Executes a command; completes within the feed's commit timeout.
+   *
+   * @param connectionId identifies the connection within the endpoint
+   * @return one element of the response array
+   */
+  CompletableFuture<JsonNode> handle(JsonNode request, long connectionId) {
+    String command = request.path("command").asText("");
+    boolean isKnown = COMMANDS.contains(command);
+    metrics.countRequest(isKnown ? command : "other");
+    JsonNode arguments = request.path("arguments");
+    return switch (command) {
+      case "lease6-bulk-apply" -> bulkApply(arguments, connectionId);
+      case "list-commands" -> completedResult(OK, "", MAPPER.valueToTree(COMMANDS));
+      case "status-get" -> completedResult(OK, "", status());
+      case "ha-heartbeat" -> completedResult(OK, "HA peer status returned.", heartbeat());
+      case "dhcp-enable" -> completedResult(OK, "DHCP service successfully enabled", null);
+      case "dhcp-disable" -> completedResult(OK, "DHCPv6 service disabled", null);
+      default -> completedResult(UNSUPPORTED, "'" + command + "' command not supported.", null);
+    };
+  }
+
+  private CompletableFuture<JsonNode> bulkApply(JsonNode arguments, long connectionId) {
+    BulkApplyRequest update;
+    try {
+      update = BulkApplyRequest.parse(arguments);
+    } catch (MalformedLeaseException e) {
+      gaps.open("a request of Kea that cannot be read: " + e.getMessage());
+      LOG.warn("event=kea_request_refused {}", e.getMessage());
+      return completedResult(ERROR, String.valueOf(e.getMessage()), null);
+    }
+    unreported.recordReport();
+    update.invalidLeases().forEach(problem -> logRefusedLease(problem.address(), problem.reason()));
+    List<Item> items =
+        update.exchanges().stream()
+            .map(rollbackDetector::recordUpdate)
+            .map(exchange -> Item.newBuilder().setExchange(exchange).build())
+            .toList();
+    if (items.stream().anyMatch(item -> item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX)) {
+      gaps.open("a transaction of more than " + FeedStream.ITEM_BYTES_MAX + " octets");
+      String problem =
+          "a transaction of "
+              + update.leaseCount()
+              + " leases is larger than "
+              + FeedStream.ITEM_BYTES_MAX
+              + " octets; they are compared with Kea instead";
+      LOG.warn("event=kea_request_refused {}", problem);
+      return completedResult(ERROR, problem, null);
+    }
+    // Record twice: before submitting, to catch a recheck in progress, and after, so that the
+    // result of a recheck is always fed after the update that triggered it.
+    update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
+    CompletableFuture<DeliveryResult> delivery = feed.submit(items);
+    update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
+    return delivery.thenApply(result -> toResponse(update, result));
+  }
+
+  private void logRefusedLease(String address, String reason) {
+    if (refusalLogLimit.admits()) {
+      LOG.warn("event=kea_lease_refused {}: {}{}", address, reason, refusalLogLimit.countedOnly());
+    }
+  }
+
+  private JsonNode toResponse(BulkApplyRequest update, DeliveryResult delivery) {
+    ArrayNode failedDeleted = MAPPER.createArrayNode();
+    ArrayNode failed = MAPPER.createArrayNode();
+    for (BulkApplyRequest.InvalidLease invalid : update.invalidLeases()) {
+      (invalid.isDeleted() ? failedDeleted : failed)
+          .add(failure(invalid.type(), invalid.address(), invalid.reason()));
+    }
+    for (Map.Entry<Integer, String> reject : delivery.rejects().entrySet()) {
+      Exchange exchange = update.exchanges().get(reject.getKey());
+      for (LeaseUpdate lease : exchange.getLeasesList()) {
+        String address = Ipv6Address.of(lease.getAddress().toByteArray()).toString();
+        logRefusedLease(address, reject.getValue());
+        String type = lease.getKind() == LeaseKind.PREFIX ? "IA_PD" : "IA_NA";
+        failed.add(failure(type, address, reject.getValue()));
+      }
+    }
+    for (int stale : delivery.stale()) {
+      onStale(update.exchanges().get(stale));
+    }
+    int refused = failedDeleted.size() + failed.size();
+    metrics.countLeases("rejected", refused);
+    metrics.countLeases(metricLabel(delivery.state()), update.leaseCount() - refused);
+    ObjectNode arguments = MAPPER.createObjectNode();
+    if (!failedDeleted.isEmpty()) {
+      arguments.set("failed-deleted-leases", failedDeleted);
+    }
+    if (!failed.isEmpty()) {
+      arguments.set("failed-leases", failed);
+    }
+    return result(
+        OK,
+        "Bulk apply of " + (update.leaseCount() - refused) + " IPv6 leases completed.",
+        arguments.isEmpty() ? null : arguments);
+  }
+
+  // A stale grant means that a newer one is stored. A stale end may leave a lease that no client
+  // holds.
+  private void onStale(Exchange exchange) {
+    boolean isEnd =
+        exchange.getLeasesList().stream().allMatch(lease -> lease.getOperation() == Operation.END);
+    if (isEnd && !rollbackDetector.addStaleEnd(exchange)) {
+      gaps.open("more leases ended otherwise than the cluster had them than are asked for");
+    }
+  }
+
+  private static String metricLabel(State state) {
+    return state.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static ObjectNode failure(String type, String address, String reason) {
+    return MAPPER
+        .createObjectNode()
+        .put("type", type)
+        .put("ip-address", address)
+        .put("result", ERROR)
+        .put("error-message", reason);
+  }
+
+  private JsonNode heartbeat() {
+    ObjectNode response = MAPPER.createObjectNode().put("state", "backup");
+    response.put(
+        "date-time",
+        DateTimeFormatter.RFC_1123_DATE_TIME.format(
+            ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC)));
+    response.putArray("scopes");
+    return response.put("unsent-update-count", 0);
+  }
+
+  private JsonNode status() {
+    long uptime = (clock.millis() - startedMillis) / 1_000;
+    ObjectNode status =
+        MAPPER
+            .createObjectNode()
+            .put("pid", ProcessHandle.current().pid())
+            .put("uptime", uptime)
+            .put("reload", uptime);
+    ObjectNode relationship = status.putArray("high-availability").addObject();
+    relationship.put("ha-mode", "passive-backup");
+    ObjectNode local = relationship.putObject("ha-servers").putObject("local");
+    local.put("role", "backup").putArray("scopes");
+    local
+        .put("server-name", peerName)
+        .put("state", "backup")
+        .put(
+            "system-time",
+            DATE_TIME.format(LocalDateTime.ofInstant(clock.instant(), ZoneOffset.UTC)));
+    return status;
+  }
+
+  private static CompletableFuture<JsonNode> completedResult(
+      int result, String text, @Nullable JsonNode arguments) {
+    return CompletableFuture.completedFuture(result(result, text, arguments));
+  }
+
+  private static JsonNode result(int result, String text, @Nullable JsonNode arguments) {
+    ObjectNode response = MAPPER.createObjectNode().put("result", result).put("text", text);
+    if (arguments != null) {
+      response.set("arguments", arguments);
+    }
+    return response;
+  }
+}

@@ -1,0 +1,239 @@
+package bindery.kea.ha;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.HeartbeatInterval;
+import bindery.http.HostHeaderCheck;
+import bindery.http.HttpListener;
+import bindery.kea.FileConfigProvider;
+import bindery.kea.FileOrServerConfigProvider;
+import bindery.kea.KeaConfigProvider;
+import bindery.kea.KeaLinkSync;
+import bindery.kea.LinkImporter;
+import bindery.kea.ServerConfigProvider;
+import bindery.metric.PrometheusTextFormatter;
+import bindery.model.LineLimit;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds Kea's lease updates to the cluster by acting as a backup server in Kea's high availability
+ * (HA) setup. It also reconciles the cluster with Kea at startup, after each gap and periodically.
+ *
+ * <p>{@link #close} is thread-safe and idempotent, and waits a few seconds for updates in flight.
+ * Memory is bounded by the feed window, one page of leases and Kea's pending requests.
+ */
+public final class HaConnector implements AutoCloseable {
+  /** Maximum time to close the endpoint, the feed and the state files. */
+  public static final Duration CLOSE_TIMEOUT =
+      HaFeed.CLOSE_TIMEOUT
+          .plus(HttpListener.CLOSE_TIMEOUT.multipliedBy(2)) // once to stop listening, once to close
+          .plusSeconds(2L * AsyncFileWriter.CLOSE_TIMEOUT_SECONDS);
+
+  private static final Logger LOG = LoggerFactory.getLogger(HaConnector.class);
+  private static final String ADVICE_FILE =
+      "(name Kea's configuration file by --kea-config; of a node, by kea-ha.config)";
+  private static final String ADVICE =
+      "(to have Kea's links, name its configuration file by --kea-config, or its control socket by"
+          + " --control-socket; of a node, by kea-ha.config or kea-ha.control-socket)";
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
+
+  private final HaFeed feed;
+  private final HaMaintenanceLoop maintenanceLoop;
+  private final LinkSyncThread linkSync;
+  private final HaEndpoint endpoint;
+  private final PrometheusRegistry registry;
+  private final GapTracker gaps;
+  private final LeaseTrackers trackers;
+
+  @GuardedBy("this") private boolean isClosed;
+
+  private HaConnector(
+      HaFeed feed,
+      HaMaintenanceLoop maintenanceLoop,
+      LinkSyncThread linkSync,
+      HaEndpoint endpoint,
+      PrometheusRegistry registry,
+      GapTracker gaps,
+      LeaseTrackers trackers) {
+    this.feed = feed;
+    this.maintenanceLoop = maintenanceLoop;
+    this.linkSync = linkSync;
+    this.endpoint = endpoint;
+    this.registry = registry;
+    this.gaps = gaps;
+    this.trackers = trackers;
+  }
+
+  /**
+   * Starts the connector. Waits up to {@code ackWithin} for a feed session before it listens,
+   * because Kea treats a response as a commit.
+   *
+   * @param servers the nodes to feed; the caller closes them
+   * @param adminServers the same nodes, for other calls; the caller closes them
+   * @param onFatalError called once if the cluster permanently refuses this feeder
+   * @throws IOException if the address cannot be bound or the state directory cannot be used
+   */
+  public static HaConnector start(
+      HaOptions options,
+      ServerList servers,
+      ServerList adminServers,
+      Consumer<ApiException> onFatalError)
+      throws IOException {
+    return start(options, TrackingLimits.DEFAULT, servers, adminServers, onFatalError);
+  }
+
+  static HaConnector start(
+      HaOptions options,
+      TrackingLimits limits,
+      ServerList servers,
+      ServerList adminServers,
+      Consumer<ApiException> onFatalError)
+      throws IOException {
+    PrometheusRegistry registry = new PrometheusRegistry();
+    HaMetrics metrics = new HaMetrics(registry);
+    GapTracker gaps = new GapTracker(options.stateDirectory(), metrics);
+    List<KeaHaClient> keaClients =
+        options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
+    LinkSyncThread linkSync =
+        new LinkSyncThread(
+            createLinkSync(options, configProvider(options, keaClients), adminServers));
+    KeaClock clock = new KeaClock(InstantSource.system());
+    FeedOptions feedOptions =
+        FeedOptions.DEFAULT
+            .asService()
+            .withSourceClock(clock::millis)
+            .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
+    HaFeed feed =
+        new HaFeed(
+            servers, options, feedOptions, gaps, metrics, linkSync::requestReimport, onFatalError);
+    LeaseTrackers trackers = LeaseTrackers.open(options, limits, gaps, metrics, System::nanoTime);
+    HaCommandHandler commands =
+        new HaCommandHandler(
+            feed, trackers, gaps, metrics, options.feeder(), InstantSource.system());
+    Supplier<String> metricsPage = () -> PrometheusTextFormatter.format(registry.scrape());
+    HaMaintenanceLoop maintenanceLoop =
+        new HaMaintenanceLoop(
+            new KeaServerMonitor(
+                new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock),
+            new HeartbeatSender(
+                feed,
+                gaps,
+                trackers.unreported(),
+                new HeartbeatInterval(new AdminClient(adminServers, CALL_TIMEOUT))),
+            new LeaseRechecker(trackers, feed, gaps, metrics, clock),
+            new KeaReconciler(feed, options.pageLeases(), limits.ended(), clock, metrics, trackers),
+            gaps,
+            feed,
+            options.reconcileEvery(),
+            linkSync::isDone);
+    feed.start();
+    HaEndpoint endpoint;
+    try {
+      feed.awaitOpen(); // Kea treats a response as a commit
+      endpoint = listen(options, commands, metricsPage, gaps);
+    } catch (IOException | RuntimeException e) {
+      feed.close();
+      trackers.close();
+      gaps.close();
+      throw e;
+    }
+    gaps.openAtStart();
+    if (feed.isLagging()) {
+      LOG.warn(
+          "event=kea_cluster_unreachable no node of {} has opened a session yet: tried on, and Kea is"
+              + " answered all the same",
+          servers.addresses());
+    }
+    maintenanceLoop.start();
+    linkSync.start();
+    return new HaConnector(feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers);
+  }
+
+  private static HaEndpoint listen(
+      HaOptions options, HaCommandHandler commands, Supplier<String> metricsPage, GapTracker gaps)
+      throws IOException {
+    LineLimit refusalLogLimit = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
+    KeaRequestValidator validator =
+        new KeaRequestValidator(HostHeaderCheck.forListener(options.listen()));
+    return HaEndpoint.start(
+        options.listen(),
+        options.security().serverTls(),
+        connectionId ->
+            new HaEndpoint.Handlers(
+                new KeaRequestFilter(
+                    validator, options.security().requiredCredentials(), refusalLogLimit, gaps),
+                new HaHttpHandler(commands, metricsPage, refusalLogLimit, gaps, connectionId)),
+        gaps);
+  }
+
+  private static KeaConfigProvider configProvider(HaOptions options, List<KeaHaClient> keaClients) {
+    if (options.configuration().isPresent()) {
+      KeaConfigProvider file = new FileConfigProvider(options.configuration().get());
+      return options.controlSocket().isEmpty()
+          ? file
+          : new FileOrServerConfigProvider(
+              file,
+              ServerConfigProvider.forControlSocket(options.controlSocket().get(), ADVICE_FILE));
+    }
+    if (options.controlSocket().isPresent()) {
+      return ServerConfigProvider.forControlSocket(options.controlSocket().get(), ADVICE_FILE);
+    }
+    return new ServerConfigProvider(
+        keaClients.get(0).uri().toString(),
+        new HaConfigFetcher(keaClients),
+        ADVICE,
+        System::nanoTime);
+  }
+
+  private static KeaLinkSync createLinkSync(
+      HaOptions options, KeaConfigProvider provider, ServerList adminServers) {
+    return new KeaLinkSync(
+        provider,
+        options.source(),
+        new LinkImporter(
+            new LinkClient(adminServers, CALL_TIMEOUT),
+            change -> LOG.info("event=kea_link {}", change)),
+        line -> LOG.info("event=kea_links {}", line),
+        System::nanoTime);
+  }
+
+  public MetricSnapshots metrics() {
+    return registry.scrape();
+  }
+
+  /** Returns the bound address, with the actual port if 0 was configured. */
+  public InetSocketAddress address() {
+    return endpoint.address();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    endpoint.stopListening();
+    maintenanceLoop.close();
+    linkSync.close();
+    feed.close(); // before the endpoint, so that Kea gets its responses
+    endpoint.close();
+    trackers.close();
+    gaps.close();
+  }
+}

@@ -1,0 +1,115 @@
+package bindery.kea.ha;
+
+import bindery.http.HttpListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the HTTP or HTTPS server that receives Kea's HA commands. One thread reads all requests, so
+ * they are processed in arrival order; it never waits for the cluster. Connections beyond {@value
+ * #CONNECTIONS_MAX} are closed immediately, a request body is limited to {@value #BODY_BYTES_MAX}
+ * bytes, and idle connections are closed after an hour.
+ */
+final class HaEndpoint implements AutoCloseable {
+  private static final int CONNECTIONS_MAX = 128;
+  // Enough for 2,000 leases with two relay hops each.
+  private static final int BODY_BYTES_MAX = 4 << 20;
+  private static final int IDLE_SECONDS_MAX = 3_600;
+
+  private final HttpListener listener;
+
+  private HaEndpoint(HttpListener listener) {
+    this.listener = listener;
+  }
+
+  /**
+   * Starts listening.
+   *
+   * @param tls null for plain HTTP
+   * @param handlers creates the handlers for a connection id
+   * @param gaps notified when a connection or an oversized request is refused
+   * @throws IOException if the address cannot be bound
+   */
+  static HaEndpoint start(
+      InetSocketAddress address,
+      @Nullable Supplier<SslContext> tls,
+      LongFunction<Handlers> handlers,
+      GapTracker gaps)
+      throws IOException {
+    AtomicLong connectionIds = new AtomicLong();
+    try {
+      return new HaEndpoint(
+          HttpListener.start(
+              address,
+              "kea-ha",
+              CONNECTIONS_MAX,
+              () -> gaps.open("more than " + CONNECTIONS_MAX + " connections at once"),
+              pipeline -> {
+                if (tls != null) {
+                  pipeline.addLast(tls.get().newHandler(pipeline.channel().alloc()));
+                }
+                Handlers connectionHandlers = handlers.apply(connectionIds.incrementAndGet());
+                pipeline
+                    .addLast(new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0, TimeUnit.SECONDS))
+                    .addLast(new HttpServerCodec())
+                    .addLast(new HttpServerKeepAliveHandler())
+                    .addLast(connectionHandlers.filter())
+                    .addLast(new RequestAggregator(gaps))
+                    .addLast(connectionHandlers.handler());
+              }));
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot listen for Kea on "
+              + address
+              + ": "
+              + e.getMessage()
+              + " (choose another by --listen, of a node by kea-ha.listen, and name it in"
+              + " Kea's configuration)",
+          e);
+    }
+  }
+
+  record Handlers(KeaRequestFilter filter, HaHttpHandler handler) {}
+
+  private static final class RequestAggregator extends HttpObjectAggregator {
+    private final GapTracker gaps;
+
+    private RequestAggregator(GapTracker gaps) {
+      super(BODY_BYTES_MAX, true);
+      this.gaps = gaps;
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized)
+        throws Exception {
+      gaps.open("a request of more than " + BODY_BYTES_MAX + " octets");
+      super.handleOversizedMessage(context, oversized);
+    }
+  }
+
+  void stopListening() {
+    listener.stopListening();
+  }
+
+  /** Returns the bound address, with the actual port if 0 was configured. */
+  InetSocketAddress address() {
+    return listener.address();
+  }
+
+  @Override
+  public void close() {
+    listener.close();
+  }
+}

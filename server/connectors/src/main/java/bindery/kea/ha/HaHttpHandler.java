@@ -1,0 +1,205 @@
+package bindery.kea.ha;
+
+import bindery.kea.JsonText;
+import bindery.model.LineLimit;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the HTTP requests of one connection from Kea, strictly one at a time. Also serves {@code
+ * GET /metrics} in Prometheus format.
+ */
+// Nothing needs to wait for a channel to close.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(HaHttpHandler.class);
+  private static final int PIPELINED_MAX = 16;
+  private static final String JSON = "application/json";
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+
+  private final HaCommandHandler commands;
+  private final Supplier<String> metrics;
+  private final LineLimit refusalLogLimit;
+  private final GapTracker gaps;
+  private final long connectionId;
+
+  // Accessed only on the event loop.
+  private final Deque<Supplier<CompletableFuture<FullHttpResponse>>> waiting = new ArrayDeque<>();
+  private boolean isBusy;
+
+  /**
+   * Creates a handler.
+   *
+   * @param metrics supplies the Prometheus page
+   * @param refusalLogLimit limits log lines about refused requests, across all connections
+   * @param gaps notified when an unreadable request may have carried an update
+   */
+  HaHttpHandler(
+      HaCommandHandler commands,
+      Supplier<String> metrics,
+      LineLimit refusalLogLimit,
+      GapTracker gaps,
+      long connectionId) {
+    this.commands = commands;
+    this.metrics = metrics;
+    this.refusalLogLimit = refusalLogLimit;
+    this.gaps = gaps;
+    this.connectionId = connectionId;
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+    if (waiting.size() >= PIPELINED_MAX) {
+      gaps.open("a connection that sends without waiting for answers");
+      context.close();
+      return;
+    }
+    waiting.add(prepare(request));
+    context.channel().config().setAutoRead(false); // resume reading after the response
+    processNext(context);
+  }
+
+  private Supplier<CompletableFuture<FullHttpResponse>> prepare(FullHttpRequest request) {
+    if (!request.decoderResult().isSuccess()) {
+      gaps.open("a request that is no HTTP");
+      return () -> completedResponse(HttpResponseStatus.BAD_REQUEST, "text/plain", "not HTTP\n");
+    }
+    if (request.method().equals(HttpMethod.GET) && request.uri().equals("/metrics")) {
+      return () -> completedResponse(HttpResponseStatus.OK, "text/plain", metrics.get());
+    }
+    if (!request.method().equals(HttpMethod.POST)) {
+      return () ->
+          completedResponse(
+              HttpResponseStatus.METHOD_NOT_ALLOWED,
+              "text/plain",
+              "expected POST of a command of Kea, or GET /metrics\n");
+    }
+    byte[] body = ByteBufUtil.getBytes(request.content());
+    return () ->
+        handleCommand(body)
+            .handle(
+                (reply, failure) ->
+                    response(HttpResponseStatus.OK, JSON, toJsonBody(reply, failure)));
+  }
+
+  private static CompletableFuture<FullHttpResponse> completedResponse(
+      HttpResponseStatus status, String type, String body) {
+    return CompletableFuture.completedFuture(response(status, type, body));
+  }
+
+  private void processNext(ChannelHandlerContext context) {
+    Supplier<CompletableFuture<FullHttpResponse>> task = isBusy ? null : waiting.poll();
+    if (task == null) {
+      return;
+    }
+    isBusy = true;
+    task.get()
+        .whenComplete(
+            (response, failure) -> context.executor().execute(() -> onResponse(context, response)));
+  }
+
+  private void onResponse(ChannelHandlerContext context, FullHttpResponse response) {
+    isBusy = false;
+    context.writeAndFlush(response);
+    processNext(context);
+    if (!isBusy) {
+      context.channel().config().setAutoRead(true);
+    }
+  }
+
+  private CompletableFuture<JsonNode> handleCommand(byte[] body) {
+    try {
+      JsonNode request = MAPPER.readTree(JsonText.decodeUtf8(body));
+      return commands.handle(request == null ? MAPPER.createObjectNode() : request, connectionId);
+    } catch (JsonProcessingException e) {
+      return refuse("not JSON: " + JsonText.describeError(e));
+    } catch (CharacterCodingException e) {
+      return refuse("not JSON: octets that are no UTF-8");
+    } catch (RuntimeException e) {
+      LOG.error("event=kea_request_failed", e);
+      return refuse("internal error: see the connector's log");
+    }
+  }
+
+  private CompletableFuture<JsonNode> refuse(String text) {
+    gaps.open("a request that cannot be read: " + text);
+    if (refusalLogLimit.admits()) {
+      LOG.warn("event=kea_request_refused {}{}", text, refusalLogLimit.countedOnly());
+    }
+    return CompletableFuture.failedFuture(new IllegalArgumentException(text));
+  }
+
+  // Kea requires a JSON array and a Content-Length header.
+  private static String toJsonBody(@Nullable JsonNode reply, @Nullable Throwable failure) {
+    JsonNode element =
+        reply != null
+            ? reply
+            : MAPPER
+                .createObjectNode()
+                .put("result", 1)
+                .put("text", failure == null ? "" : String.valueOf(failure.getMessage()));
+    return MAPPER.createArrayNode().add(element).toString();
+  }
+
+  private static FullHttpResponse response(HttpResponseStatus status, String type, String body) {
+    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(bytes));
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, type)
+        .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
+    return response;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    if (event instanceof IdleStateEvent) {
+      context.close();
+    } else {
+      super.userEventTriggered(context, event);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    Throwable nested = cause.getCause();
+    if (cause instanceof SSLException || nested instanceof SSLException) {
+      if (refusalLogLimit.admits()) {
+        LOG.warn(
+            "event=kea_tls_refused {}: {}{}",
+            context.channel().remoteAddress(),
+            String.valueOf((nested == null ? cause : nested).getMessage()),
+            refusalLogLimit.countedOnly());
+      }
+    } else {
+      LOG.debug("event=kea_connection_failed {}", cause.toString());
+    }
+    context.close();
+  }
+}

@@ -1,0 +1,165 @@
+package bindery.kea.ha;
+
+import bindery.kea.ha.KeaServerPoller.PollResult;
+import bindery.model.Backoff;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the HA connector's periodic work on one thread: polls the Kea servers every ten seconds, and
+ * starts heartbeats, lease rechecks and reconciliations when they are due. Closing interrupts the
+ * thread without waiting for it.
+ */
+final class HaMaintenanceLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HaMaintenanceLoop.class);
+  private static final long TICK_MILLIS = 500;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
+  // Reconciliation runs for at most a fifth of the time.
+  private static final int PAUSE_FACTOR = 4;
+  private static final long NONE = -1;
+
+  private final KeaServerMonitor monitor;
+  private final HeartbeatSender heartbeats;
+  private final LeaseRechecker rechecker;
+  private final KeaReconciler reconciler;
+  private final GapTracker gaps;
+  private final HaFeed feed;
+  private final Duration reconcileEvery;
+  private final BooleanSupplier isReady;
+  private final Thread thread;
+
+  private @Nullable Long lastPollNanos;
+  private @Nullable Long lastSuccessNanos;
+  private @Nullable Long lastAttemptEndNanos;
+  private Duration minimumPause = Duration.ZERO;
+  // The gap's cause count when a reconciliation failed in a way that an early retry cannot fix.
+  private long stalledCauseCount = NONE;
+  private Duration retryDelay = RETRY_DELAY_MIN;
+  private volatile boolean closed;
+
+  /**
+   * Creates the loop without starting it.
+   *
+   * @param reconcileEvery the retry delay when an earlier retry cannot help
+   * @param isReady whether leases may be fed yet
+   */
+  HaMaintenanceLoop(
+      KeaServerMonitor monitor,
+      HeartbeatSender heartbeats,
+      LeaseRechecker rechecker,
+      KeaReconciler reconciler,
+      GapTracker gaps,
+      HaFeed feed,
+      Duration reconcileEvery,
+      BooleanSupplier isReady) {
+    this.monitor = monitor;
+    this.heartbeats = heartbeats;
+    this.rechecker = rechecker;
+    this.reconciler = reconciler;
+    this.gaps = gaps;
+    this.feed = feed;
+    this.reconcileEvery = reconcileEvery;
+    this.isReady = isReady;
+    thread = new Thread(this::run, "kea-watch");
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        try {
+          tick();
+        } catch (RuntimeException e) {
+          LOG.error("event=kea_watch_failed", e);
+          gaps.open("a fault of this program: " + e);
+        }
+        Thread.sleep(TICK_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("event=kea_watch_over");
+    }
+  }
+
+  private void tick() throws InterruptedException {
+    if (isDue(lastPollNanos, POLL_INTERVAL)) {
+      lastPollNanos = System.nanoTime();
+      if (monitor.poll()) {
+        retryDelay = RETRY_DELAY_MIN;
+        stalledCauseCount = NONE;
+      }
+    }
+    PollResult pollResult = monitor.lastResult();
+    if (pollResult.toRead().isEmpty() || feed.isLagging()) {
+      return;
+    }
+    if (pollResult.active() != null) {
+      heartbeats.sendIfDue();
+    }
+    rechecker.run(pollResult);
+    boolean isNeeded =
+        gaps.currentGap().isPresent() || isDue(lastSuccessNanos, reconciler.interval());
+    // If leases were refused or a server is unreachable, retrying early is useless until something
+    // changes.
+    Duration delay = gaps.causeCount() == stalledCauseCount ? reconcileEvery : retryDelay;
+    if (isNeeded
+        && isReady.getAsBoolean()
+        && isDue(lastAttemptEndNanos, minimumPause)
+        && isDue(lastAttemptEndNanos, delay)) {
+      reconcile(pollResult);
+    }
+  }
+
+  private static boolean isDue(@Nullable Long lastNanos, Duration interval) {
+    return lastNanos == null || System.nanoTime() - lastNanos >= interval.toNanos();
+  }
+
+  // Always pause between runs: Kea serves no clients while it reads a page.
+  private void reconcile(PollResult pollResult) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    long causeCount = gaps.causeCount();
+    KeaReconciler.Outcome outcome;
+    long now;
+    try {
+      outcome = reconciler.run(pollResult, gaps.currentGap().isPresent());
+    } finally {
+      now = System.nanoTime();
+      lastAttemptEndNanos = now;
+      minimumPause = Duration.ofNanos(now - startNanos).multipliedBy(PAUSE_FACTOR);
+    }
+    switch (outcome) {
+      case WHOLE -> {
+        gaps.closeIfReconciled(causeCount);
+        lastSuccessNanos = now;
+        retryDelay = RETRY_DELAY_MIN;
+      }
+      case REFUSED -> {
+        stalledCauseCount = causeCount;
+        retryDelay = RETRY_DELAY_MIN;
+      }
+      case INCOMPLETE, BROKEN_OFF -> {
+        lastPollNanos = null; // poll now: a server may have stopped
+        if (gaps.currentGap().isEmpty()) {
+          gaps.open("a comparison with Kea could not be ended");
+          causeCount++;
+        }
+        stalledCauseCount = pollResult.incompleteReasons().isEmpty() ? NONE : causeCount;
+        retryDelay = Backoff.longer(retryDelay, RETRY_DELAY_MAX);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

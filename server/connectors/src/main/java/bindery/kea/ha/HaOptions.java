@@ -1,0 +1,78 @@
+package bindery.kea.ha;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Holds the settings of the Kea HA connector.
+ *
+ * @param feeder the feeder name within the source; Kea's configuration may use another peer name
+ * @param listen the address that Kea sends updates to
+ * @param keaUrls the URLs of Kea's HA listeners, both for a pair; the first active server is used
+ * @param ackWithin how long a response to Kea waits for the commit; below Kea's own 10 s timeout
+ * @param reconcileEvery the time from one reconciliation to the next scheduled one
+ * @param pageLeases leases per page requested from Kea, 1..10,000
+ * @param stateDirectory the directory for state that must survive a restart
+ * @param configuration the Kea file to sync links from; if empty, the control socket is used, or
+ *     else the HA listener
+ * @param controlSocket Kea's control socket, for fetching its configuration
+ */
+public record HaOptions(
+    String source,
+    String feeder,
+    InetSocketAddress listen,
+    HaSecurity security,
+    List<URI> keaUrls,
+    Duration ackWithin,
+    Duration reconcileEvery,
+    int pageLeases,
+    Path stateDirectory,
+    Optional<Path> configuration,
+    Optional<Path> controlSocket) {
+  /** Kea itself times out after 10 s. */
+  public static final Duration ACK_WITHIN_MAX = Duration.ofSeconds(8);
+
+  public static final int PAGE_LEASES_MAX = 10_000;
+
+  public HaOptions {
+    keaUrls = List.copyOf(keaUrls);
+    check(!keaUrls.isEmpty(), "no address of Kea (expected one at least)");
+    check(
+        ackWithin.toMillis() > 0 && ackWithin.compareTo(ACK_WITHIN_MAX) <= 0,
+        "to wait " + ackWithin.toMillis() + " ms for a commit (expected at most 8 s)");
+    check(
+        reconcileEvery.compareTo(Duration.ofSeconds(1)) >= 0,
+        "to compare every " + reconcileEvery.toMillis() + " ms (expected 1 s or more)");
+    check(
+        pageLeases >= 1 && pageLeases <= PAGE_LEASES_MAX,
+        "pages of " + pageLeases + " leases (expected 1..10000)");
+  }
+
+  public static URI parseUrl(String text) {
+    try {
+      URI url = new URI(text);
+      if (List.of("http", "https").contains(String.valueOf(url.getScheme()))
+          && url.getHost() != null) {
+        return url;
+      }
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(invalidUrlMessage(text), e);
+    }
+    throw new IllegalArgumentException(invalidUrlMessage(text));
+  }
+
+  private static String invalidUrlMessage(String text) {
+    return "\"" + text + "\" (expected for example http://127.0.0.1:8005/)";
+  }
+
+  private static void check(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+}

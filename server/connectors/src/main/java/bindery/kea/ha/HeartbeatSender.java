@@ -1,0 +1,58 @@
+package bindery.kea.ha;
+
+import bindery.feeder.HeartbeatInterval;
+import bindery.v1.Alive;
+import bindery.v1.Item;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends heartbeats ({@code Alive} items) that tell the cluster that Kea is serving and since when
+ * updates may be missing. Sends at the cluster's heartbeat interval, and immediately when the
+ * content changes. Not thread-safe.
+ */
+final class HeartbeatSender {
+  private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(2);
+
+  private final HaFeed feed;
+  private final GapTracker gaps;
+  private final UnreportedLeaseDetector unreported;
+  private final HeartbeatInterval intervalSource;
+
+  private @Nullable Long lastSentNanos;
+  private Duration interval = INITIAL_INTERVAL;
+  private Alive lastSent = Alive.getDefaultInstance();
+
+  HeartbeatSender(
+      HaFeed feed,
+      GapTracker gaps,
+      UnreportedLeaseDetector unreported,
+      HeartbeatInterval intervalSource) {
+    this.feed = feed;
+    this.gaps = gaps;
+    this.unreported = unreported;
+    this.intervalSource = intervalSource;
+  }
+
+  /**
+   * Sends a heartbeat if one is due; call only while Kea is serving. May block for a few seconds to
+   * fetch the interval.
+   */
+  void sendIfDue() throws InterruptedException {
+    boolean isDue =
+        lastSentNanos == null || System.nanoTime() - lastSentNanos >= interval.toNanos();
+    Alive.Builder alive = Alive.newBuilder().setUnreported(unreported.hasUnreportedLeases());
+    gaps.currentGap().ifPresent(gap -> alive.setMissingSince(gap.sinceSeconds()));
+    Alive next = alive.build();
+    if (!isDue && next.equals(lastSent)) {
+      return;
+    }
+    if (isDue) {
+      lastSentNanos = System.nanoTime();
+      interval = intervalSource.fetch();
+    }
+    if (feed.trySend(Item.newBuilder().setAlive(next).build())) {
+      lastSent = next;
+    }
+  }
+}

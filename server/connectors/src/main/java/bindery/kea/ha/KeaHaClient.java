@@ -1,0 +1,367 @@
+package bindery.kea.ha;
+
+import bindery.kea.JsonText;
+import bindery.kea.KeaRefusedException;
+import bindery.model.DaemonThreads;
+import bindery.model.Ipv6Address;
+import bindery.model.LeaseKey;
+import bindery.model.PortProbe;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries one Kea server for its status, leases and configuration over its HA HTTP listener, using
+ * the commands that Kea allows its peers. A call blocks for at most {@value #CALL_TIMEOUT_SECONDS}
+ * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes. Thread-safe.
+ */
+final class KeaHaClient {
+  static final String FIRST_PAGE = "start";
+
+  private static final Logger LOG = LoggerFactory.getLogger(KeaHaClient.class);
+  private static final int CALL_TIMEOUT_SECONDS = 20;
+  private static final int RESPONSE_BYTES_MAX = 64 << 20;
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+  private static final int RESULT_EMPTY = 3;
+  // By default Kea sends its partner a heartbeat every 10 s.
+  private static final int PARTNER_SILENCE_SECONDS_MAX = 15;
+  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+  private final URI uri;
+  private final Optional<String> authorization;
+  private final @Nullable Supplier<SSLContext> tls;
+  // Calls are sequential, but one that timed out may linger. Idle threads exit, so no shutdown is
+  // needed.
+  private final ExecutorService executor =
+      Executors.newCachedThreadPool(new DaemonThreads("kea-ask"));
+
+  // Rebuilt when the TLS context changes.
+  @GuardedBy("this") private @Nullable HttpClient client;
+
+  @GuardedBy("this") private @Nullable SSLContext context;
+
+  // True until a page shows otherwise.
+  private volatile boolean arePagesAscending = true;
+  private volatile boolean supportsLeaseGet = true;
+
+  KeaHaClient(URI uri, HaSecurity security) {
+    this.uri = uri;
+    authorization = security.keaCredentials().map(BasicAuthCredentials::header);
+    tls = security.clientTls();
+  }
+
+  private synchronized HttpClient httpClient() {
+    SSLContext currentContext = tls == null ? null : tls.get();
+    HttpClient cached = client;
+    if (cached != null && currentContext == context) {
+      return cached;
+    }
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MILLIS));
+    if (currentContext != null) {
+      builder.sslContext(currentContext);
+    }
+    HttpClient created = builder.build();
+    client = created;
+    context = currentContext;
+    return created;
+  }
+
+  /**
+   * The HA status that Kea reports.
+   *
+   * @param states HA states such as {@code passive-backup}, one per relationship; a hub has several
+   * @param names the server's own name in each relationship
+   * @param isPartnerSilent whether a partner has missed a heartbeat, so that the server may start
+   *     serving alone at any time
+   * @param clock Kea's time, in whole seconds
+   * @param reloadSeconds time since it loaded its configuration
+   * @param unsentUpdates updates not sent to the partner since startup, even if the partner has
+   *     synced since
+   */
+  record HaStatus(
+      List<String> states,
+      Set<String> names,
+      Set<String> partners,
+      boolean isPartnerSilent,
+      Instant clock,
+      long uptimeSeconds,
+      long reloadSeconds,
+      long unsentUpdates) {
+    HaStatus {
+      states = List.copyOf(states);
+      names = Set.copyOf(names);
+      partners = Set.copyOf(partners);
+    }
+
+    String stateText() {
+      return String.join(" and ", states);
+    }
+  }
+
+  URI uri() {
+    return uri;
+  }
+
+  HaStatus fetchStatus() throws IOException, InterruptedException {
+    // Send no arguments: newer Kea versions refuse a server name that is not one of their peers.
+    JsonNode heartbeat = execute("ha-heartbeat", null).path("arguments");
+    JsonNode status = execute("status-get", null).path("arguments");
+    List<String> states = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    Set<String> partners = new HashSet<>();
+    boolean isPartnerSilent = false;
+    for (JsonNode relationship : status.path("high-availability")) {
+      JsonNode servers = relationship.path("ha-servers");
+      states.add(servers.path("local").path("state").asText(""));
+      JsonNode partner = servers.path("remote");
+      names.add(servers.path("local").path("server-name").asText(""));
+      if (partner.has("server-name")) {
+        partners.add(partner.path("server-name").asText(""));
+      }
+      isPartnerSilent |=
+          partner.path("communication-interrupted").asBoolean(false)
+              || partner.path("age").asLong(0) > PARTNER_SILENCE_SECONDS_MAX;
+    }
+    if (states.isEmpty()) {
+      states.add(heartbeat.path("state").asText(""));
+    }
+    try {
+      return new HaStatus(
+          states,
+          names,
+          partners,
+          isPartnerSilent,
+          Instant.from(
+              DateTimeFormatter.RFC_1123_DATE_TIME.parse(heartbeat.path("date-time").asText(""))),
+          status.path("uptime").asLong(0),
+          status.path("reload").asLong(0),
+          heartbeat.path("unsent-update-count").asLong(0));
+    } catch (DateTimeParseException e) {
+      throw new IOException(
+          uri + ": answered ha-heartbeat with no date-time as of RFC 1123: " + heartbeat, e);
+    }
+  }
+
+  /**
+   * Returns whether every address of the host refuses connections. A timeout or an unreachable host
+   * does not count, because the server may still be running.
+   */
+  boolean refusesConnections() {
+    int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
+    try {
+      for (InetAddress address : InetAddress.getAllByName(uri.getHost())) {
+        if (!PortProbe.isRefused(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS)) {
+          return false;
+        }
+        LOG.debug("event=kea_refused {}", address);
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns a page of leases, empty after the last. The order is unspecified: Kea before 2.4 with a
+   * database backend sorts and pages addresses as text.
+   *
+   * @param from the address to continue after; {@link #FIRST_PAGE} for the first page
+   */
+  List<JsonNode> fetchPage(String from, int limit) throws IOException, InterruptedException {
+    ObjectNode arguments = MAPPER.createObjectNode().put("from", from).put("limit", limit);
+    JsonNode response = execute("lease6-get-page", arguments);
+    List<JsonNode> leases = new ArrayList<>();
+    response.path("arguments").path("leases").forEach(leases::add);
+    arePagesAscending &= isAscending(from, leases);
+    return leases;
+  }
+
+  private static boolean isAscending(String from, List<JsonNode> leases) {
+    Ipv6Address last = from.equals(FIRST_PAGE) ? null : Ipv6Address.parse(from);
+    for (JsonNode lease : leases) {
+      Ipv6Address next = address(lease);
+      if (last != null && next != null && next.compareTo(last) <= 0) {
+        return false;
+      }
+      last = next;
+    }
+    return true;
+  }
+
+  // Returns null for an invalid address; the lease parser reports it later.
+  private static @Nullable Ipv6Address address(JsonNode lease) {
+    try {
+      return Ipv6Address.parse(lease.path("ip-address").asText(""));
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the lease for an address or prefix, or empty if Kea has none.
+   *
+   * @throws IOException if the call fails or the absence of the lease cannot be established
+   */
+  Optional<JsonNode> fetchLease(LeaseKey key) throws IOException, InterruptedException {
+    Ipv6Address address = key.prefix().address();
+    if (supportsLeaseGet) {
+      ObjectNode arguments =
+          MAPPER
+              .createObjectNode()
+              .put("type", key.kind() == LeaseKey.Kind.PREFIX ? "IA_PD" : "IA_NA")
+              .put("ip-address", address.toString());
+      try {
+        JsonNode response = execute("lease6-get", arguments);
+        return Optional.of(response.path("arguments")).filter(JsonNode::isObject);
+      } catch (KeaRefusedException e) {
+        if (!e.isPermanent()) {
+          throw e; // its database may be down temporarily
+        }
+        supportsLeaseGet = false; // current Kea versions do not allow peers this command
+      }
+    }
+    List<JsonNode> page = fetchPage(previousAddress(address), 1);
+    if (!page.isEmpty() && address.equals(address(page.get(0)))) {
+      return Optional.of(page.get(0));
+    }
+    if (!arePagesAscending) {
+      throw new IOException(
+          uri + ": its pages are in the order of addresses as text, and it refuses lease6-get");
+    }
+    return Optional.empty();
+  }
+
+  private static String previousAddress(Ipv6Address address) {
+    byte[] bytes = address.toArray();
+    int last = bytes.length - 1;
+    while (last > 0 && bytes[last] == 0) {
+      bytes[last--] = -1;
+    }
+    bytes[last]--;
+    return Ipv6Address.of(bytes).toString();
+  }
+
+  /**
+   * Sends {@code config-get} and returns the response element.
+   *
+   * @throws KeaRefusedException if Kea refuses the command
+   * @throws ConnectException if Kea is unreachable
+   */
+  JsonNode fetchConfig() throws IOException, InterruptedException {
+    return execute("config-get", null);
+  }
+
+  private JsonNode execute(String command, @Nullable ObjectNode arguments)
+      throws IOException, InterruptedException {
+    ObjectNode request = MAPPER.createObjectNode().put("command", command);
+    request.putArray("service").add("dhcp6");
+    if (arguments != null) {
+      request.set("arguments", arguments);
+    }
+    HttpRequest.Builder post =
+        HttpRequest.newBuilder(uri)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(request.toString()));
+    authorization.ifPresent(value -> post.header("Authorization", value));
+    Future<JsonNode> response = executor.submit(() -> call(command, post.build()));
+    try {
+      return response.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          uri + ": " + command + ": no whole answer within " + CALL_TIMEOUT_SECONDS + " s", e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw new IOException(uri + ": " + command + ": " + e.getCause(), e);
+    } finally {
+      response.cancel(true); // closes the connection if the call is still running
+    }
+  }
+
+  private JsonNode call(String command, HttpRequest request)
+      throws IOException, InterruptedException {
+    HttpResponse<InputStream> response;
+    try {
+      response = httpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
+    } catch (IOException e) {
+      String text = uri + ": " + (e.getMessage() == null ? "no connection" : e.getMessage());
+      if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
+        ConnectException unreachable = new ConnectException(text);
+        unreachable.initCause(e);
+        throw unreachable;
+      }
+      throw new IOException(text, e);
+    }
+    try (InputStream body = response.body()) {
+      return parseResponse(command, response.statusCode(), body.readNBytes(RESPONSE_BYTES_MAX + 1));
+    }
+  }
+
+  private JsonNode parseResponse(String command, int status, byte[] bytes) throws IOException {
+    String location = uri + ": " + command;
+    if (bytes.length > RESPONSE_BYTES_MAX) {
+      throw new IOException(
+          location
+              + ": an answer of more than "
+              + RESPONSE_BYTES_MAX
+              + " octets (ask for less a page)");
+    }
+    try {
+      JsonNode response = MAPPER.readTree(bytes);
+      JsonNode first = response.isArray() ? response.path(0) : response;
+      int result = first.path("result").asInt(-1);
+      if (status == 200 && (result == 0 || result == RESULT_EMPTY)) {
+        return first;
+      }
+      throw new KeaRefusedException(
+          result,
+          location
+              + ": HTTP status "
+              + status
+              + ", result "
+              + result
+              + ": "
+              + first.path("text").asText("no text")
+              + (status == 401 ? " (expected the user and the password that Kea asks for)" : ""));
+    } catch (JsonProcessingException e) {
+      throw new IOException(
+          location + ": HTTP status " + status + " and no JSON: " + JsonText.describeError(e), e);
+    }
+  }
+}

@@ -1,0 +1,422 @@
+package bindery.kea.ha;
+
+import bindery.feeder.FeedStream;
+import bindery.feeder.OversizedClientMarker;
+import bindery.kea.InvalidClientException;
+import bindery.kea.KeaLease;
+import bindery.kea.LeaseJsonParser;
+import bindery.kea.MalformedLeaseException;
+import bindery.kea.ha.KeaServerPoller.PollResult;
+import bindery.model.LeaseKey;
+import bindery.v1.EndSync;
+import bindery.v1.Exchange;
+import bindery.v1.Item;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resyncs the cluster with Kea by reading all leases page by page and feeding the active ones as
+ * copies, so that leases Kea no longer holds are removed. {@link KeaServerPoller} decides which
+ * servers are read. Updates that arrive meanwhile count as part of the resync, and Kea keeps
+ * serving. Not thread-safe.
+ */
+final class KeaReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(KeaReconciler.class);
+  private static final int PAGES_MAX = 1_000_000;
+  private static final int LOGGED_FAILURES_MAX = 20;
+  private static final int MARKERS_MAX = 100_000;
+
+  private final HaFeed feed;
+  private final int pageLeases;
+  private final int endedMax;
+  private final InstantSource keaClock;
+  private final HaMetrics metrics;
+  private final ReorderDetector reorderDetector;
+  private final LeaseRollbackDetector rollbackDetector;
+  private final UnreportedLeaseDetector unreported;
+  private final UnsyncedServerTracker unsyncedServers;
+  private final StaleLeaseProbe staleProbe;
+  private final RecentGrantTracker recentGrants;
+  private long longestLifetimeSeconds;
+
+  /**
+   * Creates a reconciler.
+   *
+   * @param pageLeases leases per request; Kea serves no clients while it reads a page
+   * @param endedMax the number of ended leases to buffer until all servers are read
+   */
+  KeaReconciler(
+      HaFeed feed,
+      int pageLeases,
+      int endedMax,
+      InstantSource keaClock,
+      HaMetrics metrics,
+      LeaseTrackers trackers) {
+    this.feed = feed;
+    this.pageLeases = pageLeases;
+    this.endedMax = endedMax;
+    this.keaClock = keaClock;
+    this.metrics = metrics;
+    reorderDetector = trackers.reorderDetector();
+    rollbackDetector = trackers.rollbackDetector();
+    unreported = trackers.unreported();
+    unsyncedServers = trackers.unsyncedServers();
+    staleProbe = trackers.staleProbe();
+    recentGrants = trackers.recentGrants();
+  }
+
+  /** Counts the leases that could not be fed and logs the first few. */
+  private static final class Failures {
+    private final AtomicLong count = new AtomicLong();
+    private final AtomicLong skipped = new AtomicLong();
+    private final Queue<Item> markers = new LinkedBlockingQueue<>(MARKERS_MAX);
+
+    /** Reports a lease that is skipped because of its client; the resync stays complete. */
+    void skip(String address, String reason) {
+      if (skipped.incrementAndGet() <= LOGGED_FAILURES_MAX) {
+        LOG.warn("event=kea_lease_refused {}: {}; skipped", address, reason);
+      }
+    }
+
+    void recordRejects(String address, Exchange copy, DeliveryResult delivery) {
+      for (String reason : delivery.rejects().values()) {
+        if (!delivery.overLimit().isEmpty() && markers.offer(OversizedClientMarker.marker(copy))) {
+          skip(address, reason);
+        } else {
+          add(address, reason);
+        }
+      }
+    }
+
+    void add(String subject, String reason) {
+      if (count.incrementAndGet() <= LOGGED_FAILURES_MAX) {
+        LOG.warn("event=kea_lease_refused {}: {}", subject, reason);
+      }
+    }
+
+    long count() {
+      return count.get();
+    }
+  }
+
+  /**
+   * The result of a reconciliation. The names are metric labels. Leases are removed only for {@code
+   * WHOLE}.
+   */
+  enum Outcome {
+    /** Every lease was fed, so the cluster matches Kea. */
+    WHOLE,
+    /** All servers were read, but some leases were refused. */
+    REFUSED,
+    /** One server was read, but another that may hold leases was not. */
+    INCOMPLETE,
+    /** No server was read, or the feed stream ended. */
+    BROKEN_OFF
+  }
+
+  /** Returns the time from one reconciliation to the next scheduled one. Thread-safe. */
+  Duration interval() {
+    return unreported.interval();
+  }
+
+  /**
+   * Runs one reconciliation, blocking until it ends. If not every lease could be fed, the resync
+   * ends as incomplete. That still ends a source's first sync: relays get the known bindings, and
+   * only empty answers are withheld.
+   *
+   * @param isAfterGap whether updates may have been missed, which explains leases that are new to
+   *     the cluster
+   */
+  Outcome run(PollResult pollResult, boolean isAfterGap) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    Failures failures = new Failures();
+    List<String> serverSummaries = new ArrayList<>();
+    List<String> incompleteReasons = pollResult.incompleteReasons();
+    longestLifetimeSeconds = 0;
+    unreported.begin(keaClock.instant().getEpochSecond(), isAfterGap);
+    rollbackDetector.begin();
+    recentGrants.begin();
+    staleProbe.begin(pollResult.clockAheadSeconds(), System.currentTimeMillis() / 1_000);
+    boolean isFinished = false;
+    try {
+      long generation = feed.awaitStream();
+      put(generation, HaFeed.BEGIN_SYNC, failures);
+      EndedLeaseBuffer ended = new EndedLeaseBuffer(endedMax);
+      for (KeaHaClient kea : pollResult.toRead()) {
+        try {
+          boolean isNewServer = staleProbe.needsProbe(kea);
+          long result =
+              readPages(kea, lease -> feedLease(lease, isNewServer, generation, failures, ended));
+          serverSummaries.add(kea.uri() + ": " + result + " leases held");
+        } catch (IOException e) {
+          LOG.warn("event=kea_reconcile_broken {}", e.getMessage());
+          incompleteReasons.add(String.valueOf(e.getMessage()));
+        }
+      }
+      if (incompleteReasons.isEmpty() && serverSummaries.size() > 1) {
+        feedEndedLeases(pollResult.toRead(), ended, generation, incompleteReasons);
+      }
+      feed.awaitSyncItems(generation);
+      for (Item marker : failures.markers) {
+        put(generation, marker, failures);
+      }
+      feed.awaitSyncItems(generation);
+      if (incompleteReasons.isEmpty() && staleProbe.hasSuspects()) {
+        probeStaleLeases(pollResult.toRead(), generation, incompleteReasons);
+      }
+      boolean isIncomplete = !incompleteReasons.isEmpty() || failures.count() > 0;
+      EndSync end = EndSync.newBuilder().setIncomplete(isIncomplete).build();
+      put(generation, Item.newBuilder().setEndSync(end).build(), failures);
+      feed.awaitSyncItems(generation);
+      isFinished = !serverSummaries.isEmpty();
+    } catch (SyncAbortedException e) {
+      LOG.warn("event=kea_reconcile_broken {}", e.getMessage());
+    }
+    Outcome outcome = Outcome.BROKEN_OFF;
+    if (isFinished && !incompleteReasons.isEmpty()) {
+      outcome = Outcome.INCOMPLETE;
+    } else if (isFinished) {
+      outcome = failures.count() > 0 ? Outcome.REFUSED : Outcome.WHOLE;
+    }
+    if (outcome == Outcome.WHOLE) {
+      reorderDetector.onReconciled();
+      staleProbe.end(pollResult.toRead());
+      unsyncedServers.setLongestLifetime(longestLifetimeSeconds);
+      recentGrants.end();
+      unreported.end();
+    }
+    metrics.countReconciliation(outcome);
+    long millis = (System.nanoTime() - startNanos) / 1_000_000;
+    log(
+        outcome,
+        String.join("; ", serverSummaries),
+        String.join("; ", incompleteReasons),
+        failures.count(),
+        millis);
+    return outcome;
+  }
+
+  private static void log(
+      Outcome outcome,
+      String serverSummaries,
+      String incompleteReasons,
+      long refused,
+      long millis) {
+    switch (outcome) {
+      case WHOLE -> LOG.info("event=kea_reconciled {}; {} ms", serverSummaries, millis);
+      case REFUSED ->
+          LOG.warn(
+              "event=kea_reconcile_refused {}; {} of them refused; {} ms: nothing is let go of",
+              serverSummaries,
+              refused,
+              millis);
+      case INCOMPLETE ->
+          LOG.warn(
+              "event=kea_reconcile_incomplete {}; not read: {}; {} ms: nothing is let go of, and it is"
+                  + " tried again",
+              serverSummaries,
+              incompleteReasons,
+              millis);
+      case BROKEN_OFF ->
+          LOG.warn(
+              "event=kea_reconcile_broken {}; {} ms: nothing is let go of, and it is tried again",
+              incompleteReasons.isEmpty() ? "the cluster went away" : incompleteReasons,
+              millis);
+    }
+  }
+
+  private interface LeaseVisitor {
+    /** Processes a lease and returns whether to count it as active. */
+    boolean visit(JsonNode lease) throws SyncAbortedException, InterruptedException;
+  }
+
+  private long readPages(KeaHaClient kea, LeaseVisitor visitor)
+      throws IOException, SyncAbortedException, InterruptedException {
+    long held = 0;
+    String from = KeaHaClient.FIRST_PAGE;
+    for (int page = 0; page < PAGES_MAX; page++) {
+      List<JsonNode> leases = kea.fetchPage(from, pageLeases);
+      for (JsonNode lease : leases) {
+        held += visitor.visit(lease) ? 1 : 0;
+      }
+      if (leases.size() < pageLeases) {
+        return held;
+      }
+      String last = leases.get(leases.size() - 1).path("ip-address").asText("");
+      if (last.isEmpty() || last.equals(from)) {
+        throw new IOException(kea.uri() + ": a page behind " + from + " that ends with no other");
+      }
+      from = last;
+    }
+    throw new IOException(kea.uri() + ": more than " + PAGES_MAX + " pages (name a larger --page)");
+  }
+
+  private void feedEndedLeases(
+      List<KeaHaClient> servers,
+      EndedLeaseBuffer ended,
+      long generation,
+      List<String> incompleteReasons)
+      throws SyncAbortedException, InterruptedException {
+    if (!ended.hasOverflowed()) {
+      for (Item item : ended.items()) {
+        putEnd(generation, item);
+      }
+      return;
+    }
+    for (KeaHaClient kea : servers) {
+      try {
+        readPages(kea, lease -> feedIfEnded(lease, generation));
+      } catch (IOException e) {
+        incompleteReasons.add(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void probeStaleLeases(
+      List<KeaHaClient> servers, long generation, List<String> incompleteReasons)
+      throws SyncAbortedException, InterruptedException {
+    long now = keaClock.instant().getEpochSecond();
+    for (KeaHaClient kea : servers) {
+      try {
+        readPages(kea, this::collectNewestExchange);
+      } catch (IOException e) {
+        incompleteReasons.add(String.valueOf(e.getMessage()));
+      }
+    }
+    for (Map.Entry<LeaseKey, Item> probe : staleProbe.secondProbes().entrySet()) {
+      feed.putSyncItem(
+          generation,
+          probe.getValue(),
+          result -> {
+            if (!result.stale().isEmpty()) {
+              // One server's clock may be ahead of the other's.
+              long cltt = probe.getValue().getExchange().getCltt();
+              rollbackDetector.recordStale(probe.getKey(), Math.max(now, cltt));
+            }
+          });
+    }
+    feed.awaitSyncItems(generation);
+  }
+
+  private boolean collectNewestExchange(JsonNode lease) {
+    try {
+      KeaLease parsed = LeaseJsonParser.parse(lease);
+      if (isActive(parsed)) {
+        staleProbe.recordActive(parsed.toExchange());
+      }
+    } catch (MalformedLeaseException e) {
+      // already logged in the first pass
+      LOG.debug("event=kea_lease_refused {}", e.getMessage());
+    }
+    return false;
+  }
+
+  private boolean feedIfEnded(JsonNode lease, long generation)
+      throws SyncAbortedException, InterruptedException {
+    try {
+      KeaLease parsed = LeaseJsonParser.parse(lease);
+      Optional<Item> end = isActive(parsed) ? Optional.empty() : EndedLeaseBuffer.toEndItem(parsed);
+      if (end.isPresent()) {
+        putEnd(generation, end.get());
+      }
+    } catch (MalformedLeaseException e) {
+      // already logged in the first pass
+      LOG.debug("event=kea_lease_refused {}", e.getMessage());
+    }
+    return false;
+  }
+
+  private void putEnd(long generation, Item end) throws SyncAbortedException, InterruptedException {
+    feed.putSyncItem(
+        generation,
+        end,
+        result -> {
+          if (result.isAllNew()) { // an end that the cluster refused changed nothing
+            rollbackDetector.recordEnd(end.getExchange());
+          }
+        });
+  }
+
+  private boolean isActive(KeaLease lease) {
+    return lease.isActive(keaClock.instant().getEpochSecond());
+  }
+
+  // Only active leases may be fed as copies; the resync removes the others. For a server that is
+  // read for the first time, also probe whether the cluster accepts its leases.
+  private boolean feedLease(
+      JsonNode lease,
+      boolean isNewServer,
+      long generation,
+      Failures failures,
+      EndedLeaseBuffer ended)
+      throws SyncAbortedException, InterruptedException {
+    String address = lease.path("ip-address").asText("a lease without ip-address");
+    try {
+      KeaLease parsed = LeaseJsonParser.parse(lease);
+      if (!isActive(parsed)) {
+        ended.add(parsed);
+        return false;
+      }
+      longestLifetimeSeconds = Math.max(longestLifetimeSeconds, parsed.valid());
+      rollbackDetector.recordFound(parsed.key(), parsed.cltt());
+      Exchange held = parsed.toExchange();
+      long now = keaClock.instant().getEpochSecond();
+      boolean isResentAsUpdate =
+          recentGrants.recordRead(parsed.key(), parsed.cltt(), now)
+              && unreported.hasUnreportedLeases();
+      boolean isCopy = !isResentAsUpdate && !reorderDetector.isUnresolved(held);
+      Item item = Item.newBuilder().setExchange(held.toBuilder().setCopy(isCopy)).build();
+      if (item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX) {
+        failures.add(address, "relays of " + item.getSerializedSize() + " octets");
+        return false;
+      }
+      feed.putSyncItem(
+          generation,
+          item,
+          result -> {
+            failures.recordRejects(address, held, result);
+            if (isCopy && result.isAllNew()) {
+              unreported.recordNewLease(address, parsed.cltt());
+            }
+          });
+      if (isNewServer && staleProbe.isClockAhead()) {
+        staleProbe.addSuspect(parsed.key(), held.getClient());
+      } else if (isNewServer) {
+        feed.putSyncItem(
+            generation,
+            StaleLeaseProbe.seenItem(held, parsed.key()),
+            result -> {
+              if (!result.stale().isEmpty()) {
+                staleProbe.addSuspect(parsed.key(), held.getClient());
+              }
+            });
+      }
+      return true;
+    } catch (InvalidClientException e) {
+      failures.skip(address, String.valueOf(e.getMessage()));
+      return false;
+    } catch (MalformedLeaseException e) {
+      failures.add(address, String.valueOf(e.getMessage()));
+      return false;
+    }
+  }
+
+  private void put(long generation, Item item, Failures failures)
+      throws SyncAbortedException, InterruptedException {
+    feed.putSyncItem(
+        generation,
+        item,
+        result -> result.rejects().values().forEach(reason -> failures.add("the sync", reason)));
+  }
+}

@@ -1,0 +1,101 @@
+package bindery.kea.ha;
+
+import bindery.kea.ha.KeaHaClient.HaStatus;
+import bindery.kea.ha.KeaServerPoller.ActiveServer;
+import bindery.kea.ha.KeaServerPoller.PollResult;
+import java.time.Duration;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Monitors the Kea servers: logs changes in their availability and clock skew, updates the metrics,
+ * and opens a gap when a change may have lost updates. Not thread-safe.
+ */
+final class KeaServerMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(KeaServerMonitor.class);
+  private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
+
+  private final KeaServerPoller poller;
+  private final GapTracker gaps;
+  private final HaMetrics metrics;
+  private final KeaClock clock;
+
+  private PollResult lastResult = PollResult.NONE;
+  private Set<KeaHaClient> unreachable = Set.of(); // as last logged
+  private boolean hasFoundServer;
+  private boolean isSilent;
+  private boolean isSkewLogged;
+
+  KeaServerMonitor(KeaServerPoller poller, GapTracker gaps, HaMetrics metrics, KeaClock clock) {
+    this.poller = poller;
+    this.gaps = gaps;
+    this.metrics = metrics;
+    this.clock = clock;
+  }
+
+  PollResult lastResult() {
+    return lastResult;
+  }
+
+  /**
+   * Polls every server, blocking until all have responded or failed.
+   *
+   * @return whether something changed, so that a failed reconciliation may now succeed
+   */
+  boolean poll() throws InterruptedException {
+    lastResult = poller.poll();
+    lastResult.changes().forEach(gaps::open);
+    boolean hasChanged = logUnreachableChange() || !lastResult.changes().isEmpty();
+    ActiveServer active = lastResult.active();
+    if (active != null) {
+      onActiveServer(active);
+      return hasChanged;
+    }
+    metrics.setKeaStatus(false, 0);
+    if (!isSilent) {
+      LOG.warn(
+          "event=kea_silent {} (no sign of life is told, and nothing let go of, until it serves)",
+          String.join("; ", lastResult.inactiveReasons()));
+    }
+    isSilent = true;
+    return hasChanged;
+  }
+
+  private boolean logUnreachableChange() {
+    Set<KeaHaClient> current = lastResult.unreachable().keySet();
+    if (lastResult.active() == null || current.equals(unreachable)) {
+      return false; // if no server is serving, that is logged instead
+    }
+    unreachable = Set.copyOf(current);
+    if (current.isEmpty()) {
+      LOG.info("event=kea_pair all servers that may know of leases can be asked again");
+    } else {
+      LOG.warn(
+          "event=kea_pair {}: it may know of leases that no other does, so nothing is let go of until"
+              + " it can be asked (if it is gone for good, name it no more by --kea)",
+          String.join("; ", lastResult.unreachable().values()));
+    }
+    return true;
+  }
+
+  private void onActiveServer(ActiveServer active) {
+    KeaHaClient kea = active.server();
+    HaStatus status = active.status();
+    if (isSilent) {
+      LOG.info("event=kea_answers {} in state {}", kea.uri(), status.stateText());
+    }
+    isSilent = false;
+    long skewMillis = clock.update(status.clock(), active.localMillis());
+    metrics.setKeaStatus(true, skewMillis / 1e3);
+    boolean isSkewed = Math.abs(skewMillis) >= SKEW_WARNING_THRESHOLD.toMillis();
+    if (isSkewed != isSkewLogged) {
+      LOG.warn("event=kea_clock_skew Kea's clock is {} ms off this host's", skewMillis);
+      isSkewLogged = isSkewed;
+    }
+    if (!hasFoundServer) {
+      LOG.info("event=kea_found {} in state {}", kea.uri(), status.stateText());
+    }
+    hasFoundServer = true;
+  }
+}

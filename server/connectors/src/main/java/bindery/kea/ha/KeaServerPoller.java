@@ -1,0 +1,268 @@
+package bindery.kea.ha;
+
+import bindery.kea.ha.KeaHaClient.HaStatus;
+import bindery.model.DaemonThreads;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the configured Kea servers and decides which of them a reconciliation must read to see all
+ * leases.
+ *
+ * <p>Every responding server except a backup is read, even an inactive one, since it may hold
+ * leases that the others have not learned yet. A lease held by any server is kept. A lease held by
+ * none is removed, except in these cases:
+ *
+ * <ul>
+ *   <li>A server times out, is unreachable or returns an error. It may still be serving: {@code
+ *       partner-down} on the other server only shows that the two cannot communicate, and in a
+ *       partition both are in that state.
+ *   <li>A server refuses connections and has served without updating its partner ({@link
+ *       UnsyncedServerTracker}), so its leases may exist nowhere else. Any other stopped server
+ *       updated its partner before it answered its clients.
+ *   <li>A partner is not configured here, and the two have served without updating each other.
+ *   <li>No server is serving, so the responding ones may be about to learn more leases.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+final class KeaServerPoller {
+  // States in which a server serves no clients. In all others it may.
+  private static final Set<String> INACTIVE_STATES =
+      Set.of("waiting", "syncing", "ready", "in-maintenance", "offline", "backup", "unavailable");
+  // States in which a server serves clients without updating its partner.
+  private static final Set<String> STANDALONE_STATES =
+      Set.of("partner-down", "communication-recovery", "terminated");
+  private static final String BACKUP = "backup";
+  // Kea reports both its clock and its uptime in whole seconds.
+  private static final long ROUNDING_SECONDS = 2;
+  private static final long SKEW_SECONDS_MIN = 5;
+
+  private final List<KeaHaClient> servers;
+  private final UnsyncedServerTracker unsyncedServers;
+  private final Map<KeaHaClient, ServerState> lastStates = new LinkedHashMap<>();
+  private boolean hasPolled;
+  // Idle threads exit, so no shutdown is needed.
+  private final ExecutorService executor =
+      Executors.newCachedThreadPool(new DaemonThreads("kea-pulse"));
+
+  KeaServerPoller(List<KeaHaClient> servers, UnsyncedServerTracker unsyncedServers) {
+    this.servers = List.copyOf(servers);
+    this.unsyncedServers = unsyncedServers;
+  }
+
+  record ActiveServer(KeaHaClient server, HaStatus status, long localMillis) {}
+
+  /**
+   * The result of polling all servers.
+   *
+   * @param active the first server that serves clients; null if none
+   * @param unreachable unreachable servers that may hold leases, with the reason
+   * @param inactiveReasons why each of the other servers is not known to be serving
+   * @param changes events since the last poll that may have lost updates, which Kea queues in
+   *     memory and sends only once
+   * @param clockAheadSeconds the most seconds that a server's clock is ahead of this host's; 0 if
+   *     negligible
+   */
+  record PollResult(
+      @Nullable ActiveServer active,
+      List<KeaHaClient> toRead,
+      Map<KeaHaClient, String> unreachable,
+      List<String> inactiveReasons,
+      List<String> changes,
+      long clockAheadSeconds) {
+    /** Returns the reasons why reading the servers may not find all leases; empty if it will. */
+    List<String> incompleteReasons() {
+      List<String> incompleteReasons = new ArrayList<>(unreachable.values());
+      if (active == null) {
+        incompleteReasons.add("no server serves: " + String.join("; ", inactiveReasons));
+      }
+      return incompleteReasons;
+    }
+
+    static final PollResult NONE =
+        new PollResult(null, List.of(), Map.of(), List.of(), List.of(), 0);
+  }
+
+  private record ProbeResult(
+      KeaHaClient server,
+      @Nullable HaStatus status,
+      long localMillis,
+      boolean refusesConnections,
+      String failure) {}
+
+  /**
+   * The last known state of a server; times are by its own clock.
+   *
+   * @param isAlone whether it served without updating its partner at or since the previous poll
+   */
+  private record ServerState(
+      long started,
+      long reloaded,
+      boolean isServing,
+      boolean isAlone,
+      long unsentUpdates,
+      Set<String> names) {
+    static ServerState of(HaStatus status, @Nullable ServerState previous) {
+      long clock = status.clock().getEpochSecond();
+      boolean isServing = !INACTIVE_STATES.containsAll(status.states());
+      return new ServerState(
+          clock - status.uptimeSeconds(),
+          clock - status.reloadSeconds(),
+          isServing,
+          (isServing && servesAlone(status))
+              || (previous != null && status.unsentUpdates() > previous.unsentUpdates),
+          status.unsentUpdates(),
+          status.names());
+    }
+
+    ServerState stopped() {
+      return new ServerState(started, reloaded, false, false, unsentUpdates, names);
+    }
+
+    /** Describes a relevant change as the end of a sentence, or returns an empty string. */
+    String describeChange(ServerState current) {
+      if (current.started > started + ROUNDING_SECONDS) {
+        return " was started anew at " + Instant.ofEpochSecond(current.started);
+      }
+      if (current.reloaded > reloaded + ROUNDING_SECONDS) {
+        return " was configured anew at " + Instant.ofEpochSecond(current.reloaded);
+      }
+      if (current.isServing != isServing) {
+        return current.isServing ? " serves now" : " serves no more";
+      }
+      if (isAlone && !current.isAlone) {
+        // the partner may have restored leases that it had ended
+        return " tells its partner again";
+      }
+      return "";
+    }
+  }
+
+  /** Polls all servers in parallel and blocks until each has responded or timed out. */
+  PollResult poll() throws InterruptedException {
+    ActiveServer first = null;
+    List<KeaHaClient> toRead = new ArrayList<>();
+    Map<KeaHaClient, String> unreachable = new LinkedHashMap<>();
+    List<String> inactiveReasons = new ArrayList<>();
+    List<String> changes = new ArrayList<>();
+    long nowSeconds = System.currentTimeMillis() / 1_000;
+    List<ProbeResult> results = probeAll();
+    for (ProbeResult result : results) {
+      KeaHaClient server = result.server();
+      HaStatus status = result.status();
+      ServerState previous = lastStates.get(server);
+      ServerState current = previous;
+      if (status != null) {
+        current = ServerState.of(status, previous);
+        unsyncedServers.recordStatus(
+            server.uri(),
+            current.isServing() && servesAlone(status),
+            status.unsentUpdates(),
+            nowSeconds);
+        if (!status.states().stream().allMatch(BACKUP::equals)) {
+          toRead.add(server);
+        }
+        if (!current.isServing()) {
+          inactiveReasons.add(server.uri() + " is in state " + status.stateText());
+        } else if (first == null) {
+          first = new ActiveServer(server, status, result.localMillis());
+        }
+      } else {
+        inactiveReasons.add(result.failure());
+        if (!result.refusesConnections()) {
+          unreachable.put(server, result.failure() + " (it may be serving)");
+        } else if (unsyncedServers.isUnsynced(server.uri(), nowSeconds)) {
+          unreachable.put(
+              server, result.failure() + " (it has served without telling its partner)");
+        }
+        if (result.refusesConnections() && previous != null) {
+          current = previous.stopped();
+        }
+      }
+      if (current != null) {
+        lastStates.put(server, current);
+      }
+      if (previous != null && current != null && !previous.describeChange(current).isEmpty()) {
+        changes.add(server.uri() + previous.describeChange(current));
+      } else if (previous == null && current != null && hasPolled) {
+        changes.add(server.uri() + " answers for the first time");
+      }
+    }
+    hasPolled = true;
+    for (ProbeResult result : results) {
+      Set<String> unconfigured = unconfiguredPartners(result.status());
+      if (!unconfigured.isEmpty()
+          && unsyncedServers.isUnsynced(result.server().uri(), nowSeconds)) {
+        unreachable.put(
+            result.server(),
+            result.server().uri()
+                + " has served without telling its partner "
+                + String.join(", ", unconfigured)
+                + ", which has to be named too (--kea)");
+      }
+    }
+    long clockAheadSeconds =
+        results.stream().mapToLong(KeaServerPoller::clockAheadSeconds).max().orElse(0);
+    return new PollResult(first, toRead, unreachable, inactiveReasons, changes, clockAheadSeconds);
+  }
+
+  private static long clockAheadSeconds(ProbeResult result) {
+    HaStatus status = result.status();
+    long clockAheadSeconds =
+        status == null ? 0 : status.clock().getEpochSecond() - result.localMillis() / 1_000;
+    return clockAheadSeconds < SKEW_SECONDS_MIN ? 0 : clockAheadSeconds;
+  }
+
+  // Empty until every configured server has reported its name.
+  private Set<String> unconfiguredPartners(@Nullable HaStatus status) {
+    if (status == null || lastStates.size() < servers.size()) {
+      return Set.of();
+    }
+    Set<String> unconfigured = new TreeSet<>(status.partners());
+    lastStates.values().forEach(server -> unconfigured.removeAll(server.names()));
+    return unconfigured;
+  }
+
+  private static boolean servesAlone(HaStatus status) {
+    return status.isPartnerSilent()
+        || status.states().stream().anyMatch(STANDALONE_STATES::contains);
+  }
+
+  private List<ProbeResult> probeAll() throws InterruptedException {
+    List<Callable<ProbeResult>> probes = new ArrayList<>();
+    servers.forEach(server -> probes.add(() -> probe(server)));
+    List<ProbeResult> results = new ArrayList<>();
+    for (Future<ProbeResult> result : executor.invokeAll(probes)) {
+      try {
+        results.add(result.get());
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("cannot ask Kea", e.getCause());
+      }
+    }
+    return results;
+  }
+
+  private static ProbeResult probe(KeaHaClient server) throws InterruptedException {
+    try {
+      long sent = System.currentTimeMillis();
+      HaStatus status = server.fetchStatus();
+      return new ProbeResult(server, status, (sent + System.currentTimeMillis()) / 2, false, "");
+    } catch (IOException e) {
+      return new ProbeResult(
+          server, null, 0, server.refusesConnections(), String.valueOf(e.getMessage()));
+    }
+  }
+}

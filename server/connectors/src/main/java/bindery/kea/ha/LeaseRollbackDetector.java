@@ -1,0 +1,342 @@
+package bindery.kea.ha;
+
+import bindery.base.DurableFiles;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.v1.Exchange;
+import bindery.v1.LeaseKind;
+import bindery.v1.LeaseUpdate;
+import bindery.v1.LeaseUpdate.Operation;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers the last update that Kea reported for each lease, to detect when Kea reverts to an
+ * older lease. While an HA pair is partitioned, one server may grant an address that the other has
+ * leased, or end a lease that the other keeps. After they reconnect, both may hold the older lease,
+ * which the cluster ignores as stale although a client uses it. If a reconciliation finds only
+ * older versions of a lease, the lease is queued for a recheck.
+ *
+ * <p>The most recent reports are also stored in a file, because this process may restart before the
+ * servers reconnect. Each line has the lease, its CLT in seconds since 1970, and its state.
+ *
+ * <pre>{@code
+ * 2001:db8::1 1800000000 held
+ * 3fff:a::/56 1800000001 ended
+ * }</pre>
+ *
+ * <p>Thread-safe.
+ */
+final class LeaseRollbackDetector implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseRollbackDetector.class);
+  private static final String ENDED = "ended";
+
+  /** Maximum time for an update to reach the partner; Kea times out after 10 s. */
+  static final Duration PROPAGATION_DELAY_MAX = Duration.ofSeconds(15);
+
+  private final Path file;
+  private final TrackingLimits limits;
+  private final LongSupplier nanoClock;
+  private final AsyncFileWriter writer = new AsyncFileWriter("kea-reports");
+
+  @GuardedBy("this") private final Map<LeaseKey, Report> lastReports =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<LeaseKey, Report> eldest) {
+          return size() > limits.reported();
+        }
+      };
+
+  // Leases that the current or last reconciliation found as reported, or only in an older version.
+  @GuardedBy("this") private final Set<LeaseKey> confirmed = new HashSet<>();
+
+  @GuardedBy("this") private final Map<LeaseKey, Report> rolledBack = new LinkedHashMap<>();
+
+  @GuardedBy("this") private final Map<LeaseKey, StaleEnd> staleEnds = new LinkedHashMap<>();
+
+  @GuardedBy("this") private StringBuilder unwritten = new StringBuilder();
+
+  @GuardedBy("this") private long fileLines;
+
+  /**
+   * The last report of a lease.
+   *
+   * @param cltt the CLT sent to the cluster, in seconds since 1970
+   * @param rollbackCltt the real CLT of the lease that Kea reverted to, which was fed with {@code
+   *     cltt}; {@link #NONE} if there was no rollback
+   * @param dueNanos the time by which both servers have the update
+   */
+  record Report(long cltt, boolean isEnd, long rollbackCltt, long dueNanos) {
+    private static final long NONE = -1;
+
+    /** Returns whether an active lease with that CLT matches this report or is newer. */
+    boolean isConfirmedBy(long heldCltt) {
+      return heldCltt > cltt || (heldCltt == cltt && !isEnd);
+    }
+  }
+
+  /**
+   * An end reported by Kea that the cluster considered stale.
+   *
+   * @param dueNanos the time by which both servers have the update
+   */
+  private record StaleEnd(Exchange end, long dueNanos) {}
+
+  /** Loads the file of an earlier run; unreadable content is ignored. */
+  LeaseRollbackDetector(Path directory, TrackingLimits limits, LongSupplier nanoClock) {
+    file = directory.resolve("reports");
+    this.limits = limits;
+    this.nanoClock = nanoClock;
+    if (Files.exists(file)) {
+      try {
+        Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::parseLine);
+      } catch (IOException e) {
+        LOG.warn("event=kea_alone_unreadable {}: {}", file, e.toString());
+      }
+    }
+  }
+
+  private synchronized void parseLine(String line) {
+    fileLines++;
+    String[] words = line.split(" ", -1);
+    try {
+      LeaseKey key =
+          words[0].contains("/")
+              ? LeaseKey.ofPrefix(Ipv6Prefix.parse(words[0]))
+              : LeaseKey.ofAddress(Ipv6Address.parse(words[0]));
+      if (words.length == 3) {
+        put(key, Long.parseLong(words[1]), words[2].equals(ENDED), nanoClock.getAsLong());
+      }
+    } catch (IllegalArgumentException e) {
+      LOG.debug(
+          // a process that was killed may leave a partial last line
+          "event=kea_report_unreadable {}", line);
+    }
+  }
+
+  @GuardedBy("this") private void put(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+    lastReports.remove(key); // reinserted as the newest entry
+    lastReports.put(key, new Report(cltt, isEnd, Report.NONE, dueNanos));
+    rolledBack.remove(key);
+  }
+
+  private long propagationDeadline() {
+    return nanoClock.getAsLong() + PROPAGATION_DELAY_MAX.toNanos();
+  }
+
+  /**
+   * Records an exchange reported by Kea and returns the exchange to feed. The end of a rolled-back
+   * lease gets the CLT with which that lease was fed.
+   */
+  synchronized Exchange recordUpdate(Exchange exchange) {
+    long cltt = exchange.getCltt();
+    for (LeaseUpdate lease : exchange.getLeasesList()) {
+      Report previous = lastReports.get(keyOf(lease));
+      boolean isEnd = lease.getOperation() == Operation.END;
+      if (isEnd && previous != null && previous.rollbackCltt() == exchange.getCltt()) {
+        cltt = Math.max(cltt, previous.cltt());
+      }
+    }
+    for (LeaseUpdate lease : exchange.getLeasesList()) {
+      LeaseKey key = keyOf(lease);
+      Report previous = lastReports.get(key);
+      boolean isEnd = lease.getOperation() == Operation.END;
+      if (previous == null || cltt >= previous.cltt()) {
+        put(key, cltt, isEnd, propagationDeadline());
+        queueLine(key, cltt, isEnd);
+      }
+    }
+    return cltt == exchange.getCltt() ? exchange : exchange.toBuilder().setCltt(cltt).build();
+  }
+
+  /**
+   * Records that a reconciliation fed the end of a lease that only one server has ended. Both
+   * servers may revert to the other's version, because Kea forgets ended leases.
+   */
+  synchronized void recordEnd(Exchange end) {
+    LeaseKey key = keyOf(end.getLeases(0));
+    Report previous = lastReports.get(key);
+    if (previous == null || end.getCltt() >= previous.cltt()) {
+      put(key, end.getCltt(), true, propagationDeadline());
+      queueLine(key, end.getCltt(), true);
+    }
+  }
+
+  synchronized void begin() {
+    confirmed.clear();
+    rolledBack.clear();
+  }
+
+  synchronized void recordFound(LeaseKey key, long cltt) {
+    Report report = lastReports.get(key);
+    if (report == null || report.rollbackCltt() >= cltt) {
+      return; // the other server may hold an even older one
+    }
+    if (report.isConfirmedBy(cltt)) {
+      confirmed.add(key);
+      rolledBack.remove(key);
+      if (cltt > report.cltt()) { // granted by the other server; may be rolled back too
+        lastReports.put(key, new Report(cltt, false, Report.NONE, propagationDeadline()));
+      }
+    } else if (!confirmed.contains(key)) {
+      rolledBack.put(key, report);
+    }
+  }
+
+  /** Removes and returns the leases due for a recheck because only older versions were found. */
+  synchronized Map<LeaseKey, Report> takeRollbacks() {
+    Map<LeaseKey, Report> taken = new HashMap<>();
+    long now = nanoClock.getAsLong();
+    Iterator<Map.Entry<LeaseKey, Report>> iterator = rolledBack.entrySet().iterator();
+    while (iterator.hasNext()) {
+      Map.Entry<LeaseKey, Report> entry = iterator.next();
+      if (now - entry.getValue().dueNanos() >= 0) {
+        taken.put(entry.getKey(), entry.getValue());
+        iterator.remove();
+      }
+    }
+    return taken;
+  }
+
+  /** Records that a rolled-back lease is fed with a CLT one second after the report. */
+  synchronized void recordRollback(LeaseKey key, Report report, long rollbackCltt) {
+    if (report.equals(lastReports.get(key))) {
+      lastReports.put(key, new Report(report.cltt() + 1, false, rollbackCltt, report.dueNanos()));
+    }
+  }
+
+  /**
+   * Records that the cluster ignores an active lease as stale.
+   *
+   * @param until an upper bound of the CLT that the cluster has, in seconds since 1970
+   */
+  synchronized void recordStale(LeaseKey key, long until) {
+    Report previous = lastReports.get(key);
+    if (previous == null || previous.cltt() < until) {
+      put(key, until, true, propagationDeadline());
+      queueLine(key, until, true);
+      rolledBack.put(key, new Report(until, true, Report.NONE, propagationDeadline()));
+    }
+  }
+
+  /**
+   * Queues ends that the cluster considered stale, for example because the pair's other feeder fed
+   * a rollback.
+   *
+   * @return false if the queue is full
+   */
+  synchronized boolean addStaleEnd(Exchange end) {
+    for (LeaseUpdate lease : end.getLeasesList()) {
+      if (staleEnds.size() >= limits.staleEnds()) {
+        return false;
+      }
+      Exchange singleEnd = end.toBuilder().clearLeases().addLeases(lease).build();
+      staleEnds.put(keyOf(lease), new StaleEnd(singleEnd, propagationDeadline()));
+    }
+    return true;
+  }
+
+  /** Removes and returns the stale ends that have had time to reach both servers. */
+  synchronized Map<LeaseKey, Exchange> takeStaleEnds() {
+    Map<LeaseKey, Exchange> taken = new HashMap<>();
+    long now = nanoClock.getAsLong();
+    staleEnds
+        .values()
+        .removeIf(
+            entry -> {
+              boolean isDue = now - entry.dueNanos() >= 0;
+              if (isDue) {
+                taken.put(keyOf(entry.end().getLeases(0)), entry.end());
+              }
+              return isDue;
+            });
+    return taken;
+  }
+
+  static LeaseUpdate.Builder toLeaseUpdate(LeaseKey key) {
+    return LeaseUpdate.newBuilder()
+        .setKind(key.kind() == LeaseKey.Kind.PREFIX ? LeaseKind.PREFIX : LeaseKind.ADDRESS)
+        .setAddress(ByteString.copyFrom(key.prefix().address().toArray()))
+        .setPrefixLength(key.prefix().length());
+  }
+
+  static LeaseKey keyOf(LeaseUpdate lease) {
+    Ipv6Address address = Ipv6Address.of(lease.getAddress().toByteArray());
+    return lease.getKind() == LeaseKind.PREFIX
+        ? LeaseKey.ofPrefix(new Ipv6Prefix(address, lease.getPrefixLength()))
+        : LeaseKey.ofAddress(address);
+  }
+
+  // Lines are batched while the disk is busy.
+  @GuardedBy("this") private void queueLine(LeaseKey key, long cltt, boolean isEnd) {
+    if (unwritten.length() == 0) {
+      writer.submit(this::flush);
+    }
+    fileLines++;
+    if (!needsCompaction()) {
+      append(unwritten, key, cltt, isEnd);
+    }
+  }
+
+  // Compact once obsolete lines make up half of the file.
+  @GuardedBy("this") private boolean needsCompaction() {
+    return fileLines > 2L * limits.reported();
+  }
+
+  /** Waits briefly for pending writes. */
+  @Override
+  public void close() {
+    writer.close();
+  }
+
+  private static void append(StringBuilder text, LeaseKey key, long cltt, boolean isEnd) {
+    text.append(key).append(' ').append(cltt).append(isEnd ? " ended\n" : " held\n");
+  }
+
+  private void flush() {
+    StringBuilder text;
+    boolean isRewrite;
+    synchronized (this) {
+      text = unwritten;
+      unwritten = new StringBuilder();
+      isRewrite = needsCompaction();
+      if (isRewrite) {
+        text = new StringBuilder();
+        for (Map.Entry<LeaseKey, Report> entry : lastReports.entrySet()) {
+          append(text, entry.getKey(), entry.getValue().cltt(), entry.getValue().isEnd());
+        }
+        fileLines = lastReports.size();
+      }
+    }
+    try {
+      if (isRewrite) {
+        DurableFiles.write(file, text.toString());
+      } else {
+        Files.writeString(
+            file,
+            text,
+            StandardCharsets.ISO_8859_1,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.APPEND);
+      }
+    } catch (IOException e) {
+      LOG.warn("event=kea_alone_unwritten cannot write {}: {}", file, e.toString());
+    }
+  }
+}

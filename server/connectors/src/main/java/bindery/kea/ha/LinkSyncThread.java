@@ -1,0 +1,69 @@
+package bindery.kea.ha;
+
+import bindery.kea.KeaLinkSync;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs {@link KeaLinkSync} periodically on a background thread, to keep the cluster's links in sync
+ * with Kea's configuration.
+ */
+final class LinkSyncThread implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkSyncThread.class);
+  private static final long POLL_MILLIS = 5_000;
+  private static final long RETRY_MILLIS = 1_000;
+
+  private final KeaLinkSync linkSync;
+  private final Thread thread;
+  private volatile boolean isDone;
+
+  LinkSyncThread(KeaLinkSync linkSync) {
+    this.linkSync = linkSync;
+    thread = new Thread(this::run, "kea-links");
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Forces a new import, because the cluster may have lost the links. */
+  void requestReimport() {
+    linkSync.requestReimport();
+    isDone = false;
+  }
+
+  /**
+   * Returns whether the import has succeeded or failed, so that leases need not wait for it any
+   * longer.
+   */
+  boolean isDone() {
+    return isDone;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        boolean isCompleted = poll();
+        isDone |= isCompleted && !linkSync.isReimportRequested();
+        Thread.sleep(isCompleted ? POLL_MILLIS : RETRY_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("event=kea_links_over");
+    }
+  }
+
+  private boolean poll() throws InterruptedException {
+    try {
+      return linkSync.poll();
+    } catch (RuntimeException e) {
+      LOG.error("event=links_not_imported", e);
+      return true;
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,77 @@
+package bindery.kea.ha;
+
+import bindery.feeder.LostAckProbe;
+import bindery.feeder.OversizedClientMarker;
+import bindery.v1.Item;
+import bindery.v1.ItemResult;
+import bindery.v1.ItemResult.Outcome;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tracks the items of one {@link HaFeed} submission until they are committed, and collects their
+ * results. Guarded by the feed's lock.
+ */
+final class PendingItems {
+  final long firstSequence;
+  final long lastSequence;
+  final boolean isSyncItem;
+  final List<Item> items;
+  final CompletableFuture<DeliveryResult> delivery = new CompletableFuture<>();
+  final Map<Integer, String> rejects = new HashMap<>();
+  final Set<Integer> stale = new HashSet<>();
+  final Set<Integer> overLimit = new HashSet<>();
+  private boolean isSeenBefore;
+
+  PendingItems(List<Item> items, long firstSequence, long lastSequence, boolean isSyncItem) {
+    this.items = items;
+    this.firstSequence = firstSequence;
+    this.lastSequence = lastSequence;
+    this.isSyncItem = isSyncItem;
+  }
+
+  /** Assigns each result to its submission. Both lists must be in sequence order. */
+  static void assignResults(Collection<PendingItems> entries, List<ItemResult> results) {
+    Iterator<PendingItems> iterator = entries.iterator();
+    PendingItems entry = null;
+    for (ItemResult result : results) {
+      while ((entry == null || entry.lastSequence < result.getSequence()) && iterator.hasNext()) {
+        entry = iterator.next();
+      }
+      if (entry != null
+          && entry.firstSequence <= result.getSequence()
+          && result.getSequence() <= entry.lastSequence) {
+        entry.addResult(result);
+      }
+    }
+  }
+
+  private void addResult(ItemResult result) {
+    int index = (int) (result.getSequence() - firstSequence);
+    if (result.getOutcome() == Outcome.REJECTED) {
+      rejects.put(index, result.getMessage() + " [" + result.getReason() + "]");
+      if (OversizedClientMarker.isLimitExceeded(result)) {
+        overLimit.add(index);
+      }
+    } else if (result.getOutcome() == Outcome.STALE) {
+      stale.add(index);
+    } else if (result.getOutcome() == Outcome.SEEN_BEFORE) {
+      isSeenBefore = true;
+    }
+  }
+
+  /**
+   * Returns the probe for a resync item whose acknowledgement was lost; empty if the outcome is
+   * known or does not matter.
+   */
+  Optional<Item> probe() {
+    return isSyncItem && isSeenBefore ? LostAckProbe.of(items.get(0)) : Optional.empty();
+  }
+}

@@ -1,0 +1,119 @@
+package bindery.kea.ha;
+
+import bindery.model.Backoff;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that Kea grants leases without sending updates for them, and then shortens the
+ * reconciliation interval. This happens with {@code "send-lease-updates": false}, or if one server
+ * of a pair does not list this connector as a peer. The symptom is a new lease that was granted
+ * after the previous reconciliation although there was no gap.
+ *
+ * <p>The interval is also shortened until Kea has sent its first update. Thread-safe.
+ */
+final class UnreportedLeaseDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(UnreportedLeaseDetector.class);
+
+  /** The reconciliation interval while Kea does not report its leases. */
+  static final Duration SHORT_INTERVAL = Duration.ofMinutes(1);
+
+  // Kea may queue an update, so a very recent lease may still be reported.
+  private static final long REPORT_DELAY_SECONDS_MAX = 30;
+
+  private final LongSupplier nanoClock;
+  private final Duration configuredInterval;
+  private final HaMetrics metrics;
+
+  // A lease granted in (after, upTo] should have been reported. Seconds since 1970, by Kea's clock.
+  @GuardedBy("this") private long after = Long.MAX_VALUE;
+
+  @GuardedBy("this") private long upTo;
+
+  @GuardedBy("this") private long lastStartSeconds;
+
+  @GuardedBy("this") private long count;
+
+  @GuardedBy("this") private String example = "";
+
+  @GuardedBy("this") private @Nullable Long lastReportNanos;
+
+  @GuardedBy("this") private @Nullable Long lastDetectedNanos; // null while Kea reports all leases
+
+  @GuardedBy("this") private Duration startupInterval = SHORT_INTERVAL;
+
+  UnreportedLeaseDetector(LongSupplier nanoClock, Duration configuredInterval, HaMetrics metrics) {
+    this.nanoClock = nanoClock;
+    this.configuredInterval = configuredInterval;
+    this.metrics = metrics;
+  }
+
+  synchronized void recordReport() {
+    lastReportNanos = nanoClock.getAsLong();
+  }
+
+  /**
+   * Starts a reconciliation.
+   *
+   * @param now Kea's clock, in seconds since 1970
+   * @param isAfterGap whether updates were missed, so that new leases prove nothing
+   */
+  synchronized void begin(long now, boolean isAfterGap) {
+    long margin = Math.min(REPORT_DELAY_SECONDS_MAX, (now - lastStartSeconds) / 2);
+    after = isAfterGap ? Long.MAX_VALUE : lastStartSeconds;
+    upTo = now - margin;
+    lastStartSeconds = now;
+    count = 0;
+  }
+
+  /** Records a lease that the reconciliation found to be new to the cluster. */
+  synchronized void recordNewLease(String address, long cltt) {
+    if (cltt > after && cltt <= upTo) {
+      count++;
+      example = address;
+    }
+  }
+
+  /** Evaluates the findings of a complete reconciliation. */
+  synchronized void end() {
+    long now = nanoClock.getAsLong();
+    metrics.countUnreported(count);
+    if (count > 0) {
+      boolean isNew = lastDetectedNanos == null;
+      lastDetectedNanos = now;
+      if (isNew) {
+        LOG.warn(
+            "event=kea_unreported {} leases, such as {}, were granted since the last comparison, and no"
+                + " update told of them: see that each server of Kea names this peer, and that"
+                + " send-lease-updates is not false. Until then new leases are found by comparing"
+                + " alone, every {} s at best",
+            count,
+            example,
+            interval().toSeconds());
+      }
+    } else if (lastDetectedNanos != null
+        && lastReportNanos != null
+        && lastReportNanos - lastDetectedNanos > 0
+        && now - lastDetectedNanos >= configuredInterval.toNanos()) {
+      lastDetectedNanos = null;
+      LOG.info("event=kea_reported Kea tells of all its leases again");
+    }
+    startupInterval = Backoff.longer(startupInterval, configuredInterval);
+  }
+
+  synchronized boolean hasUnreportedLeases() {
+    return lastDetectedNanos != null;
+  }
+
+  synchronized Duration interval() {
+    Duration interval =
+        lastDetectedNanos != null
+            ? SHORT_INTERVAL
+            : lastReportNanos == null ? startupInterval : configuredInterval;
+    return interval.compareTo(configuredInterval) < 0 ? interval : configuredInterval;
+  }
+}

@@ -1,0 +1,77 @@
+package bindery.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class KeaControlSocketTest {
+  private final Path socket;
+  private final KeaControlSocket control;
+
+  KeaControlSocketTest(@TempDir Path directory) {
+    socket = directory.resolve("kea.sock");
+    control = new KeaControlSocket(socket, Duration.ofMillis(500));
+  }
+
+  @Test
+  void checkStatus_result0_succeeds() throws IOException {
+    try (FakeKeaControlSocket kea =
+        new FakeKeaControlSocket(socket, "{ \"arguments\": { \"pid\": 7 }, \"result\": 0 }")) {
+      assertThatCode(control::checkStatus).doesNotThrowAnyException();
+      assertThatCode(control::checkStatus).doesNotThrowAnyException();
+      assertThat(kea.commands).hasSize(2).allMatch(text -> text.contains("\"status-get\""));
+    }
+  }
+
+  @Test
+  void checkStatus_arrayResponse_succeeds() throws IOException {
+    try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "[ { \"result\": 0 } ]")) {
+      assertThatCode(control::checkStatus).doesNotThrowAnyException();
+      assertThat(kea.commands).hasSize(1);
+    }
+  }
+
+  @Test
+  void checkStatus_otherResponse_throwsWithReason() throws IOException {
+    try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "{ \"result\": 1 }")) {
+      assertThatThrownBy(control::checkStatus)
+          .hasMessage(socket + ": answered status-get with result 1 (expected 0)");
+      kea.setResponse("what?");
+      assertThatThrownBy(control::checkStatus).hasMessageContaining("answered no JSON");
+      kea.setResponse("{ \"result\":");
+      assertThatThrownBy(control::checkStatus).hasMessageContaining("answered no JSON");
+      kea.setResponse("");
+      assertThatThrownBy(control::checkStatus).hasMessageContaining("no answer within 500 ms");
+    }
+  }
+
+  // Kea sends a response in pieces, without announcing its length.
+  @Test
+  void fetchConfig_bracketsInStrings_readsWholeResponse() throws IOException {
+    String text = "{ \"result\": 0, \"arguments\": { \"Dhcp6\": { \"x\": \"]}\\\"}\" } } }";
+    try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, text)) {
+      assertThat(control.fetchConfig().path("arguments").path("Dhcp6").path("x").asText())
+          .isEqualTo("]}\"}");
+      kea.setResponse("[ { \"result\": 2, \"text\": \"'config-get' command not supported.\" } ]");
+      assertThatThrownBy(control::fetchConfig)
+          .isInstanceOf(KeaRefusedException.class)
+          .hasMessage(
+              socket
+                  + ": answered config-get with result 2, 'config-get' command not supported."
+                  + " (expected 0)");
+    }
+  }
+
+  @Test
+  void checkStatus_noListener_reportsSocketPath() {
+    assertThatThrownBy(control::checkStatus)
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith(socket + ": ");
+  }
+}

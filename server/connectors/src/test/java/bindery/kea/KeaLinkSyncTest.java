@@ -1,0 +1,389 @@
+package bindery.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
+import bindery.model.Ipv6Address;
+import bindery.tls.CapturedLog;
+import bindery.v1.Link;
+import bindery.v1.Prefix;
+import bindery.v1.SourceSubnet;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests syncing links from a Kea configuration, with a fake clock. */
+final class KeaLinkSyncTest {
+  private final Path file;
+  private final FakeCluster cluster = new FakeCluster();
+  private final ServerList servers = new ServerList(List.of(cluster.address()));
+  private final List<String> reported = new ArrayList<>();
+  private final KeaLinkSync linkSync;
+  private long nanos = 1;
+  private int fetchCount;
+  private KeaResponse response = () -> configuration(1);
+
+  private interface KeaResponse {
+    JsonNode get() throws IOException;
+  }
+
+  KeaLinkSyncTest(@TempDir Path directory) throws IOException {
+    file = directory.resolve("kea-dhcp6.conf");
+    linkSync = createSync(new FileConfigProvider(file));
+  }
+
+  private KeaLinkSync createSync(KeaConfigProvider provider) {
+    LinkClient client = new LinkClient(servers, Duration.ofSeconds(5));
+    return new KeaLinkSync(
+        provider, "kea1", new LinkImporter(client, reported::add), reported::add, () -> nanos);
+  }
+
+  private KeaLinkSync syncFromKea() {
+    return createSync(
+        new ServerConfigProvider(
+            "kea",
+            () -> {
+              fetchCount++;
+              return response.get();
+            },
+            "(name a file)",
+            () -> nanos));
+  }
+
+  private static JsonNode configuration(int id) {
+    try {
+      return JsonMapper.builder()
+          .build()
+          .readTree(
+              """
+              { "result": 0, "arguments": { "hash": "%d",
+                "Dhcp6": { "subnet6": [ { "id": %d, "subnet": "2001:db8:%d::/64" } ] } } }
+              """
+                  .formatted(id, id, id));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void advanceClock(Duration time) {
+    nanos += time.toNanos();
+  }
+
+  @Test
+  void poll_unauthenticated_retriesOnNextPoll() throws Exception {
+    KeaLinkSync serverSync = syncFromKea();
+    cluster.refuse(Status.UNAUTHENTICATED);
+    assertThat(serverSync.poll()).isFalse();
+
+    cluster.accept();
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea1/1");
+  }
+
+  @Test
+  void poll_fromKea_importsChangesEvery30Seconds() throws Exception {
+    KeaLinkSync serverSync = syncFromKea();
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(fetchCount).isEqualTo(1);
+    assertThat(cluster.links()).containsExactly("kea1/1");
+
+    advanceClock(Duration.ofSeconds(30));
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(fetchCount).isEqualTo(2);
+    assertThat(reported).hasSize(2); // unchanged
+
+    response = () -> configuration(2);
+    advanceClock(Duration.ofSeconds(30));
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
+  }
+
+  @Test
+  void poll_keaRefuses_retriesAfterAnHour() throws Exception {
+    response =
+        () -> {
+          throw new KeaRefusedException("kea: result 403");
+        };
+    KeaLinkSync serverSync = syncFromKea();
+    assertThat(serverSync.poll()).isTrue();
+    advanceClock(Duration.ofMinutes(59));
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(fetchCount).isEqualTo(1);
+
+    response = () -> configuration(1);
+    advanceClock(Duration.ofMinutes(1));
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea1/1");
+  }
+
+  // Kea serializes its whole configuration for each request.
+  @Test
+  void poll_clusterUnreachable_fetchesConfigOnce() throws Exception {
+    cluster.close();
+    KeaLinkSync serverSync = syncFromKea();
+    assertThat(serverSync.poll()).isFalse();
+    assertThat(serverSync.poll()).isFalse();
+    assertThat(fetchCount).isEqualTo(1);
+  }
+
+  @Test
+  void poll_keaUnreachable_requestsRetry() throws Exception {
+    response =
+        () -> {
+          throw new ConnectException("kea: nobody there");
+        };
+    KeaLinkSync serverSync = syncFromKea();
+    assertThat(serverSync.poll()).isFalse();
+    response = () -> configuration(1);
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea1/1");
+  }
+
+  @Test
+  void poll_keaFails_retriesAfterFiveSeconds() throws Exception {
+    response =
+        () -> {
+          throw new IOException("kea: no answer within 20000 ms");
+        };
+    KeaLinkSync serverSync = syncFromKea();
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(fetchCount).isEqualTo(1);
+    response = () -> configuration(1);
+    advanceClock(Duration.ofSeconds(5));
+    assertThat(serverSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea1/1");
+  }
+
+  @AfterEach
+  void close() {
+    servers.close();
+    cluster.close();
+  }
+
+  private void write(int id, String prefix) throws IOException {
+    Files.writeString(
+        file,
+        "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": %d, \"subnet\": \"%s\" } ] } }"
+            .formatted(id, prefix));
+  }
+
+  @Test
+  void poll_unchangedContent_importsOnce() throws Exception {
+    write(1, "2001:db8:1::/64");
+    assertThat(linkSync.poll()).isTrue();
+    assertThat(reported).hasSize(2).contains("new kea1/1");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1));
+    assertThat(linkSync.poll()).isTrue();
+
+    assertThat(reported).hasSize(2);
+  }
+
+  @Test
+  void poll_invalidSubnet_isLoggedOnceAndOthersAreImported() throws Exception {
+    try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
+      for (int id = 1; id <= 2; id++) {
+        Files.writeString(
+            file,
+            """
+            { "Dhcp6": { "subnet6": [ { "id": 9, "subnet": "2001:db8:9::" },
+              { "id": %d, "subnet": "2001:db8:%d::/64" } ] } }
+            """
+                .formatted(id, id));
+        assertThat(linkSync.poll()).isTrue();
+      }
+      assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains(
+              "event=subnets_left_out", "subnet 2001:db8:9::, Dhcp6.subnet6[0].subnet: not an");
+    }
+  }
+
+  @Test
+  void poll_deletionRefused_stillMergesLinks() throws Exception {
+    cluster.refuseDeletions();
+    Files.writeString(
+        file,
+        """
+        { "Dhcp6": { "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64" },
+          { "id": 2, "subnet": "2001:db8:2::/64" }, { "id": 3, "subnet": "2001:db8:3::/64" } ] } }
+        """);
+    assertThat(linkSync.poll()).isTrue();
+    Files.writeString(
+        file,
+        """
+        { "Dhcp6": { "shared-networks": [ { "name": "net", "subnet6": [
+          { "id": 1, "subnet": "2001:db8:1::/64" },
+          { "id": 2, "subnet": "2001:db8:2::/64" }, { "id": 3, "subnet": "2001:db8:3::/64" } ] } ] } }
+        """);
+    try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(reported).last().asString().contains("0 new, 3 changed, 0 unchanged, 2 refused");
+      assertThat(log.lines())
+          .hasSize(2)
+          .allSatisfy(
+              line -> assertThat(line).contains("event=link_refused", "bindery link delete"));
+
+      advanceClock(Duration.ofMinutes(1));
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(reported).last().asString().contains("0 new, 3 changed");
+    }
+  }
+
+  @Test
+  void poll_fileWithConfigDatabase_fetchesFromKea() throws Exception {
+    Files.writeString(
+        file,
+        """
+        { "Dhcp6": { "config-control": { "config-databases": [ { "type": "mysql" } ] },
+          "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64" } ] } }
+        """);
+    response =
+        () -> {
+          throw new ConnectException("kea: nobody there");
+        };
+    ServerConfigProvider kea =
+        new ServerConfigProvider("kea", () -> response.get(), "(name a file)", () -> nanos);
+    KeaLinkSync combinedSync =
+        createSync(new FileOrServerConfigProvider(new FileConfigProvider(file), kea));
+    try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
+      assertThat(combinedSync.poll()).isTrue();
+      assertThat(cluster.links()).containsExactly("kea1/1");
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("event=subnets_left_out " + file + " has config-databases");
+
+      response = () -> configuration(2);
+      advanceClock(Duration.ofSeconds(30));
+      assertThat(combinedSync.poll()).isTrue();
+      assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
+    }
+  }
+
+  @Test
+  void poll_refusedLink_isLoggedOnceAndOthersAreImported() throws Exception {
+    List<String> put = new ArrayList<>();
+    cluster.validateLinksWith(
+        link -> {
+          put.add(link.getName());
+          return link.getName().equals("kea1/1")
+              ? Optional.of("may not put link kea1/1")
+              : Optional.empty();
+        });
+    Files.writeString(
+        file,
+        """
+        { "Dhcp6": { "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64" },
+          { "id": 2, "subnet": "2001:db8:2::/64" } ] } }
+        """);
+    try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(cluster.links()).containsExactly("kea1/2");
+      assertThat(reported).contains("new kea1/2").last().asString().contains("1 new", "1 refused");
+
+      // Retried after one minute, then after two.
+      advanceClock(Duration.ofMinutes(1));
+      assertThat(linkSync.poll()).isTrue();
+      advanceClock(Duration.ofMinutes(1));
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(put).containsExactly("kea1/1", "kea1/2", "kea1/1");
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("event=link_refused link kea1/1: ", "may not put", "bindery link put");
+
+      cluster.validateLinksWith(link -> Optional.empty());
+      advanceClock(Duration.ofMinutes(1));
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
+    }
+  }
+
+  @Test
+  void poll_partnerImportsFirst_mergesIntoItsLink() throws Exception {
+    write(1, "2001:db8:1::/64");
+    Link partnerLink =
+        Link.newBuilder()
+            .setName("kea2/1")
+            .addPrefixes(
+                Prefix.newBuilder()
+                    .setAddress(ByteString.copyFrom(Ipv6Address.parse("2001:db8:1::").toArray()))
+                    .setLength(64))
+            .addSubnets(SourceSubnet.newBuilder().setSource("kea2").setSubnetId(1))
+            .build();
+    cluster.validateLinksWith(
+        link -> {
+          boolean isNew = link.getName().equals("kea1/1");
+          if (isNew) {
+            cluster.addLink(partnerLink);
+          }
+          return isNew ? Optional.of("overlaps link kea2/1") : Optional.empty();
+        });
+
+    assertThat(linkSync.poll()).isTrue();
+    assertThat(cluster.links()).containsExactly("kea2/1");
+    assertThat(reported).containsExactly("changed kea2/1", reported.get(1));
+    assertThat(reported.get(1)).endsWith("0 new, 1 changed, 0 unchanged");
+  }
+
+  @Test
+  void poll_allLinksRefusedForSameReason_logsOneError() throws Exception {
+    List<String> put = new ArrayList<>();
+    cluster.validateLinksWith(
+        link -> {
+          put.add(link.getName());
+          return Optional.of("viewer wall may not PutLink");
+        });
+    Files.writeString(
+        file,
+        """
+        { "Dhcp6": { "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64" },
+          { "id": 2, "subnet": "2001:db8:2::/64" }, { "id": 3, "subnet": "2001:db8:3::/64" } ] } }
+        """);
+    try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
+      assertThat(linkSync.poll()).isTrue();
+      assertThat(put).hasSize(2);
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("event=links_not_imported", "viewer wall may not PutLink");
+    }
+  }
+
+  @Test
+  void poll_missingFile_importsOnceItExists() throws Exception {
+    assertThat(linkSync.poll()).isTrue();
+    write(1, "2001:db8:1::/64");
+    assertThat(linkSync.poll()).isTrue();
+
+    assertThat(cluster.links()).containsExactly("kea1/1");
+  }
+
+  @Test
+  void poll_clusterUnreachable_requestsRetry() throws Exception {
+    write(1, "2001:db8:1::/64");
+    cluster.close();
+
+    assertThat(linkSync.poll()).isFalse();
+    assertThat(linkSync.poll()).isFalse();
+  }
+}

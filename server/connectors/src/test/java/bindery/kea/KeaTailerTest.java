@@ -1,0 +1,259 @@
+package bindery.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.feeder.TailerOptions;
+import bindery.v1.Item;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class KeaTailerTest extends TailerTestBase {
+  KeaTailerTest(@TempDir Path directory) throws IOException {
+    super(directory);
+  }
+
+  @Test
+  void run_fileThatGrowsAndIsCleanedUp_isFedThroughout() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    start().awaitCaughtUp();
+    awaitActiveLeases(1, 2);
+
+    kea.append(KeaLeaseFileSimulator.endRow(1, CLTT), KeaLeaseFileSimulator.grantRow(3, CLTT));
+    awaitActiveLeases(2, 3);
+    kea.rotate();
+    kea.append(KeaLeaseFileSimulator.grantRow(4, CLTT));
+    awaitActiveLeases(2, 3, 4);
+    kea.merge();
+    kea.append(KeaLeaseFileSimulator.endRow(2, CLTT));
+    awaitActiveLeases(3, 4);
+    assertThat(cluster.syncs()).isEqualTo(1);
+    assertThat(cluster.sourceClockMillis()).isGreaterThan(CLTT);
+    assertThat(cluster.items().get(0).hasBeginSync()).isTrue();
+  }
+
+  @Test
+  void run_restartWithPosition_resumesWithoutResync() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    start().awaitCaughtUp().stop();
+    assertThat(savedLine()).isEqualTo(2);
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    kea.rotate();
+    kea.append(KeaLeaseFileSimulator.grantRow(3, CLTT));
+    start().awaitCaughtUp();
+
+    awaitActiveLeases(1, 2, 3);
+    assertThat(cluster.syncs()).isEqualTo(1);
+    assertThat(cluster.exchanges()).isEqualTo(3);
+    assertThat(cluster.opens().get(1).getEpoch()).isEqualTo(cluster.opens().get(0).getEpoch());
+  }
+
+  @Test
+  void run_restartAfterTwoCleanups_resyncsAndRemovesLeases() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    start().awaitCaughtUp().stop();
+    kea.cleanUp();
+    kea.append(KeaLeaseFileSimulator.endRow(1, CLTT + 5));
+    kea.cleanUp(); // no row mentions lease 1 any more
+    kea.append(KeaLeaseFileSimulator.grantRow(3, CLTT));
+    start().awaitCaughtUp();
+
+    awaitActiveLeases(2, 3);
+    assertThat(cluster.syncs()).isEqualTo(2);
+  }
+
+  @Test
+  void run_positionDamaged_resyncs() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    start().awaitCaughtUp().stop();
+    Files.writeString(positionFile, "bindery-position 1\nsou");
+    start().awaitCaughtUp();
+
+    assertThat(cluster.syncs()).isEqualTo(2);
+    assertThat(directory.resolve("position.aside")).exists();
+    awaitSavedLine(2);
+  }
+
+  @Test
+  void run_replacedAndTruncatedFile_resyncs() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    start().awaitCaughtUp();
+    awaitActiveLeases(1, 2);
+    KeaCsvRows.write(kea.base, KeaLeaseFileSimulator.grantRow(2, CLTT)); // same inode, truncated
+    awaitActiveLeases(2);
+    KeaCsvRows.write(
+        kea.withSuffix(".restored"),
+        KeaLeaseFileSimulator.grantRow(2, CLTT),
+        KeaLeaseFileSimulator.grantRow(5, CLTT));
+    KeaLeaseFileSimulator.move(kea.withSuffix(".restored"), kea.base);
+
+    awaitActiveLeases(2, 5);
+    assertThat(cluster.syncs()).isEqualTo(3);
+  }
+
+  @Test
+  void run_fileDeleted_waitsForNewFile() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    start().awaitCaughtUp();
+    Files.delete(kea.base);
+    kea.createBase();
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+
+    awaitActiveLeases(2);
+  }
+
+  @Test
+  void run_noFileYet_waitsForIt() throws Exception {
+    Files.delete(kea.base);
+    start();
+    kea.createBase();
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+
+    awaitActiveLeases(1);
+  }
+
+  @Test
+  void run_notAuthoritative_removesNothing() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), "broken");
+    new RunningTailer(options(false)).awaitCaughtUp();
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+
+    awaitActiveLeases(1, 2);
+    kea.cleanUp();
+    kea.append(KeaLeaseFileSimulator.grantRow(3, CLTT));
+    awaitActiveLeases(1, 2, 3);
+    assertThat(cluster.items()).allMatch(Item::hasExchange).hasSize(3);
+  }
+
+  @Test
+  void run_rowFailsWhileTailing_resyncsAfterCleanup() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    start().awaitCaughtUp();
+    kea.append("2001:db8:1::1,broken", KeaLeaseFileSimulator.grantRow(2, CLTT));
+    awaitActiveLeases(1, 2);
+    kea.cleanUp();
+
+    await().atMost(Duration.ofSeconds(20)).until(() -> cluster.syncs() == 2);
+    awaitActiveLeases(1, 2);
+  }
+
+  @Test
+  void run_permanentlyBadRow_triggersNoMoreResyncs() {
+    String bad =
+        KeaLeaseFileSimulator.grantRow(9, CLTT).replace("00:03:00:01:00:00:00:00:00:09", "00:0x");
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), bad);
+    start().awaitCaughtUp();
+    kea.cleanUp();
+    await().atMost(Duration.ofSeconds(20)).until(() -> cluster.syncs() == 2);
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    awaitActiveLeases(1, 2);
+    for (int number = 3; number < 8; number++) {
+      kea.cleanUp();
+      kea.append(KeaLeaseFileSimulator.grantRow(number, CLTT));
+      int last = number;
+      await().atMost(Duration.ofSeconds(20)).until(() -> cluster.activeLeases().contains(last));
+    }
+
+    assertThat(cluster.syncs()).isEqualTo(2);
+  }
+
+  @Test
+  void run_controlSocket_sendsHeartbeatsWhileKeaResponds() throws Exception {
+    Path socket = directory.resolve("kea.sock");
+    try (FakeKeaControlSocket control = new FakeKeaControlSocket(socket, "{ \"result\": 0 }")) {
+      new RunningTailer(Optional.of(socket), Optional.empty()).awaitCaughtUp();
+      await().atMost(Duration.ofSeconds(20)).until(() -> cluster.heartbeats() > 2);
+      control.setResponse("{ \"result\": 1 }");
+      int commandCount = control.commands.size();
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> control.commands.size() > commandCount + 1);
+      long heartbeats = cluster.heartbeats();
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> control.commands.size() > commandCount + 4);
+      assertThat(cluster.heartbeats()).isEqualTo(heartbeats);
+    }
+  }
+
+  @Test
+  void run_configuration_isImportedBeforeTheFirstRowAndWhenItChanges() throws Exception {
+    Path configuration = directory.resolve("kea-dhcp6.conf");
+    Files.writeString(
+        configuration,
+        "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": 1, \"subnet\": \"2001:db8:1::/64\" } ] } }");
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    new RunningTailer(Optional.empty(), Optional.of(configuration)).awaitCaughtUp();
+    assertThat(cluster.links()).containsExactly("kea1/1");
+
+    Files.writeString(configuration, "{ broken");
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    awaitActiveLeases(1, 2);
+    Files.writeString(
+        configuration,
+        "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": 2, \"subnet\": \"2001:db8:2::/64\" } ] } }");
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(
+            () -> assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2"));
+  }
+
+  @Test
+  void run_controlSocketOnly_importsLinksFromIt() throws Exception {
+    Path socket = directory.resolve("kea.sock");
+    try (FakeKeaControlSocket control = new FakeKeaControlSocket(socket, "{ \"result\": 0 }")) {
+      control.setConfigResponse(
+          """
+          { "result": 0, "arguments": { "Dhcp6": { "subnet6": [
+            { "id": 4, "subnet": "2001:db8:4::/64" } ] } } }
+          """);
+      kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+      new RunningTailer(Optional.of(socket), Optional.empty()).awaitCaughtUp();
+      assertThat(cluster.links()).containsExactly("kea1/4");
+    }
+  }
+
+  @Test
+  void run_notALeaseFile_failsAtStartup() {
+    KeaCsvRows.writeText(kea.base, "what,ever\n");
+    assertThat(start().failure())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("no column address");
+    assertThat(cluster.opens()).isEmpty();
+  }
+
+  @Test
+  void run_missingDirectory_failsAtStartup() {
+    TailerOptions defaults = options();
+    TailerOptions elsewhere =
+        new TailerOptions(
+            defaults.source(),
+            defaults.feeder(),
+            directory.resolve("none").resolve("leases.csv"),
+            true,
+            defaults.pollInterval(),
+            defaults.positionFile(),
+            defaults.callTimeout());
+
+    assertThat(new RunningTailer(elsewhere).failure())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("no folder " + directory.resolve("none"));
+  }
+
+  @Test
+  void run_clientWithAShortDuid_doesNotBlockTheResync() throws Exception {
+    kea.append(
+        KeaLeaseFileSimulator.grantRow(1, CLTT),
+        KeaLeaseFileSimulator.grantRow(9, CLTT).replace("00:03:00:01:00:00:00:00:00:09", "00:09"));
+    start().awaitCaughtUp();
+
+    assertThat(cluster.lastEndSyncAfter(0).orElseThrow().getIncomplete()).isFalse();
+    assertThat(statusLines)
+        .anyMatch(line -> line.startsWith("resynced: ") && line.contains("skipped 1"));
+  }
+}

@@ -1,0 +1,206 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.kea.FakeCluster;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs an HA connector against a fake cluster and sends it requests as Kea would. */
+final class HaConnectorFixture implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** A reconciliation interval longer than any test. */
+  static final Duration LONG_INTERVAL = Duration.ofHours(1);
+
+  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+  private final Path directory;
+  private final FakeCluster cluster = new FakeCluster();
+  private final ServerList servers = new ServerList(List.of(cluster.address()));
+  private final ServerList adminServers = new ServerList(List.of(cluster.address()));
+  private final CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
+  private @Nullable HaConnector started;
+
+  HaConnectorFixture(Path directory) throws IOException {
+    this.directory = directory;
+  }
+
+  FakeCluster cluster() {
+    return cluster;
+  }
+
+  /** Completes when the connector is permanently refused. */
+  CompletableFuture<ApiException> fatalError() {
+    return fatalError;
+  }
+
+  HaConnector connector() {
+    return Objects.requireNonNull(started);
+  }
+
+  /** Starts a connector for those servers, replacing the previous one. */
+  void connect(
+      List<URI> keaUrls, Duration reconcileEvery, Optional<BasicAuthCredentials> credentials)
+      throws IOException {
+    connect(options(directory, keaUrls, reconcileEvery, credentials), TrackingLimits.DEFAULT);
+  }
+
+  /** Starts a connector with the given memory limits. */
+  void connect(List<URI> keaUrls, TrackingLimits limits) throws IOException {
+    connect(options(directory, keaUrls, LONG_INTERVAL, Optional.empty()), limits);
+  }
+
+  private void connect(HaOptions options, TrackingLimits limits) throws IOException {
+    disconnect();
+    started = HaConnector.start(options, limits, servers, adminServers, fatalError::complete);
+  }
+
+  static HaOptions options(
+      Path directory,
+      List<URI> keaUrls,
+      Duration reconcileEvery,
+      Optional<BasicAuthCredentials> credentials) {
+    return new HaOptions(
+        "kea1",
+        "kea-ha",
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        new HaSecurity(null, credentials, null, Optional.empty()),
+        keaUrls,
+        Duration.ofMillis(300),
+        reconcileEvery,
+        2,
+        directory,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Starts a connector and waits for its first reconciliation. */
+  void connectAndReconcile(List<URI> keaUrls) throws IOException {
+    connect(keaUrls, LONG_INTERVAL, Optional.empty());
+    awaitNoGap();
+  }
+
+  void disconnect() {
+    if (started != null) {
+      started.close();
+      started = null;
+    }
+  }
+
+  void awaitNoGap() {
+    await().atMost(TIMEOUT).until(() -> !hasGap() && !directory.resolve("gap").toFile().exists());
+  }
+
+  // The gap file lags slightly behind the metric.
+  private boolean hasGap() {
+    return connector().metrics().stream()
+        .filter(metric -> metric.getMetadata().getName().equals("bindery_kea_gap_seconds"))
+        .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream())
+        .anyMatch(gap -> gap.getValue() > 0);
+  }
+
+  /** Returns the lease counter for an outcome. */
+  double leaseCount(String outcome) {
+    return connector().metrics().stream()
+        .filter(metric -> metric.getMetadata().getName().equals("bindery_kea_leases"))
+        .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
+        .filter(leases -> outcome.equals(leases.getLabels().get("outcome")))
+        .mapToDouble(CounterSnapshot.CounterDataPointSnapshot::getValue)
+        .sum();
+  }
+
+  Socket socket() throws IOException {
+    InetSocketAddress address = connector().address();
+    return new Socket(address.getAddress(), address.getPort());
+  }
+
+  /** Sends a request with extra headers on a new connection and returns the response. */
+  String post(String headers, String body) throws IOException {
+    try (Socket socket = socket()) {
+      return exchange(socket, headers, body);
+    }
+  }
+
+  /** Sends one transaction on a new connection. */
+  void sendUpdate(List<ObjectNode> deleted, List<ObjectNode> updated) throws IOException {
+    assertThat(body(post("", bulkApply(deleted, updated))).path("result").asInt()).isZero();
+  }
+
+  static String exchange(Socket socket, String headers, String body) throws IOException {
+    socket.setSoTimeout((int) TIMEOUT.toMillis());
+    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+    String request =
+        "POST / HTTP/1.1\r\nHost: ::1\r\n"
+            + headers
+            + "Content-Length: "
+            + bytes.length
+            + "\r\nContent-Type: application/json\r\n\r\n"
+            + body;
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+    InputStream in = socket.getInputStream();
+    StringBuilder response = new StringBuilder();
+    while (response.indexOf("\r\n\r\n") < 0) {
+      response.append((char) in.read());
+    }
+    String length = response.toString().replaceAll("(?is).*content-length: (\\d+).*", "$1");
+    return response + new String(in.readNBytes(Integer.parseInt(length)), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the single element of a response. */
+  static JsonNode body(String response) throws IOException {
+    JsonNode list = MAPPER.readTree(response.substring(response.indexOf("\r\n\r\n") + 4));
+    assertThat(list.isArray()).isTrue();
+    return list.get(0);
+  }
+
+  /** Builds the {@code lease6-bulk-apply} request for one transaction. */
+  static String bulkApply(List<ObjectNode> deleted, List<ObjectNode> updated) {
+    ObjectNode request = MAPPER.createObjectNode().put("command", "lease6-bulk-apply");
+    ObjectNode arguments = request.putObject("arguments");
+    arguments
+        .putArray("deleted-leases")
+        .addAll(deleted.stream().map(HaConnectorFixture::toPeerFormat).toList());
+    arguments
+        .putArray("leases")
+        .addAll(updated.stream().map(HaConnectorFixture::toPeerFormat).toList());
+    request.putArray("service").add("dhcp6");
+    return request.toString();
+  }
+
+  // Kea sends its peers the expiry time instead of the CLT.
+  private static ObjectNode toPeerFormat(ObjectNode lease) {
+    ObjectNode converted = lease.deepCopy();
+    converted.put("expire", lease.get("cltt").asLong() + lease.get("valid-lft").asLong());
+    converted.remove("cltt");
+    return converted;
+  }
+
+  @Override
+  public void close() {
+    disconnect();
+    servers.close();
+    adminServers.close();
+    cluster.close();
+  }
+}

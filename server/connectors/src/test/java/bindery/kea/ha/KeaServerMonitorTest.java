@@ -1,0 +1,52 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.tls.CapturedLog;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the log messages about the availability of an HA pair. */
+class KeaServerMonitorTest {
+  @Test
+  void poll_lastServerStops_logsNoRecovery(@TempDir Path directory) throws Exception {
+    HaMetrics metrics = new HaMetrics(new PrometheusRegistry());
+    try (FakeKeaHaServer first = new FakeKeaHaServer();
+        FakeKeaHaServer second = new FakeKeaHaServer();
+        GapTracker gaps = new GapTracker(directory, metrics);
+        CapturedLog log = CapturedLog.of("bindery.kea.ha.KeaServerMonitor")) {
+      first.pairWith(second);
+      second.pairWith(first);
+      first.setStates("load-balancing");
+      second.setStates("load-balancing");
+      KeaServerMonitor monitor =
+          new KeaServerMonitor(
+              new KeaServerPoller(
+                  List.of(
+                      new KeaHaClient(first.uri(), HaSecurity.INSECURE),
+                      new KeaHaClient(second.uri(), HaSecurity.INSECURE)),
+                  new UnsyncedServerTracker(directory)),
+              gaps,
+              metrics,
+              new KeaClock(InstantSource.system()));
+      second.setFailing(true);
+      assertThat(monitor.poll()).isTrue();
+      assertThat(log.lines()).anyMatch(line -> line.contains("it may know of leases"));
+      first.stop();
+      second.stop();
+      var unused = monitor.poll();
+      assertThat(log.lines())
+          .anyMatch(line -> line.contains("event=kea_silent"))
+          .noneMatch(line -> line.contains("can be asked again"));
+      second.setFailing(false);
+      first.startAgain();
+      second.startAgain();
+      assertThat(monitor.poll()).isTrue();
+      assertThat(log.lines()).anyMatch(line -> line.contains("can be asked again"));
+    }
+  }
+}

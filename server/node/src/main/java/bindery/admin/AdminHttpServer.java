@@ -1,0 +1,66 @@
+package bindery.admin;
+
+import bindery.http.PageServer;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/**
+ * Serves health checks, metrics and the status page over HTTP, within the limits of {@link
+ * PageServer}.
+ *
+ * <p>{@code /livez} returns 200 while the process runs. {@code /readyz} returns 200 and any
+ * warnings while the node can serve, and otherwise 503 and the reasons; {@code ?verbose} lists
+ * every check. {@code /metrics} uses the Prometheus text format. {@code /} is the status page.
+ */
+public final class AdminHttpServer implements AutoCloseable {
+  private final PageServer server;
+
+  private AdminHttpServer(PageServer server) {
+    this.server = server;
+  }
+
+  /**
+   * Starts listening.
+   *
+   * @throws IOException if the address cannot be bound; the message names the address and the
+   *     option
+   */
+  public static AdminHttpServer start(
+      InetSocketAddress address, Readiness readiness, PrometheusRegistry metrics, StatusPage page)
+      throws IOException {
+    return start(address, readiness, metrics, page, PageServer.REQUEST_TIMEOUT);
+  }
+
+  static AdminHttpServer start(
+      InetSocketAddress address,
+      Readiness readiness,
+      PrometheusRegistry metrics,
+      StatusPage page,
+      Duration requestTimeout)
+      throws IOException {
+    try {
+      return new AdminHttpServer(
+          PageServer.start(address, new AdminHttpRoutes(readiness, metrics, page), requestTimeout));
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot listen for HTTP on "
+              + address
+              + ": "
+              + e.getMessage()
+              + " (choose another address or port by the option http.listen)",
+          e);
+    }
+  }
+
+  /** Returns the bound address, with the actual port if 0 was configured. */
+  public InetSocketAddress address() {
+    return server.address();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,113 @@
+package bindery.admin;
+
+import bindery.log.v1.Settings;
+import bindery.v1.SetSettingsRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Validates requests to change the cluster-wide settings, and formats those settings as in a
+ * configuration file.
+ */
+final class ClusterSettingsMapper {
+  // 100 years; adding more to a timestamp could overflow.
+  private static final long SECONDS_MAX = 36_500L * 86_400;
+
+  private ClusterSettingsMapper() {}
+
+  /** Returns the formatted values by name, omitting unset ones. */
+  static Map<String, String> format(Settings settings) {
+    Map<String, String> values = new LinkedHashMap<>();
+    if (settings.hasRetainEndedSeconds()) {
+      values.put("retain-ended", formatDuration(settings.getRetainEndedSeconds()));
+    }
+    if (settings.hasSourceSilentAfterSeconds()) {
+      values.put("source-silent-after", formatDuration(settings.getSourceSilentAfterSeconds()));
+    }
+    if (settings.hasSweepLimitPermille()) {
+      values.put("sweep-limit", formatPercentage(settings.getSweepLimitPermille()));
+    }
+    return values;
+  }
+
+  /**
+   * Returns a warning for each setting that the node's configuration sets to another value than the
+   * cluster uses.
+   */
+  static List<String> mismatchWarnings(Settings cluster, Settings configured) {
+    Map<String, String> clusterValues = format(cluster);
+    List<String> warnings = new ArrayList<>();
+    format(configured)
+        .forEach(
+            (name, value) -> {
+              String effective = clusterValues.getOrDefault(name, value);
+              if (!effective.equals(value)) {
+                warnings.add(
+                    "feed."
+                        + name
+                        + " is "
+                        + effective
+                        + " in the cluster and "
+                        + value
+                        + " in this node's configuration; the cluster's rules. Change it with"
+                        + " `bindery settings set`, or the configuration");
+              }
+            });
+    return warnings;
+  }
+
+  /**
+   * Validates and converts a request.
+   *
+   * @throws IllegalArgumentException if it is empty or a value is out of range
+   */
+  static Settings fromRequest(SetSettingsRequest request) {
+    Settings.Builder settings = Settings.newBuilder();
+    if (request.hasRetainEndedSeconds()) {
+      settings.setRetainEndedSeconds(checkSeconds("retain_ended", request.getRetainEndedSeconds()));
+    }
+    if (request.hasSourceSilentAfterSeconds()) {
+      settings.setSourceSilentAfterSeconds(
+          checkSeconds("source_silent_after", request.getSourceSilentAfterSeconds()));
+    }
+    if (request.hasSweepLimitPermille()) {
+      int permille = request.getSweepLimitPermille();
+      if (permille < 0 || permille > 1_000) {
+        throw new IllegalArgumentException(
+            "sweep_limit_permille " + Integer.toUnsignedString(permille) + " (expected 0..1000)");
+      }
+      settings.setSweepLimitPermille(permille);
+    }
+    if (settings.build().equals(Settings.getDefaultInstance())) {
+      throw new IllegalArgumentException("no setting is given (expected at least one)");
+    }
+    return settings.build();
+  }
+
+  private static long checkSeconds(String name, long seconds) {
+    if (seconds < 1 || seconds > SECONDS_MAX) {
+      throw new IllegalArgumentException(
+          name
+              + "_seconds "
+              + Long.toUnsignedString(seconds)
+              + " (expected 1.."
+              + SECONDS_MAX
+              + ")");
+    }
+    return seconds;
+  }
+
+  /** Formats in the largest exact unit up to hours; a day is 24h. */
+  static String formatDuration(long seconds) {
+    if (seconds % 3_600 == 0) {
+      return seconds / 3_600 + "h";
+    }
+    return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+  }
+
+  private static String formatPercentage(int permille) {
+    return permille / 10 + (permille % 10 == 0 ? "" : "." + permille % 10) + "%";
+  }
+}

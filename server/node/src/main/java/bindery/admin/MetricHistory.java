@@ -1,0 +1,121 @@
+package bindery.admin;
+
+import bindery.model.DaemonThreads;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the last hour of selected node metrics for the status page. A dedicated thread samples them
+ * every {@value #INTERVAL_SECONDS} s and keeps {@value #SAMPLES_MAX} values of each.
+ */
+public final class MetricHistory implements AutoCloseable {
+  static final int INTERVAL_SECONDS = 10;
+  static final int SAMPLES_MAX = 360;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetricHistory.class);
+
+  private final List<Series> series;
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("last-hour"));
+
+  MetricHistory(List<Series> series) {
+    this.series = List.copyOf(series);
+  }
+
+  /**
+   * Starts sampling.
+   *
+   * @param series may read the store
+   */
+  public static MetricHistory start(List<Series> series) {
+    MetricHistory history = new MetricHistory(series);
+    var unused =
+        history.scheduler.scheduleAtFixedRate(
+            history::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    return history;
+  }
+
+  public static final class Series {
+    private final String title;
+    private final DoubleSupplier source;
+    private final boolean isRate;
+
+    @GuardedBy("values") private final Deque<Double> values = new ArrayDeque<>();
+
+    // Confined to the sampling thread; null before the first sample.
+    private @Nullable Double previous;
+
+    private Series(String title, DoubleSupplier source, boolean isRate) {
+      this.title = title;
+      this.source = source;
+      this.isRate = isRate;
+    }
+
+    public static Series gauge(String title, DoubleSupplier source) {
+      return new Series(title, source, false);
+    }
+
+    /** Returns a series that records a counter's increase per second. */
+    public static Series rate(String title, DoubleSupplier count) {
+      return new Series(title, count, true);
+    }
+
+    private void sample() {
+      double current = source.getAsDouble();
+      Double last = previous;
+      previous = current;
+      if (isRate && last == null) {
+        return;
+      }
+      // A counter can reset, for example when a checkpoint is installed.
+      double value =
+          isRate && last != null ? Math.max(0, current - last) / INTERVAL_SECONDS : current;
+      synchronized (values) {
+        values.addLast(value);
+        if (values.size() > SAMPLES_MAX) {
+          values.removeFirst();
+        }
+      }
+    }
+
+    String title() {
+      return title;
+    }
+
+    /** Returns up to {@value MetricHistory#SAMPLES_MAX} values, oldest first. */
+    List<Double> values() {
+      synchronized (values) {
+        return new ArrayList<>(values);
+      }
+    }
+  }
+
+  void sample() {
+    for (Series metric : series) {
+      try {
+        metric.sample();
+      } catch (RuntimeException e) {
+        LOG.debug("event=figure_not_read {} {}", metric.title(), e.toString());
+      }
+    }
+  }
+
+  List<Series> series() {
+    return series;
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

@@ -1,0 +1,29 @@
+package bindery.admin;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Provides the health checks that show whether a node can serve and what needs attention.
+ * Thread-safe.
+ */
+public interface Readiness {
+  /** Returns the checks that determine readiness, at least one. Does not block. */
+  List<HealthCheck> readinessChecks();
+
+  /**
+   * Returns the checks that can only warn. They never make a node unready, because they would fail
+   * on all nodes at once. Reads the store.
+   */
+  List<HealthCheck> advisoryChecks();
+
+  default List<HealthCheck> checks() {
+    return Stream.concat(readinessChecks().stream(), advisoryChecks().stream()).toList();
+  }
+
+  /** Returns true if the node can serve. Does not block. */
+  default boolean isReady() {
+    return readinessChecks().stream()
+        .noneMatch(check -> check.verdict() == HealthCheck.Verdict.FAILED);
+  }
+}

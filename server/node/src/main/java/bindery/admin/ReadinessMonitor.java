@@ -1,0 +1,71 @@
+package bindery.admin;
+
+import bindery.model.DaemonThreads;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls a node's readiness every second on its own thread, and reports changes to the log and to a
+ * listener.
+ */
+public final class ReadinessMonitor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("readiness-watch"));
+  private final Readiness readiness;
+  private final Consumer<Boolean> listener;
+
+  // Confined to the polling thread; null before the first poll.
+  private @Nullable Boolean last;
+
+  ReadinessMonitor(Readiness readiness, Consumer<Boolean> listener) {
+    this.readiness = readiness;
+    this.listener = listener;
+  }
+
+  /** Starts polling. The listener gets the initial state and each change, and must not block. */
+  public static ReadinessMonitor start(Readiness readiness, Consumer<Boolean> listener) {
+    ReadinessMonitor monitor = new ReadinessMonitor(readiness, listener);
+    var unused =
+        monitor.scheduler.scheduleWithFixedDelay(
+            monitor::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return monitor;
+  }
+
+  void poll() {
+    try {
+      boolean isReady = readiness.isReady();
+      if (last != null && last == isReady) {
+        return;
+      }
+      listener.accept(isReady);
+      if (isReady) {
+        LOG.info("event=ready");
+      } else if (last != null) { // a starting node is expected to be unready
+        LOG.warn(
+            "event=not_ready {}",
+            readiness.readinessChecks().stream()
+                .filter(check -> !check.isOk())
+                .map(check -> check.type().label() + ": " + check.text())
+                .collect(Collectors.joining("; ")));
+      }
+      last = isReady;
+    } catch (RuntimeException e) {
+      LOG.warn("event=readiness_watch_failed {}", e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

@@ -1,0 +1,141 @@
+package bindery.admin;
+
+import bindery.admin.HealthCheck.CheckType;
+import bindery.raft.model.ApplyLag;
+import bindery.raft.model.ReplicaStatus;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.store.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Evaluates a node's health checks from the status of its replica and its store. */
+public final class ReplicaHealthChecks {
+  /** A node that has not reached a majority for this long is not ready. */
+  static final long BARRIER_AGE_MILLIS_MAX = 15_000;
+
+  /** A node with more unapplied entries is not ready, even if it has only just received them. */
+  static final long LAG_ENTRIES_MAX = 5_000;
+
+  private static final long LAST_SEEN_MILLIS_MAX = 10_000;
+  private static final int LISTED_SOURCES_MAX = 3;
+
+  private ReplicaHealthChecks() {}
+
+  public static List<HealthCheck> readinessChecks(ReplicaStatus status) {
+    return List.of(quorum(status), readBarrier(status), applyLag(status));
+  }
+
+  public static List<HealthCheck> advisoryChecks(ReplicaStatus status, StoreView view) {
+    return List.of(disk(status), feed(view), clock(status));
+  }
+
+  private static HealthCheck quorum(ReplicaStatus status) {
+    List<MemberStatus> voters =
+        status.members().stream().filter(member -> !member.member().isLearner()).toList();
+    long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
+    String voterSummary =
+        reachable
+            + " of "
+            + voters.size()
+            + " voters were heard within "
+            + LAST_SEEN_MILLIS_MAX / 1_000
+            + " s";
+    return status.leader().isEmpty()
+        ? HealthCheck.failed(
+            CheckType.QUORUM,
+            "no leader is known; "
+                + voterSummary
+                + " (expected "
+                + (voters.size() / 2 + 1)
+                + " or more: see to the members that are down, and to the network between them)")
+        : HealthCheck.ok(CheckType.QUORUM, status.leader() + " leads; " + voterSummary);
+  }
+
+  /** Returns true for this node, and for a member that it has heard from recently. */
+  static boolean isRecentlySeen(MemberStatus member) {
+    return member.self()
+        || (member.lastSeenMillis() >= 0 && member.lastSeenMillis() <= LAST_SEEN_MILLIS_MAX);
+  }
+
+  private static HealthCheck readBarrier(ReplicaStatus status) {
+    long age = status.barrierAgeMillis();
+    if (age < 0 || age > BARRIER_AGE_MILLIS_MAX) {
+      String since = age < 0 ? "yet" : "for " + age + " ms";
+      return HealthCheck.failed(
+          CheckType.READ_BARRIER,
+          isBehind(status)
+              ? "no read barrier has completed " + since + ", because this node is behind"
+              : "no majority has answered a read barrier " + since);
+    }
+    return HealthCheck.ok(
+        CheckType.READ_BARRIER, "a majority answered the one sent " + age + " ms ago");
+  }
+
+  private static HealthCheck applyLag(ReplicaStatus status) {
+    ApplyLag lag = status.applyLag();
+    if (isBehind(status)) {
+      return HealthCheck.failed(
+          CheckType.APPLY_LAG,
+          "this node is "
+              + lag.text()
+              + " behind in applying the log. It catches up by itself; if the lag does not fall,"
+              + " check its CPU, disk and network");
+    }
+    return HealthCheck.ok(
+        CheckType.APPLY_LAG,
+        lag.entries() == 0 ? "all committed entries are applied" : lag.text() + " behind");
+  }
+
+  private static boolean isBehind(ReplicaStatus status) {
+    return status.applyLag().isBehind() || status.applyLag().entries() > LAG_ENTRIES_MAX;
+  }
+
+  // Only a warning: the node still answers, and equal disks fill up on all nodes at the same time.
+  private static HealthCheck disk(ReplicaStatus status) {
+    ReplicaStatus.Disk disk = status.disk();
+    if (!disk.problem().isEmpty()) {
+      return HealthCheck.warning(CheckType.DISK, disk.problem());
+    }
+    return HealthCheck.ok(
+        CheckType.DISK,
+        disk.usableBytes() < 0
+            ? "not tried yet"
+            : String.format(
+                Locale.ROOT,
+                "%.1f GiB are free, a write took %d ms",
+                disk.usableBytes() / (double) (1L << 30),
+                disk.syncMillis()));
+  }
+
+  private static HealthCheck feed(StoreView view) {
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+    if (warnings.isEmpty()) {
+      int sources = view.sources().size();
+      return HealthCheck.ok(
+          CheckType.FEED,
+          switch (sources) {
+            case 0 -> "no source has told anything yet";
+            case 1 -> "1 source";
+            default -> sources + " sources";
+          });
+    }
+    List<String> messages = new ArrayList<>();
+    warnings.stream().limit(LISTED_SOURCES_MAX).forEach(warning -> messages.add(warning.text()));
+    if (warnings.size() > LISTED_SOURCES_MAX) {
+      messages.add(warnings.size() - LISTED_SOURCES_MAX + " more: bindery source list");
+    }
+    return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
+  }
+
+  private static HealthCheck clock(ReplicaStatus status) {
+    return ClockSkewWarning.forOffset(status.clockOffsetMillis())
+        .map(text -> HealthCheck.warning(CheckType.CLOCK, text))
+        .orElseGet(
+            () ->
+                HealthCheck.ok(
+                    CheckType.CLOCK,
+                    status.clockOffsetMillis() + " ms off the median of the members' clocks"));
+  }
+}

@@ -1,0 +1,53 @@
+package bindery.admin;
+
+import java.util.List;
+
+/**
+ * Describes a non-fatal problem with a source that needs an operator's attention.
+ *
+ * @param sources the names of the affected sources; two for a conflict
+ * @param text a sentence with the finding, the expectation and the remedy
+ */
+record SourceWarning(Kind kind, List<String> sources, String text) {
+  enum Kind {
+    /** Almost no lease includes relay data. */
+    NO_RELAYS("no-relays"),
+    /** Relay data rarely includes a relay-ID. */
+    NO_RELAY_IDS("no-relay-ids"),
+    /** Leases are on links that are not configured. */
+    UNKNOWN_LINK("unknown-link"),
+    /** Leases carry the subnet id of another link than the one they are on. */
+    SUBNET_IDS("subnet-ids"),
+    /** Two sources assign one lease to different clients. */
+    CONFLICT("fight"),
+    /** The source's clock is skewed. */
+    CLOCK("clock"),
+    /** Updates from the server may be missing. */
+    GAP("gap"),
+    /** The server grants leases without reporting them. */
+    UNREPORTED("unreported"),
+    /** A source that follows its server has stopped sending. */
+    SILENT("silent"),
+    /** A resync would remove so many leases that it needs an operator's approval. */
+    SWEEP_HELD("sweep-held");
+
+    private final String label;
+
+    Kind(String label) {
+      this.label = label;
+    }
+
+    /** Returns the name used in metrics and command output. */
+    String label() {
+      return label;
+    }
+  }
+
+  SourceWarning {
+    sources = List.copyOf(sources);
+  }
+
+  boolean matches(Kind expectedKind, String source) {
+    return kind == expectedKind && sources.contains(source);
+  }
+}

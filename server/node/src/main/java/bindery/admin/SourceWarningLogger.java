@@ -1,0 +1,105 @@
+package bindery.admin;
+
+import bindery.model.DaemonThreads;
+import bindery.store.StoreView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs each source warning when it appears, hourly while it persists, and when it clears. A
+ * flapping warning is logged at most every ten minutes.
+ */
+public final class SourceWarningLogger implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceWarningLogger.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  static final Duration REPEAT_INTERVAL = Duration.ofHours(1);
+
+  static final Duration FLAP_INTERVAL = Duration.ofMinutes(10);
+
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("source-watch"));
+
+  // Confined to the polling thread.
+  private final Map<WarningKey, LastLogged> logged = new HashMap<>();
+
+  SourceWarningLogger() {}
+
+  private record WarningKey(SourceWarning.Kind kind, List<String> sources) {
+    static WarningKey of(SourceWarning warning) {
+      return new WarningKey(warning.kind(), warning.sources());
+    }
+  }
+
+  /** When a warning was last logged, and whether it has been active since. */
+  private record LastLogged(long nanos, boolean isActive) {}
+
+  /** Starts polling. Closes each view that it gets from {@code views}. */
+  public static SourceWarningLogger start(Supplier<StoreView> views) {
+    SourceWarningLogger logger = new SourceWarningLogger();
+    var unused =
+        logger.scheduler.scheduleWithFixedDelay(
+            () -> logger.poll(views),
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+    return logger;
+  }
+
+  private void poll(Supplier<StoreView> views) {
+    try (StoreView view = views.get()) {
+      update(SourceDiagnostics.warningsFor(view), System.nanoTime());
+    } catch (RuntimeException e) {
+      LOG.warn("event=source_watch_failed {}", e.toString());
+    }
+  }
+
+  /**
+   * Logs what has changed.
+   *
+   * @param nanos the current monotonic time
+   */
+  void update(List<SourceWarning> warnings, long nanos) {
+    Set<WarningKey> active = new HashSet<>();
+    for (SourceWarning warning : warnings) {
+      WarningKey key = WarningKey.of(warning);
+      active.add(key);
+      LastLogged last = logged.get(key);
+      if (last == null
+          || nanos - last.nanos()
+              >= (last.isActive() ? REPEAT_INTERVAL : FLAP_INTERVAL).toNanos()) {
+        logged.put(key, new LastLogged(nanos, true));
+        LOG.warn("event=source_warning warning={} {}", warning.kind().label(), warning.text());
+      }
+    }
+    logged.replaceAll((key, last) -> active.contains(key) ? last : markCleared(key, last));
+    logged
+        .values()
+        .removeIf(last -> !last.isActive() && nanos - last.nanos() >= FLAP_INTERVAL.toNanos());
+  }
+
+  private static LastLogged markCleared(WarningKey key, LastLogged last) {
+    if (last.isActive()) {
+      LOG.info(
+          "event=source_warning_over warning={} source={}",
+          key.kind().label(),
+          String.join(",", key.sources()));
+    }
+    return new LastLogged(last.nanos(), false);
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

@@ -1,0 +1,230 @@
+package bindery.admin;
+
+import bindery.leasequery.AnswerProgress;
+import bindery.log.v1.Link;
+import bindery.log.v1.Prefix;
+import bindery.log.v1.Source;
+import bindery.model.HostPort;
+import bindery.raft.Replica;
+import bindery.raft.model.ReplicaStatus;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.store.StoreView;
+import bindery.store.model.Topology;
+import bindery.store.scan.BindingCensus;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Renders the data of a node's status page as JSON. Reads the store. Thread-safe. */
+public final class StatusPageJson {
+  private static final int GROUPS_SHOWN_MAX = 50;
+  private static final int PREFIXES_SHOWN_MAX = 2;
+  private static final int ANSWERS_SHOWN_MAX = 100;
+
+  private final NodeInfo nodeInfo;
+  private final Replica replica;
+  private final Supplier<List<AnswerProgress>> answers;
+  private final RecentLogEvents events;
+  private final MetricHistory history;
+  private final BindingCensusCache censusCache;
+  private final InetSocketAddress http;
+
+  public StatusPageJson(
+      NodeInfo nodeInfo,
+      InetSocketAddress http,
+      Replica replica,
+      Supplier<List<AnswerProgress>> answers,
+      RecentLogEvents events,
+      MetricHistory history) {
+    this.nodeInfo = nodeInfo;
+    this.http = http;
+    this.replica = replica;
+    this.answers = answers;
+    this.events = events;
+    this.history = history;
+    censusCache = new BindingCensusCache(replica.store()::view);
+  }
+
+  String render() {
+    ObjectNode root = JsonNodeFactory.instance.objectNode();
+    ReplicaStatus status = replica.status();
+    root.put("node", nodeInfo.node()).put("version", nodeInfo.version());
+    root.put("ready", nodeInfo.readiness().isReady());
+    ArrayNode checks = root.putArray("checks");
+    for (HealthCheck check : nodeInfo.readiness().checks()) {
+      checks
+          .addObject()
+          .put("name", check.type().label())
+          .put("verdict", check.verdict().name().toLowerCase(Locale.ROOT))
+          .put("text", check.text());
+    }
+    putMembers(root, status);
+    BindingCensus bindingCensus = censusCache.census();
+    try (StoreView view = replica.store().view()) {
+      root.put("cluster", view.cluster().orElse("")).put("revision", view.revision());
+      putSources(root, view);
+      putBindings(root, view, bindingCensus);
+    }
+    putAnswers(root, bindingCensus);
+    ArrayNode json = root.putArray("events");
+    for (RecentLogEvents.Event event : events.all()) {
+      json.addObject()
+          .put("millis", event.millis())
+          .put("level", event.level())
+          .put("text", event.text());
+    }
+    root.put("plot_seconds", MetricHistory.INTERVAL_SECONDS);
+    ArrayNode plots = root.putArray("plots");
+    for (MetricHistory.Series series : history.series()) {
+      ObjectNode plot = plots.addObject().put("title", series.title());
+      ArrayNode values = plot.putArray("values");
+      series.values().forEach(values::add);
+    }
+    return root.toString();
+  }
+
+  private void putMembers(ObjectNode root, ReplicaStatus status) {
+    List<MemberStatus> voters =
+        status.members().stream().filter(member -> !member.member().isLearner()).toList();
+    root.put("leader", status.leader()).put("term", status.term());
+    root.put("voters", voters.size());
+    root.put("voters_heard", voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count());
+    root.put("majority", voters.size() / 2 + 1);
+    long newest = status.applied().index() + status.applyLag().entries();
+    Optional<StatusPageLocator> locator =
+        status.members().stream()
+            .filter(MemberStatus::self)
+            .findFirst()
+            .map(self -> new StatusPageLocator(http, HostPort.parse(self.member().address())));
+    ArrayNode members = root.putArray("members");
+    for (MemberStatus member : status.members()) {
+      String name = member.member().name();
+      ObjectNode json = members.addObject();
+      if (!member.self()) {
+        locator
+            .flatMap(pageLocator -> pageLocator.locate(HostPort.parse(member.member().address())))
+            .ifPresent(page -> json.put("page", "http://" + page + "/"));
+      }
+      json.put("name", name)
+          .put("address", member.member().address())
+          .put("self", member.self())
+          .put("role", role(member, status))
+          .put("heard", ReplicaHealthChecks.isRecentlySeen(member))
+          .put("heard_millis", member.lastSeenMillis())
+          .put("lag", member.appliedIndex() < 0 ? -1 : Math.max(0, newest - member.appliedIndex()));
+    }
+  }
+
+  private static String role(MemberStatus member, ReplicaStatus status) {
+    if (member.self()) {
+      return status.role().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+    if (member.member().name().equals(status.leader())) {
+      return "leader";
+    }
+    return member.member().isLearner() ? "learner" : "follower";
+  }
+
+  private static void putSources(ObjectNode root, StoreView view) {
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+    ArrayNode sources = root.putArray("sources");
+    for (Source source : view.sources()) {
+      long last = source.getLastItemMillis();
+      ObjectNode json =
+          sources
+              .addObject()
+              .put("name", source.getName())
+              .put("quiet_millis", last == 0 ? -1 : Math.max(0, view.clusterTimeMillis() - last))
+              .put("silent", view.isSilent(source))
+              .put("fed", source.getFed());
+      ArrayNode labels = json.putArray("warnings");
+      warnings.stream()
+          .filter(warning -> warning.sources().contains(source.getName()))
+          .forEach(warning -> labels.add(warning.kind().label()));
+    }
+  }
+
+  private static void putBindings(ObjectNode root, StoreView view, BindingCensus bindingCensus) {
+    Map<Integer, Link> links = new HashMap<>();
+    for (Link link : view.topology().links()) {
+      links.put(link.getId(), link);
+    }
+    root.put("bindings", bindingCensus.bindings());
+    root.put("bindings_partial", bindingCensus.isPartial());
+    root.put("bindings_revision", bindingCensus.revision());
+    putGroups(
+        root,
+        "links",
+        bindingCensus.byLink(),
+        (id, json) -> {
+          Link link = links.get(id);
+          json.put("name", id == 0 ? "on no link" : link == null ? "link " + id : link.getName());
+          if (link != null) {
+            json.put("prefixes_count", link.getPrefixesCount());
+            ArrayNode prefixes = json.putArray("prefixes");
+            link.getPrefixesList().stream()
+                .limit(PREFIXES_SHOWN_MAX)
+                .forEach(prefix -> prefixes.add(formatPrefix(prefix)));
+          }
+        });
+    putGroups(
+        root,
+        "relays",
+        bindingCensus.byRelay(),
+        (relay, json) -> json.put("name", relay.toString()));
+  }
+
+  private static String formatPrefix(Prefix prefix) {
+    return Topology.of(prefix).toString();
+  }
+
+  private static <K> void putGroups(
+      ObjectNode root, String key, Map<K, Long> counts, BiConsumer<K, ObjectNode> describer) {
+    root.put(key + "_count", counts.size());
+    ArrayNode groups = root.putArray(key);
+    counts.entrySet().stream()
+        .sorted(Map.Entry.<K, Long>comparingByValue(Comparator.reverseOrder()))
+        .limit(GROUPS_SHOWN_MAX)
+        .forEach(
+            group -> {
+              ObjectNode json = groups.addObject();
+              describer.accept(group.getKey(), json);
+              json.put("bindings", group.getValue());
+            });
+  }
+
+  private void putAnswers(ObjectNode root, BindingCensus bindingCensus) {
+    List<AnswerProgress> all = answers.get();
+    root.put("answers_count", all.size());
+    ArrayNode json = root.putArray("answers");
+    all.stream()
+        .sorted(Comparator.comparingLong(AnswerProgress::elapsedNanos).reversed())
+        .limit(ANSWERS_SHOWN_MAX)
+        .forEach(
+            answer ->
+                json.addObject()
+                    .put("from", answer.from())
+                    .put("what", answer.query())
+                    .put("millis", answer.elapsedNanos() / 1_000_000)
+                    .put("octets", answer.bytesSent())
+                    .put("bindings", answer.bindings())
+                    .put(
+                        "bindings_about",
+                        answer
+                            .selector()
+                            .map(
+                                selector ->
+                                    AnswerSizeEstimator.estimate(selector, bindingCensus)
+                                        .orElse(-1))
+                            .orElse(-1L)));
+  }
+}

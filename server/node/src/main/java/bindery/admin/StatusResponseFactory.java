@@ -1,0 +1,159 @@
+package bindery.admin;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Job;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.model.Bytes;
+import bindery.raft.Replica;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import bindery.v1.FeederStatus;
+import bindery.v1.JobStatus;
+import bindery.v1.MemberStatus;
+import bindery.v1.Role;
+import bindery.v1.SourceStatus;
+import bindery.v1.StatusResponse;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Builds the response to a status call from the state of the node, its Raft group and its store.
+ */
+record StatusResponseFactory(NodeInfo nodeInfo) {
+  StatusResponse create(Replica replica) {
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    describeNode(status);
+    describeReplica(status, replica.status());
+    for (String member : new TreeSet<>(replica.flowControl().slowFollowers())) {
+      status.addWarnings(
+          "member "
+              + member
+              + " applies updates too slowly, so the feed does not wait for it (check its CPU, disk"
+              + " and network)");
+    }
+    describeStore(status, replica.store());
+    return status.build();
+  }
+
+  private void describeNode(StatusResponse.Builder status) {
+    status
+        .setNode(nodeInfo.node())
+        .setVersion(nodeInfo.version())
+        .setLeasequeryConnections(nodeInfo.connections().getAsInt())
+        .setLeasequeryAnswers(nodeInfo.answers().getAsInt())
+        .addAllWarnings(nodeInfo.warnings().get());
+  }
+
+  private static void describeReplica(StatusResponse.Builder status, ReplicaStatus replica) {
+    status
+        .setRole(role(replica.role()))
+        .setTerm(replica.term())
+        .setLeader(replica.leader())
+        .setCommittedIndex(Math.max(0, replica.committedIndex()))
+        .setSnapshotIndex(Math.max(0, replica.snapshotIndex()))
+        .setLogStartIndex(Math.max(0, replica.logStartIndex()))
+        .setLogBytes(replica.logBytes())
+        .setApplyLagEntries(replica.applyLag().entries())
+        .setApplyLagMillis(replica.applyLag().millis())
+        .setBarrierAgeMillis(replica.barrierAgeMillis())
+        .setClockOffsetMillis(replica.clockOffsetMillis());
+    ClockSkewWarning.forOffset(replica.clockOffsetMillis()).ifPresent(status::addWarnings);
+    for (ReplicaStatus.MemberStatus member : replica.members()) {
+      MemberStatus.Builder memberStatus =
+          MemberStatus.newBuilder()
+              .setName(member.member().name())
+              .setRaftAddress(member.member().address())
+              .setMatchIndex(Math.max(0, member.matchIndex()))
+              .setAppliedIndex(member.appliedIndex())
+              .setHeardMillis(member.lastSeenMillis())
+              .setLearner(member.member().isLearner())
+              .setSelf(member.self());
+      member.clockOffsetMillis().ifPresent(memberStatus::setClockOffsetMillis);
+      status.addMembers(memberStatus);
+    }
+  }
+
+  private void describeStore(StatusResponse.Builder status, BindingStore store) {
+    try (StoreView view = store.view()) {
+      status
+          .setRevision(Math.max(0, view.revision()))
+          .setClusterTimeMillis(view.clusterTimeMillis())
+          .setLevel(view.level())
+          .setLevelSupported(store.levelSupported())
+          .setCluster(view.cluster().orElse(""))
+          .setIncarnation(toByteString(view.incarnation()))
+          .setLinks(view.topology().links().size())
+          .setBindingsEstimate(BindingCounter.count(view))
+          .setStoreBytes(store.sizeBytes());
+      view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
+      List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+      for (Source source : view.sources()) {
+        status.addSources(sourceStatus(source, view.isSilent(source), warnings));
+        if (source.getPartlyFed()) {
+          status.addWarnings(
+              "source "
+                  + source.getName()
+                  + " was fed in part: no answer is empty until it has told all it holds"
+                  + " (see to what was rejected, and feed it whole again)");
+        }
+      }
+      warnings.forEach(warning -> status.addWarnings(warning.text()));
+      for (Job job : view.jobs()) {
+        JobStatus jobStatus = JobStatusMapper.toProto(job);
+        status.addJobs(jobStatus);
+        if (jobStatus.getKind() == JobStatus.Kind.SWEEP_HELD) {
+          status.addWarnings(JobStatusMapper.heldSweepWarning(jobStatus));
+        }
+      }
+      Settings settings = view.effectiveSettings();
+      status.putAllSettings(ClusterSettingsMapper.format(settings));
+      status.addAllWarnings(
+          ClusterSettingsMapper.mismatchWarnings(settings, nodeInfo.configuredSettings()));
+    }
+  }
+
+  private static SourceStatus sourceStatus(
+      Source source, boolean isSilent, List<SourceWarning> warnings) {
+    SourceStatus.Builder status =
+        SourceStatus.newBuilder()
+            .setName(source.getName())
+            .setLastItemMillis(source.getLastItemMillis())
+            .setFed(source.getFed())
+            .setPartlyFed(source.getPartlyFed())
+            .setAhead(source.getAhead())
+            .setSilent(isSilent);
+    warnings.stream()
+        .filter(warning -> warning.sources().contains(source.getName()))
+        .forEach(warning -> status.addWarnings(warning.kind().label()));
+    if (source.hasSkewMillis()) {
+      status.setSkewMillis(source.getSkewMillis());
+    }
+    for (Feeder feeder : source.getFeedersList()) {
+      status.addFeeders(
+          FeederStatus.newBuilder()
+              .setName(feeder.getName())
+              .setEpoch(feeder.getEpoch())
+              .setSession(feeder.getSession())
+              .setLastSequence(feeder.getLastSequence())
+              .setSyncOpen(feeder.getSyncOpen()));
+    }
+    return status.build();
+  }
+
+  private static Role role(ReplicaStatus.Role role) {
+    return switch (role) {
+      case FOLLOWER -> Role.FOLLOWER;
+      case CANDIDATE -> Role.CANDIDATE;
+      case LEADER -> Role.LEADER;
+      case LEARNER -> Role.LEARNER;
+      case NOT_SERVING -> Role.NOT_SERVING;
+    };
+  }
+
+  private static ByteString toByteString(Bytes bytes) {
+    return ByteString.copyFrom(bytes.toArray());
+  }
+}

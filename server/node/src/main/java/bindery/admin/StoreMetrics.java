@@ -1,0 +1,160 @@
+package bindery.admin;
+
+import bindery.log.v1.Job;
+import bindery.log.v1.Source;
+import bindery.metric.CallbackMetrics;
+import bindery.store.StoreView;
+import bindery.store.model.SourceObservation;
+import bindery.v1.JobStatus;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/** Exports the store's bindings, sources and jobs as Prometheus metrics, read at scrape time. */
+public final class StoreMetrics {
+  private final Supplier<StoreView> views;
+  private final CallbackMetrics own;
+
+  private StoreMetrics(PrometheusRegistry registry, Supplier<StoreView> views) {
+    own = new CallbackMetrics(registry, "bindery_");
+    this.views = views;
+  }
+
+  /** Registers the metrics. Closes each view that it gets from {@code views}. */
+  public static void register(PrometheusRegistry registry, Supplier<StoreView> views) {
+    StoreMetrics metrics = new StoreMetrics(registry, views);
+    metrics.gauge(
+        "cluster_time_seconds",
+        "The instant the log has reached, seconds since 1970.",
+        view -> view.clusterTimeMillis() / 1e3);
+    metrics.gauge(
+        "bindings", "Bindings held; an estimate.", view -> (double) BindingCounter.count(view));
+    metrics.gaugeBySource(
+        "source_quiet_seconds",
+        "Cluster time since the source's last item; NaN if it never told one.",
+        (view, source) ->
+            source.getLastItemMillis() == 0
+                ? Double.NaN
+                : Math.max(0, view.clusterTimeMillis() - source.getLastItemMillis()) / 1e3);
+    metrics.gaugeBySource(
+        "source_silent",
+        "1 if the source follows its server and fell silent, else 0.",
+        (view, source) -> view.isSilent(source) ? 1 : 0);
+    metrics.gaugeBySource(
+        "source_skew_seconds",
+        "The source's clock less cluster time at its last batch; 0 if it never told its clock.",
+        (view, source) -> source.getSkewMillis() / 1e3);
+    metrics.gaugeBySource(
+        "source_ahead_exchanges",
+        "Exchanges the source told whose CLT lay ahead of cluster time.",
+        (view, source) -> (double) source.getAhead());
+    metrics.counterBySource(
+        "source_puts",
+        "Exchanges of the source that put a lease, since this node opened its rows.",
+        SourceObservation::puts);
+    metrics.counterBySource(
+        "source_relayed_puts",
+        "Those of them that came through a relay.",
+        SourceObservation::relayedPuts);
+    metrics.counterBySource(
+        "source_unlinked_puts",
+        "Leases the source put that are on no link, since this node opened its rows.",
+        SourceObservation::unlinkedPuts);
+    metrics.counterBySource(
+        "source_takeovers",
+        "Leases the source put that another one held live for another client, since this node"
+            + " opened its rows.",
+        SourceObservation::takeovers);
+    metrics.registerWarnings();
+    metrics.registerJobs();
+  }
+
+  private interface SourceMetric {
+    double read(StoreView view, Source source);
+  }
+
+  private void gauge(String name, String help, ToDoubleFunction<StoreView> value) {
+    own.gauge(
+        name,
+        help,
+        () -> {
+          try (StoreView view = views.get()) {
+            return value.applyAsDouble(view);
+          }
+        });
+  }
+
+  private void gaugeBySource(String name, String help, SourceMetric value) {
+    own.gauges(
+        name,
+        help,
+        List.of("source"),
+        callback -> {
+          try (StoreView view = views.get()) {
+            view.sources()
+                .forEach(source -> callback.call(value.read(view, source), source.getName()));
+          }
+        });
+  }
+
+  private void counterBySource(String name, String help, ToLongFunction<SourceObservation> value) {
+    own.counters(
+        name,
+        help,
+        List.of("source"),
+        callback -> {
+          try (StoreView view = views.get()) {
+            for (Source source : view.sources()) {
+              callback.call((double) value.applyAsLong(view.observation(source)), source.getName());
+            }
+          }
+        });
+  }
+
+  private void registerWarnings() {
+    own.gauges(
+        "source_warning",
+        "1 if this node warns so of what the source tells, else 0.",
+        List.of("source", "warning"),
+        callback -> {
+          try (StoreView view = views.get()) {
+            List<SourceWarning> found = SourceDiagnostics.warningsFor(view);
+            for (Source source : view.sources()) {
+              for (SourceWarning.Kind kind : SourceWarning.Kind.values()) {
+                boolean isActive =
+                    found.stream().anyMatch(warning -> warning.matches(kind, source.getName()));
+                callback.call(isActive ? 1 : 0, source.getName(), kind.label());
+              }
+            }
+          }
+        });
+  }
+
+  private void registerJobs() {
+    own.gauges(
+        "jobs",
+        "Jobs that are not done; kind sweep_held waits for an operator.",
+        List.of("kind"),
+        callback -> {
+          Map<JobStatus.Kind, Integer> counts = new EnumMap<>(JobStatus.Kind.class);
+          for (JobStatus.Kind kind : JobStatus.Kind.values()) {
+            if (kind != JobStatus.Kind.KIND_UNSPECIFIED && kind != JobStatus.Kind.UNRECOGNIZED) {
+              counts.put(kind, 0);
+            }
+          }
+          try (StoreView view = views.get()) {
+            for (Job job : view.jobs()) {
+              counts.merge(JobStatusMapper.toProto(job).getKind(), 1, Integer::sum);
+            }
+          }
+          counts.forEach(
+              (kind, count) ->
+                  callback.call((double) count, kind.toString().toLowerCase(Locale.ROOT)));
+        });
+  }
+}

@@ -1,0 +1,105 @@
+package bindery.feed;
+
+import bindery.metric.CallbackMetrics;
+import bindery.model.Timings;
+import bindery.v1.ItemResult;
+import bindery.v1.ItemWarning;
+import bindery.v1.RejectReason;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+/** Records the feed's Prometheus metrics. Thread-safe. */
+final class FeedMetrics {
+  private final Counter items;
+  private final Counter entries;
+  private final Counter segments;
+  private final Gauge sessions;
+  private final Counter rejects;
+  private final Counter warnings;
+  private final Timings ackLatency = new Timings();
+  private final CallbackMetrics callbacks;
+
+  FeedMetrics(PrometheusRegistry registry) {
+    items =
+        Counter.builder()
+            .name("bindery_feed_items_total")
+            .help("Items acknowledged, by outcome.")
+            .labelNames("outcome")
+            .register(registry);
+    entries =
+        Counter.builder()
+            .name("bindery_feed_entries_total")
+            .help("Log entries proposed.")
+            .register(registry);
+    segments =
+        Counter.builder()
+            .name("bindery_feed_pieces_total")
+            .help("Runs of items put into log entries; more than entries where feeders share them.")
+            .register(registry);
+    sessions =
+        Gauge.builder()
+            .name("bindery_feed_sessions")
+            .help("Feed streams open now.")
+            .register(registry);
+    rejects =
+        Counter.builder()
+            .name("bindery_feed_rejects_total")
+            .help("Items rejected, by reason.")
+            .labelNames("reason")
+            .register(registry);
+    warnings =
+        Counter.builder()
+            .name("bindery_feed_warnings_total")
+            .help("Items of which a part was ignored, such as an empty remote-ID, by reason.")
+            .labelNames("reason")
+            .register(registry);
+    // Start the series at zero, or alerts would miss the first increase.
+    items.initLabelValues("accepted");
+    for (RejectReason reason : RejectReason.values()) {
+      if (reason != RejectReason.UNRECOGNIZED) {
+        rejects.initLabelValues(reason.name().toLowerCase(Locale.ROOT));
+      }
+    }
+    callbacks = new CallbackMetrics(registry, "bindery_feed_");
+    callbacks.timings(
+        "acknowledge_seconds", "From a batch of updates to its acknowledgement.", ackLatency);
+  }
+
+  void registerPendingBytes(LongSupplier bytes) {
+    callbacks.gauge(
+        "held_bytes", "Octets taken from feeders and not yet acknowledged.", bytes::getAsLong);
+  }
+
+  void recordProposal(int segmentCount) {
+    entries.inc();
+    segments.inc(segmentCount);
+  }
+
+  void recordAck(long count, Iterable<ItemResult> results, long nanos) {
+    ackLatency.add(nanos);
+    long withResult = 0;
+    for (ItemResult result : results) {
+      items.labelValues(result.getOutcome().name().toLowerCase(Locale.ROOT)).inc();
+      if (result.getOutcome() == ItemResult.Outcome.REJECTED) {
+        rejects.labelValues(result.getReason().name().toLowerCase(Locale.ROOT)).inc();
+      }
+      withResult++;
+    }
+    items.labelValues("accepted").inc(Math.max(0, count - withResult));
+  }
+
+  void recordWarning(ItemWarning warning) {
+    warnings.labelValues(warning.getReason().name().toLowerCase(Locale.ROOT)).inc();
+  }
+
+  void sessionOpened() {
+    sessions.inc();
+  }
+
+  void sessionClosed() {
+    sessions.dec();
+  }
+}

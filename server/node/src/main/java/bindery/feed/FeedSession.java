@@ -1,0 +1,418 @@
+package bindery.feed;
+
+import bindery.feed.BatchSegment.Commit;
+import bindery.grpc.ApiCaller;
+import bindery.grpc.GrpcErrors;
+import bindery.grpc.Proposer;
+import bindery.grpc.RequestMessageGuard;
+import bindery.log.v1.Command;
+import bindery.log.v1.OpenSession;
+import bindery.log.v1.Result;
+import bindery.model.Bytes;
+import bindery.model.LineLimit;
+import bindery.model.PlainName;
+import bindery.model.UpdateLimits;
+import bindery.raft.model.ProposalPriority;
+import bindery.v1.Batch;
+import bindery.v1.Exchange;
+import bindery.v1.FeedRequest;
+import bindery.v1.FeedResponse;
+import bindery.v1.ItemWarning;
+import bindery.v1.Open;
+import bindery.v1.Opened;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles one feeder's gRPC stream: opens its session, queues its batches and acknowledges them.
+ *
+ * <p>Requests one message at a time, and only while unacknowledged data is within the stream's and
+ * the node's budgets and the feeder reads its acknowledgements. Otherwise HTTP/2 flow control slows
+ * the feeder. Requests arrive on one gRPC thread at a time, commits on the batcher's thread.
+ */
+final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Receiver {
+  private static final Logger LOG = LoggerFactory.getLogger(FeedSession.class);
+
+  private enum State {
+    /** Waiting for the Open request. */
+    NEW,
+    /** The session has been proposed. */
+    OPENING,
+    OPEN,
+    /** Further requests are ignored. */
+    CLOSED
+  }
+
+  private final Proposer proposer;
+  private final ProposalBatcher batcher;
+  private final ByteBudget budget;
+  private final FeedLimits limits;
+  private final FeedMetrics metrics;
+  private final ApiCaller caller;
+  private final ServerCallStreamObserver<FeedResponse> feeder;
+  private final Consumer<FeedSession> onClose;
+  // Operators often cannot fix the relay, so the same warning comes with every renewal.
+  private final LineLimit warningLogLimit =
+      new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
+
+  @GuardedBy("this") private State state = State.NEW;
+
+  @GuardedBy("this") private @Nullable SessionQueue queue;
+
+  @GuardedBy("this") private long nextSequence;
+
+  @GuardedBy("this") private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
+
+  @GuardedBy("this") private final Deque<PendingBatch> pending = new ArrayDeque<>();
+
+  @GuardedBy("this") private long pendingBytes;
+
+  @GuardedBy("this") private boolean isMessageRequested; // a message was requested and has not arrived
+
+  @GuardedBy("this") private boolean isWaitingForBudget;
+
+  @GuardedBy("this") private boolean halfClosed;
+
+  /**
+   * Creates the handler of a new stream.
+   *
+   * @param onClose called once, when the stream closes
+   */
+  FeedSession(
+      FeedContext context,
+      ApiCaller caller,
+      ServerCallStreamObserver<FeedResponse> feeder,
+      Consumer<FeedSession> onClose) {
+    proposer = context.proposer();
+    batcher = context.batcher();
+    budget = context.budget();
+    limits = context.limits();
+    metrics = context.metrics();
+    this.caller = caller;
+    this.feeder = feeder;
+    this.onClose = onClose;
+  }
+
+  /** Takes over the stream's flow control. Must be called within the service method. */
+  void start() {
+    metrics.sessionOpened();
+    feeder.disableAutoRequest();
+    feeder.setOnReadyHandler(this::requestNext);
+    feeder.setOnCancelHandler(() -> close(RequestMessageGuard.cancellationStatus()));
+    // An unreadable request closes the call without going through this session.
+    feeder.setOnCloseHandler(() -> close(RequestMessageGuard.cancellationStatus()));
+    feeder.request(1);
+  }
+
+  private synchronized void requestNext() {
+    if (state != State.OPEN
+        || isMessageRequested
+        || isWaitingForBudget
+        || halfClosed
+        || pendingBytes >= limits.streamBytesMax()
+        || pending.size() >= limits.streamBatchesMax()
+        || !feeder.isReady()) {
+      return;
+    }
+    if (budget.tryAdmit(priorityTracker.priority(), this::onBudgetAvailable)) {
+      isMessageRequested = true;
+      feeder.request(1);
+    } else {
+      isWaitingForBudget = true;
+    }
+  }
+
+  private void onBudgetAvailable() {
+    synchronized (this) {
+      isWaitingForBudget = false;
+    }
+    requestNext();
+  }
+
+  @Override
+  public void onNext(FeedRequest request) {
+    State current;
+    synchronized (this) {
+      isMessageRequested = false;
+      current = state;
+    }
+    switch (current) {
+      case NEW -> {
+        if (request.hasOpen()) {
+          open(request.getOpen());
+        } else {
+          closeAsInvalid("a stream that begins with " + request.getKindCase() + " (expected OPEN)");
+        }
+      }
+      case OPENING -> closeAsInvalid("a request before Opened (expected none)");
+      case OPEN -> {
+        if (request.hasBatch()) {
+          onBatch(request.getBatch());
+        } else {
+          closeAsInvalid("a request of " + request.getKindCase() + " (expected BATCH)");
+        }
+      }
+      case CLOSED -> {}
+    }
+  }
+
+  private void closeAsInvalid(String message) {
+    close(Status.INVALID_ARGUMENT.withDescription(message));
+  }
+
+  private void open(Open open) {
+    if (!PlainName.matches(open.getSource()) || !PlainName.matches(open.getFeeder())) {
+      closeAsInvalid(
+          "source \""
+              + open.getSource()
+              + "\", feeder \""
+              + open.getFeeder()
+              + "\" (expected 1..64 of [A-Za-z0-9._-] each)");
+      return;
+    }
+    if (!caller.mayFeedAs(open.getSource())) {
+      close(
+          caller.deny(
+              "feed as source " + open.getSource(), "a certificate that names this source"));
+      return;
+    }
+    if (open.getEpoch() < 1) {
+      closeAsInvalid("epoch " + open.getEpoch() + " (expected 1..9223372036854775807)");
+      return;
+    }
+    synchronized (this) {
+      if (state != State.NEW) {
+        return;
+      }
+      state = State.OPENING;
+    }
+    var unused =
+        proposer
+            .propose(
+                Command.newBuilder()
+                    .setLevel(ProposedEntry.LEVEL)
+                    .setOpenSession(
+                        OpenSession.newBuilder()
+                            .setSource(open.getSource())
+                            .setFeeder(open.getFeeder())
+                            .setEpoch(open.getEpoch()))
+                    .build())
+            .whenComplete((result, error) -> onOpened(open, result, error));
+  }
+
+  private void onOpened(Open open, @Nullable Result result, @Nullable Throwable error) {
+    if (error != null) {
+      close(GrpcErrors.of(error));
+    } else if (result == null || !result.hasOpen()) {
+      close(
+          result != null && result.hasRefusal()
+              ? GrpcErrors.of(result.getRefusal())
+              : Status.INTERNAL.withDescription("a result that answers no opening"));
+    } else if (result.getOpen().getIncarnation().isEmpty()) {
+      // The incarnation assigned later would look like a restored cluster at the next Open.
+      close(Status.UNAVAILABLE.withDescription("the cluster is not founded yet; open again"));
+    } else {
+      synchronized (this) {
+        if (state != State.OPENING) {
+          return;
+        }
+        state = State.OPEN;
+        queue =
+            new SessionQueue(
+                open.getSource(), open.getFeeder(), result.getOpen().getSession(), this);
+        nextSequence = result.getOpen().getLastSequence() + 1;
+        priorityTracker = new StreamPriorityTracker(result.getOpen().getSyncOpen());
+        feeder.onNext(
+            FeedResponse.newBuilder()
+                .setOpened(
+                    Opened.newBuilder()
+                        .setSession(result.getOpen().getSession())
+                        .setLastSequence(result.getOpen().getLastSequence())
+                        .setIncarnation(result.getOpen().getIncarnation())
+                        .setSyncOpen(result.getOpen().getSyncOpen())
+                        .setRevision(result.getRevision()))
+                .build());
+        completeIfDone();
+      }
+      LOG.info(
+          "event=feed-opened source={} feeder={} epoch={} session={} last_sequence={}",
+          open.getSource(),
+          open.getFeeder(),
+          open.getEpoch(),
+          result.getOpen().getSession(),
+          result.getOpen().getLastSequence());
+      requestNext();
+    }
+  }
+
+  private void onBatch(Batch batch) {
+    int count = batch.getItemsCount();
+    int bytes = batch.getSerializedSize();
+    int bytesMax = count == 1 ? UpdateLimits.BATCH_OF_ONE_BYTES_MAX : UpdateLimits.BATCH_BYTES_MAX;
+    if (count < 1 || count > UpdateLimits.BATCH_ITEMS_MAX) {
+      closeAsInvalid(
+          "a batch of " + count + " items (expected 1.." + UpdateLimits.BATCH_ITEMS_MAX + ")");
+      return;
+    }
+    if (bytes > bytesMax) {
+      closeAsInvalid(
+          "a batch of "
+              + count
+              + " items and "
+              + bytes
+              + " octets (expected at most "
+              + bytesMax
+              + ")");
+      return;
+    }
+    long first = batch.getFirstSequence();
+    if (first < 1 || first > Long.MAX_VALUE - count) {
+      closeAsInvalid(
+          "a first_sequence of " + Long.toUnsignedString(first) + " (expected at least 1)");
+      return;
+    }
+    MappedBatch mapped = MappedBatch.map(batch, priorityOf(batch));
+    long expected;
+    String source;
+    synchronized (this) {
+      SessionQueue target = queue;
+      if (state != State.OPEN || target == null) {
+        return;
+      }
+      expected = nextSequence;
+      source = target.source();
+      if (first <= expected) {
+        nextSequence = Math.max(expected, first + count);
+        pending.add(new PendingBatch(first, count, bytes, mapped));
+        pendingBytes += bytes;
+        budget.acquire(bytes);
+        batcher.add(target, mapped.segments());
+      }
+    }
+    if (first > expected) {
+      close(
+          Status.ABORTED.withDescription(
+              "a gap: the batch begins with "
+                  + first
+                  + " (expected at most "
+                  + expected
+                  + "); open again and resend"));
+      return;
+    }
+    batcher.drain();
+    mapped.warnings().forEach(warning -> logWarning(source, batch, warning));
+    requestNext();
+  }
+
+  private void logWarning(String source, Batch batch, ItemWarning warning) {
+    if (warningLogLimit.admits()) {
+      Exchange exchange =
+          batch.getItems((int) (warning.getSequence() - batch.getFirstSequence())).getExchange();
+      LOG.warn(
+          "event=feed_part_ignored source={} client={} {}; the leases are kept{}",
+          source,
+          Bytes.wrap(exchange.getClient().toByteArray()).hex(),
+          warning.getMessage(),
+          warningLogLimit.countedOnly());
+    }
+  }
+
+  private synchronized ProposalPriority priorityOf(Batch batch) {
+    priorityTracker.observe(batch);
+    return priorityTracker.priority();
+  }
+
+  @Override
+  public void onCommitted(BatchSegment segment, Commit commit) {
+    long released = 0;
+    synchronized (this) {
+      PendingBatch oldest = pending.peek();
+      if (state != State.OPEN || oldest == null) {
+        return;
+      }
+      if (oldest.recordCommit(segment, commit)) {
+        pending.remove();
+        pendingBytes -= oldest.bytes();
+        released = oldest.bytes();
+        oldest.recordMetrics(metrics);
+        feeder.onNext(FeedResponse.newBuilder().setAck(oldest.toAck()).build());
+        completeIfDone();
+      }
+    }
+    if (released > 0) {
+      budget.release(released);
+      requestNext();
+    }
+  }
+
+  @Override
+  public void onFailed(Status status) {
+    close(status);
+  }
+
+  @Override
+  public void onError(Throwable error) {
+    close(Status.fromThrowable(error));
+  }
+
+  @Override
+  public synchronized void onCompleted() {
+    halfClosed = true;
+    if (state == State.NEW) {
+      close(Status.INVALID_ARGUMENT.withDescription("a stream without a request (expected OPEN)"));
+    } else {
+      completeIfDone();
+    }
+  }
+
+  @GuardedBy("this") private void completeIfDone() {
+    if (halfClosed && state == State.OPEN && pending.isEmpty()) {
+      close(Status.OK);
+    }
+  }
+
+  /** Closes the stream with the status; later calls do nothing. */
+  void close(Status status) {
+    SessionQueue closedQueue;
+    long released;
+    synchronized (this) {
+      if (state == State.CLOSED) {
+        return;
+      }
+      state = State.CLOSED;
+      closedQueue = queue;
+      released = pendingBytes;
+      pending.clear();
+      pendingBytes = 0;
+      if (status.isOk()) {
+        feeder.onCompleted();
+      } else if (!feeder.isCancelled()) {
+        feeder.onError(status.asRuntimeException());
+      }
+    }
+    if (closedQueue != null) {
+      batcher.abandon(closedQueue);
+      LOG.info(
+          "event=feed-ended source={} feeder={} session={} status={} reason=\"{}\"",
+          closedQueue.source(),
+          closedQueue.feeder(),
+          closedQueue.session(),
+          status.getCode(),
+          status.isOk() ? "it was finished" : status.getDescription());
+    }
+    if (released > 0) {
+      budget.release(released);
+    }
+    metrics.sessionClosed();
+    onClose.accept(this);
+  }
+}

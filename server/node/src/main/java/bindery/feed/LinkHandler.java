@@ -1,0 +1,366 @@
+package bindery.feed;
+
+import bindery.grpc.ApiCaller;
+import bindery.grpc.Proposer;
+import bindery.grpc.UnaryProposal;
+import bindery.log.v1.Command;
+import bindery.log.v1.DeleteLink;
+import bindery.log.v1.PutLink;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.Result;
+import bindery.model.DaemonThreads;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.PlainName;
+import bindery.model.UpdateLimits;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
+import bindery.store.model.Topology;
+import bindery.v1.DeleteLinkRequest;
+import bindery.v1.DeleteLinkResponse;
+import bindery.v1.Link;
+import bindery.v1.ListLinksResponse;
+import bindery.v1.Prefix;
+import bindery.v1.PutLinkRequest;
+import bindery.v1.PutLinkResponse;
+import bindery.v1.SourceSubnet;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the calls that put, delete and list links. Does the stateless validation; the state
+ * machine decides the rest.
+ */
+public final class LinkHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkHandler.class);
+  private static final Pattern NAME =
+      Pattern.compile("[^\\p{C}\\p{Z}\\s]{1," + UpdateLimits.LINK_NAME_MAX + "}");
+  private static final int PARTS_MAX = 4_096;
+  private static final int ATTEMPTS_MAX = 20;
+  private static final int WAITING_MAX = 4_096;
+
+  private final Proposer proposer;
+  private final Supplier<CompletableFuture<ReadPoint>> barrier;
+  private final Supplier<StoreView> views;
+  // The thread that completes a barrier must not block. This one exits when idle.
+  private final ThreadPoolExecutor reader =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(WAITING_MAX),
+          new DaemonThreads("links"));
+
+  LinkHandler(
+      Proposer proposer,
+      Supplier<CompletableFuture<ReadPoint>> barrier,
+      Supplier<StoreView> views) {
+    this.proposer = proposer;
+    this.barrier = barrier;
+    this.views = views;
+    reader.allowCoreThreadTimeOut(true);
+  }
+
+  void put(PutLinkRequest request, ApiCaller caller, StreamObserver<PutLinkResponse> response) {
+    PutLink.Builder put = PutLink.newBuilder();
+    try {
+      put.setLink(validate(request.getLink()));
+    } catch (IllegalArgumentException e) {
+      response.onError(
+          Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+      return;
+    }
+    if (request.hasExpectedVersion()) {
+      put.setExpectedVersion(request.getExpectedVersion());
+    }
+    caller
+        .allowedSources()
+        .ifPresentOrElse(
+            sources -> putRestricted(put.build(), sources, caller, ATTEMPTS_MAX, response),
+            () ->
+                UnaryProposal.propose(
+                    proposer, Command.newBuilder().setPutLink(put), response, LinkHandler::toApi));
+  }
+
+  /**
+   * Puts a link for a feeder that is restricted to certain sources. The put succeeds only if no
+   * link has changed since the permission check; otherwise the check is repeated.
+   */
+  private void putRestricted(
+      PutLink requested,
+      Set<String> sources,
+      ApiCaller caller,
+      int attemptsLeft,
+      StreamObserver<PutLinkResponse> response) {
+    afterBarrier(
+        response,
+        () -> {
+          PutLink.Builder put = requested.toBuilder();
+          Topology topology;
+          try (StoreView view = views.get()) {
+            topology = view.topology();
+            put.setExpectedLinksChanged(view.linksChanged());
+          }
+          long version =
+              topology
+                  .byName(put.getLink().getName())
+                  .map(bindery.log.v1.Link::getVersion)
+                  .orElse(0L);
+          Optional<Status> refusal = checkPut(put, version, topology, sources, caller);
+          if (refusal.isPresent()) {
+            response.onError(refusal.get().asRuntimeException());
+            return;
+          }
+          Command command =
+              Command.newBuilder().setLevel(1).setPutLink(put.setExpectedVersion(version)).build();
+          var unused =
+              proposer
+                  .propose(command)
+                  .whenComplete(
+                      (result, failure) -> {
+                        if (attemptsLeft > 1 && result != null && isVersionConflict(result)) {
+                          putRestricted(requested, sources, caller, attemptsLeft - 1, response);
+                        } else {
+                          UnaryProposal.respond(result, failure, response, LinkHandler::toApi);
+                        }
+                      });
+        });
+  }
+
+  private static Optional<Status> checkPut(
+      PutLink.Builder put, long version, Topology topology, Set<String> sources, ApiCaller caller) {
+    String name = put.getLink().getName();
+    Optional<String> violation =
+        FeederLinkPolicy.findViolation(sources, topology.links(), put.getLink());
+    if (violation.isPresent()) {
+      return Optional.of(
+          caller.deny(
+              "put link " + name + ", which " + violation.get(),
+              "a link within its own sources, or that an operator puts it"));
+    }
+    if (put.hasExpectedVersion() && put.getExpectedVersion() != version) {
+      return Optional.of(
+          Status.FAILED_PRECONDITION.withDescription(
+              "link "
+                  + name
+                  + " is at version "
+                  + version
+                  + " (expected "
+                  + put.getExpectedVersion()
+                  + ")"));
+    }
+    return Optional.empty();
+  }
+
+  /** Opens a store view, which the caller closes. */
+  StoreView view() {
+    return views.get();
+  }
+
+  /** Runs {@code next} after a read barrier, or fails the call if the barrier fails. */
+  void afterBarrier(StreamObserver<?> response, Runnable next) {
+    var unused =
+        barrier
+            .get()
+            .whenComplete(
+                (point, failure) -> {
+                  if (point == null) {
+                    response.onError(UnaryProposal.toStatusException(failure));
+                    return;
+                  }
+                  try {
+                    reader.execute(() -> run(next, response));
+                  } catch (RejectedExecutionException e) {
+                    response.onError(
+                        Status.RESOURCE_EXHAUSTED
+                            .withDescription(
+                                WAITING_MAX + " calls wait for the links here; ask again later")
+                            .asRuntimeException());
+                  }
+                });
+  }
+
+  private static void run(Runnable next, StreamObserver<?> response) {
+    try {
+      next.run();
+    } catch (RuntimeException e) {
+      LOG.error("event=links_unread", e);
+      response.onError(UnaryProposal.toStatusException(e));
+    }
+  }
+
+  private static boolean isVersionConflict(Result result) {
+    return result.getRefusal().getCode() == Refusal.Code.VERSION_MISMATCH;
+  }
+
+  private static PutLinkResponse toApi(Result result) {
+    return PutLinkResponse.newBuilder()
+        .setLink(toApi(result.getLink().getLink()))
+        .setRevision(result.getRevision())
+        .setBindingsMoved(result.getLink().getBindingsMoved())
+        .setJob(result.getLink().getJob())
+        .build();
+  }
+
+  void delete(DeleteLinkRequest request, StreamObserver<DeleteLinkResponse> response) {
+    DeleteLink.Builder delete = DeleteLink.newBuilder().setName(request.getName());
+    if (request.hasExpectedVersion()) {
+      delete.setExpectedVersion(request.getExpectedVersion());
+    }
+    UnaryProposal.propose(
+        proposer,
+        Command.newBuilder().setDeleteLink(delete),
+        response,
+        result ->
+            DeleteLinkResponse.newBuilder()
+                .setRevision(result.getRevision())
+                .setBindingsMoved(result.getLink().getBindingsMoved())
+                .setJob(result.getLink().getJob())
+                .build());
+  }
+
+  void list(StreamObserver<ListLinksResponse> response) {
+    afterBarrier(
+        response,
+        () -> {
+          ListLinksResponse.Builder links = ListLinksResponse.newBuilder();
+          try (StoreView view = views.get()) {
+            view.topology().links().forEach(link -> links.addLinks(toApi(link)));
+            links.setRevision(Math.max(0, view.revision()));
+          }
+          response.onNext(links.build());
+          response.onCompleted();
+        });
+  }
+
+  /**
+   * Validates a link and converts it to its log form.
+   *
+   * @throws IllegalArgumentException naming the invalid field
+   */
+  public static bindery.log.v1.Link validate(Link link) {
+    checkName(link.getName());
+    int parts = link.getPrefixesCount() + link.getPoolsCount() + link.getAliasesCount();
+    if (parts == 0) {
+      throw new IllegalArgumentException(
+          "link " + link.getName() + " has no prefix, pool or alias (expected at least one)");
+    }
+    if (parts > PARTS_MAX || link.getSubnetsCount() > PARTS_MAX) {
+      throw new IllegalArgumentException(
+          "link "
+              + link.getName()
+              + " has more than "
+              + PARTS_MAX
+              + " prefixes, pools and aliases,"
+              + " or subnets");
+    }
+    bindery.log.v1.Link.Builder validated =
+        bindery.log.v1.Link.newBuilder().setName(link.getName());
+    link.getPrefixesList().forEach(prefix -> validated.addPrefixes(validate("prefixes", prefix)));
+    link.getPoolsList().forEach(pool -> validated.addPools(validate("pools", pool)));
+    for (ByteString alias : link.getAliasesList()) {
+      validated.addAliases(toByteString(address("aliases", alias)));
+    }
+    for (SourceSubnet subnet : link.getSubnetsList()) {
+      if (!PlainName.matches(subnet.getSource())) {
+        throw new IllegalArgumentException(
+            "subnets: source \"" + subnet.getSource() + "\" (expected " + PlainName.WORDS + ")");
+      }
+      if (subnet.getSubnetId() < 0 || subnet.getSubnetId() > UpdateLimits.SUBNET_ID_MAX) {
+        throw new IllegalArgumentException(
+            "subnets: id "
+                + Long.toUnsignedString(subnet.getSubnetId())
+                + " of source "
+                + subnet.getSource()
+                + " (expected 0.."
+                + UpdateLimits.SUBNET_ID_MAX
+                + ")");
+      }
+      validated.addSubnets(
+          bindery.log.v1.SourceSubnet.newBuilder()
+              .setSource(subnet.getSource())
+              .setSubnetId(subnet.getSubnetId()));
+    }
+    return validated.build();
+  }
+
+  /**
+   * Validates a link name.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  public static void checkName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "name \""
+              + name
+              + "\" (expected 1.."
+              + UpdateLimits.LINK_NAME_MAX
+              + " printable characters, no spaces)");
+    }
+  }
+
+  private static bindery.log.v1.Prefix validate(String field, Prefix prefix) {
+    try {
+      Ipv6Prefix valid = new Ipv6Prefix(address(field, prefix.getAddress()), prefix.getLength());
+      return bindery.log.v1.Prefix.newBuilder()
+          .setAddress(toByteString(valid.address()))
+          .setLength(valid.length())
+          .build();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(field + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Ipv6Address address(String field, ByteString bytes) {
+    if (bytes.size() != Ipv6Address.SIZE) {
+      throw new IllegalArgumentException(
+          field + ": an address of " + bytes.size() + " octets (expected 16)");
+    }
+    return Ipv6Address.of(bytes.toByteArray());
+  }
+
+  private static ByteString toByteString(Ipv6Address address) {
+    return ByteString.copyFrom(address.toArray());
+  }
+
+  private static Link toApi(bindery.log.v1.Link stored) {
+    Link.Builder link =
+        Link.newBuilder()
+            .setId(stored.getId())
+            .setName(stored.getName())
+            .addAllAliases(stored.getAliasesList())
+            .setVersion(stored.getVersion());
+    stored.getPrefixesList().forEach(prefix -> link.addPrefixes(toApi(prefix)));
+    stored.getPoolsList().forEach(pool -> link.addPools(toApi(pool)));
+    stored
+        .getSubnetsList()
+        .forEach(
+            subnet ->
+                link.addSubnets(
+                    SourceSubnet.newBuilder()
+                        .setSource(subnet.getSource())
+                        .setSubnetId(subnet.getSubnetId())));
+    return link.build();
+  }
+
+  private static Prefix toApi(bindery.log.v1.Prefix stored) {
+    return Prefix.newBuilder()
+        .setAddress(stored.getAddress())
+        .setLength(stored.getLength())
+        .build();
+  }
+}

@@ -1,0 +1,66 @@
+package bindery.feed;
+
+import bindery.feed.ItemMapper.MappedItem;
+import bindery.log.v1.Item;
+import bindery.raft.model.ProposalPriority;
+import bindery.v1.Batch;
+import bindery.v1.ItemResult;
+import bindery.v1.ItemResult.Outcome;
+import bindery.v1.ItemWarning;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds a feed batch in log form, split into one or more segments that each fit a log entry.
+ * Rejections and warnings are in sequence order.
+ */
+record MappedBatch(
+    List<BatchSegment> segments, List<ItemResult> rejects, List<ItemWarning> warnings) {
+  /** Only a segment with a single item may be larger. */
+  static final int SEGMENT_BYTES_MAX = 64 << 10;
+
+  // Tag and length of an item within a group.
+  private static final int ITEM_FRAME_BYTES = 5;
+
+  /** Maps a non-empty batch. */
+  static MappedBatch map(Batch batch, ProposalPriority priority) {
+    List<BatchSegment> segments = new ArrayList<>();
+    List<ItemResult> rejects = new ArrayList<>();
+    List<ItemWarning> warnings = new ArrayList<>();
+    List<Item> items = new ArrayList<>();
+    int bytes = 0;
+    long sequence = batch.getFirstSequence();
+    for (bindery.v1.Item input : batch.getItemsList()) {
+      MappedItem mapped = ItemMapper.map(input);
+      if (mapped.isRejected()) {
+        rejects.add(
+            ItemResult.newBuilder()
+                .setSequence(sequence)
+                .setOutcome(Outcome.REJECTED)
+                .setReason(mapped.reason())
+                .setMessage(mapped.message())
+                .build());
+      }
+      if (mapped.warning().isPresent()) {
+        warnings.add(mapped.warning().get().toBuilder().setSequence(sequence).build());
+      }
+      int size = mapped.item().getSerializedSize() + ITEM_FRAME_BYTES;
+      if (!items.isEmpty() && bytes + size > SEGMENT_BYTES_MAX) {
+        segments.add(segment(batch, priority, sequence, items, bytes));
+        items.clear();
+        bytes = 0;
+      }
+      items.add(mapped.item());
+      bytes += size;
+      sequence++;
+    }
+    segments.add(segment(batch, priority, sequence, items, bytes));
+    return new MappedBatch(segments, rejects, warnings);
+  }
+
+  private static BatchSegment segment(
+      Batch batch, ProposalPriority priority, long nextSequence, List<Item> items, int bytes) {
+    return new BatchSegment(
+        nextSequence - items.size(), items, bytes, batch.getSourceClockMillis(), priority);
+  }
+}

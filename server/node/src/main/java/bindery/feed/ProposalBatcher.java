@@ -1,0 +1,287 @@
+package bindery.feed;
+
+import bindery.feed.BatchSegment.Commit;
+import bindery.grpc.GrpcErrors;
+import bindery.log.v1.GroupResult;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.Result;
+import bindery.model.DaemonThreads;
+import bindery.raft.model.ProposalPriority;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches the waiting segments of all feed streams into log entries and proposes a few at a time.
+ *
+ * <p>With nothing in flight, segments are proposed at once. Otherwise they wait until they fill a
+ * minimum entry or the proposals in flight complete, so small feeders share entries and a fast
+ * feeder keeps the log busy. Feeders that shared an entry are acknowledged together, so the next
+ * entry briefly waits for as many, lest the first one get an entry to itself. Sessions take turns.
+ * A segment refused for overload, or for the gap that this causes, is retried for a short time.
+ *
+ * <p>Live and bulk segments share neither entries nor limits, so a live update never waits for an
+ * import.
+ *
+ * <p>The streams' budgets bound memory. Receivers are called on this class's single thread and must
+ * not block it. The creator closes it after all streams.
+ */
+final class ProposalBatcher implements AutoCloseable {
+  /** Per priority. */
+  static final int IN_FLIGHT_MAX = 6;
+
+  /** The minimum size of an entry proposed while others are in flight. */
+  static final int ENTRY_BYTES_MIN = 48 << 10;
+
+  /** An entry of this size accepts no more segments. */
+  static final int ENTRY_BYTES_TARGET = 96 << 10;
+
+  static final Duration RETRY_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final long LINGER_NANOS_MAX = Duration.ofMillis(10).toNanos();
+
+  private static final int GAP_RETRIES_MAX = 3;
+  private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(50);
+
+  private final PriorityProposer proposer;
+  private final FeedMetrics metrics;
+  private final LongUnaryOperator lingerNanos;
+  private final ScheduledExecutorService executor =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("feed-acks"));
+
+  @GuardedBy("this") private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
+
+  @GuardedBy("this") private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
+
+  @GuardedBy("this") private boolean proposing;
+
+  @GuardedBy("this") private boolean paused;
+
+  @GuardedBy("this") private boolean closed;
+
+  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics) {
+    // Waiting in vain at most doubles the latency of an entry.
+    this(proposer, metrics, latency -> Math.min(latency, LINGER_NANOS_MAX));
+  }
+
+  /**
+   * Creates a batcher with a custom linger time.
+   *
+   * @param lingerNanos maps the last entry's latency to the longest wait for its feeders, in
+   *     nanoseconds
+   */
+  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics, LongUnaryOperator lingerNanos) {
+    this.proposer = proposer;
+    this.metrics = metrics;
+    this.lingerNanos = lingerNanos;
+  }
+
+  /** Queues a session's segments in sequence order. {@link #drain} proposes them. */
+  synchronized void add(SessionQueue queue, List<BatchSegment> segments) {
+    for (BatchSegment segment : segments) {
+      queue.add(segment);
+      scheduler(segment.priority()).addWaiting(segment);
+    }
+    offer(queue);
+  }
+
+  /** Drops the queue of a closed session. Its segments in flight may still commit. */
+  synchronized void abandon(SessionQueue queue) {
+    removeWaiting(queue.abandon());
+    live.remove(queue);
+    bulk.remove(queue);
+  }
+
+  synchronized long waitingBytes() {
+    return live.waitingBytes() + bulk.waitingBytes();
+  }
+
+  /**
+   * Proposes all entries that are due. Only one thread does so at a time, to keep them in order.
+   */
+  void drain() {
+    synchronized (this) {
+      if (proposing) {
+        return; // the proposing thread checks again before it returns
+      }
+      proposing = true;
+    }
+    for (ProposedEntry entry = next(); entry != null; entry = next()) {
+      ProposedEntry proposed = entry;
+      long startNanos = System.nanoTime();
+      CompletableFuture<Result> outcome;
+      try {
+        outcome = proposer.propose(entry.command(), entry.priority());
+      } catch (RuntimeException e) {
+        outcome = CompletableFuture.failedFuture(e);
+      }
+      var unused =
+          outcome.whenCompleteAsync(
+              (result, error) -> onEntryCompleted(proposed, startNanos, result, error), executor);
+    }
+  }
+
+  private synchronized @Nullable ProposedEntry next() {
+    ProposedEntry entry = null;
+    if (!paused && !closed) {
+      entry = live.next();
+      entry = entry == null ? bulk.next() : entry;
+    }
+    if (entry == null) {
+      proposing = false;
+    } else {
+      metrics.recordProposal(entry.parts().size());
+    }
+    return entry;
+  }
+
+  @GuardedBy("this") private SegmentScheduler scheduler(ProposalPriority priority) {
+    return priority == ProposalPriority.LIVE ? live : bulk;
+  }
+
+  @GuardedBy("this") private void offer(SessionQueue queue) {
+    live.offer(queue);
+    bulk.offer(queue);
+  }
+
+  @GuardedBy("this") private void removeWaiting(List<BatchSegment> segments) {
+    for (BatchSegment segment : segments) {
+      scheduler(segment.priority()).removeWaiting(segment);
+    }
+  }
+
+  // Runs on the batcher's thread.
+  private void onEntryCompleted(
+      ProposedEntry entry, long startNanos, @Nullable Result result, @Nullable Throwable error) {
+    List<Runnable> notifications = new ArrayList<>();
+    synchronized (this) {
+      for (ProposedEntry.Part part : entry.parts()) {
+        if (part.queue().isClosed()) {
+          part.queue().discard();
+        } else if (result == null || !entry.hasAllResults(result)) {
+          onPartFailed(part, result, error);
+        } else {
+          onPartApplied(part, result);
+        }
+      }
+      Set<SessionQueue> queues = new LinkedHashSet<>();
+      entry.parts().forEach(part -> queues.add(part.queue()));
+      queues.forEach(queue -> collectNotifications(queue, notifications));
+      int openSessions = (int) queues.stream().filter(queue -> !queue.isClosed()).count();
+      linger(scheduler(entry.priority()), openSessions, System.nanoTime() - startNanos);
+    }
+    notifications.forEach(Runnable::run);
+    drain();
+  }
+
+  @GuardedBy("this") private void linger(SegmentScheduler scheduler, int openSessions, long latencyNanos) {
+    if (scheduler.onEntryCompleted(openSessions) && !closed) {
+      long waitNanos = lingerNanos.applyAsLong(latencyNanos);
+      scheduler.lingerUntil(System.nanoTime() + waitNanos);
+      var unused = executor.schedule(this::drain, waitNanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  @GuardedBy("this") private void onPartApplied(ProposedEntry.Part part, Result result) {
+    SessionQueue queue = part.queue();
+    BatchSegment segment = part.segment();
+    GroupResult group = result.getApply().getGroups(part.group());
+    if (!group.hasRefusal()) {
+      queue.markCommitted(segment, new Commit(result.getRevision(), group, part.offset()));
+      return;
+    }
+    Refusal refusal = group.getRefusal();
+    boolean shouldRetry =
+        refusal.getCode() == Refusal.Code.GAP
+            && (queue.isRewinding() || segment.gapRetries++ < GAP_RETRIES_MAX)
+            && isWithinRetryTimeout(segment);
+    if (shouldRetry) {
+      requeue(queue, segment);
+    } else {
+      fail(queue, GrpcErrors.of(refusal));
+    }
+  }
+
+  @GuardedBy("this") private void onPartFailed(
+      ProposedEntry.Part part, @Nullable Result result, @Nullable Throwable error) {
+    Status status;
+    if (error != null) {
+      status = GrpcErrors.of(error);
+    } else if (result != null && result.hasRefusal()) {
+      status = GrpcErrors.of(result.getRefusal());
+    } else {
+      status = Status.INTERNAL.withDescription("a result that does not answer the entry");
+    }
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && isWithinRetryTimeout(part.segment())) {
+      requeue(part.queue(), part.segment());
+      pause();
+    } else {
+      fail(part.queue(), status);
+    }
+  }
+
+  private static boolean isWithinRetryTimeout(BatchSegment segment) {
+    return System.nanoTime() - segment.firstProposedNanos < RETRY_TIMEOUT.toNanos();
+  }
+
+  @GuardedBy("this") private void requeue(SessionQueue queue, BatchSegment segment) {
+    queue.requeue(segment);
+    scheduler(segment.priority()).addWaiting(segment);
+  }
+
+  @GuardedBy("this") private void fail(SessionQueue queue, Status status) {
+    queue.discard();
+    queue.fail(status);
+    removeWaiting(queue.takeWaiting());
+  }
+
+  @GuardedBy("this") private void pause() {
+    if (!paused && !closed) {
+      paused = true;
+      var unused =
+          executor.schedule(this::resume, OVERLOAD_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void resume() {
+    synchronized (this) {
+      paused = false;
+    }
+    drain();
+  }
+
+  // Collects the receiver's notifications and reschedules the session.
+  @GuardedBy("this") private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
+    for (BatchSegment segment : queue.takeCommitted()) {
+      Commit commit = segment.commit;
+      if (commit != null) {
+        notifications.add(() -> queue.receiver().onCommitted(segment, commit));
+      }
+    }
+    Status failure = queue.takeFailure();
+    if (failure != null) {
+      notifications.add(() -> queue.receiver().onFailed(failure));
+    }
+    offer(queue);
+  }
+
+  /** Stops proposing and notifying. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    executor.shutdownNow();
+  }
+}

@@ -1,0 +1,119 @@
+package bindery.feed;
+
+import bindery.raft.model.ProposalPriority;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds log entries round-robin from the feed sessions whose next segment has one priority.
+ * Guarded by its {@link ProposalBatcher}.
+ */
+final class SegmentScheduler {
+  private final ProposalPriority priority;
+
+  // Sessions that may have a segment to propose, in turn order.
+  private final LinkedHashSet<SessionQueue> ready = new LinkedHashSet<>();
+  private long waitingBytes;
+  private int inFlight;
+
+  // The next entry lingers for as many sessions as shared the last one.
+  private int lastEntrySessions;
+  private long lingerUntilNanos = System.nanoTime();
+
+  SegmentScheduler(ProposalPriority priority) {
+    this.priority = priority;
+  }
+
+  void addWaiting(BatchSegment segment) {
+    waitingBytes += segment.bytes();
+  }
+
+  void removeWaiting(BatchSegment segment) {
+    waitingBytes -= segment.bytes();
+  }
+
+  long waitingBytes() {
+    return waitingBytes;
+  }
+
+  /** Schedules the session if its next segment has this priority. */
+  void offer(SessionQueue queue) {
+    if (peek(queue) != null) {
+      ready.add(queue);
+    }
+  }
+
+  void remove(SessionQueue queue) {
+    ready.remove(queue);
+  }
+
+  private @Nullable BatchSegment peek(SessionQueue queue) {
+    BatchSegment segment = queue.peek();
+    return segment != null && segment.priority() == priority ? segment : null;
+  }
+
+  /** Returns the next entry to propose, and counts it as in flight; null if none is due. */
+  @Nullable ProposedEntry next() {
+    boolean isDue =
+        waitingBytes >= ProposalBatcher.ENTRY_BYTES_MIN || (inFlight == 0 && !isLingering());
+    ProposedEntry entry = isDue && inFlight < ProposalBatcher.IN_FLIGHT_MAX ? assemble() : null;
+    if (entry != null) {
+      inFlight++;
+    }
+    return entry;
+  }
+
+  private boolean isLingering() {
+    return ready.size() < lastEntrySessions && System.nanoTime() - lingerUntilNanos < 0;
+  }
+
+  private @Nullable ProposedEntry assemble() {
+    ProposedEntry.Builder entry = new ProposedEntry.Builder();
+    long now = System.nanoTime();
+    int share = ProposalBatcher.ENTRY_BYTES_TARGET / Math.max(1, ready.size());
+    boolean full = false;
+    while (!full && !ready.isEmpty()) {
+      SessionQueue queue = ready.iterator().next();
+      int takenBytes = 0;
+      BatchSegment segment = peek(queue);
+      while (segment != null && (takenBytes == 0 || takenBytes < share)) {
+        full = entry.bytes() >= ProposalBatcher.ENTRY_BYTES_TARGET || !entry.fits(queue, segment);
+        if (full) {
+          break;
+        }
+        queue.markProposed(segment, now);
+        entry.add(queue, segment);
+        removeWaiting(segment);
+        takenBytes += segment.bytes();
+        segment = peek(queue);
+      }
+      if (segment == null) {
+        ready.remove(queue);
+      } else if (takenBytes > 0) {
+        ready.remove(queue);
+        ready.add(queue); // to the back of the queue
+      } // else it did not fit, and stays first for the next entry so that it cannot starve
+    }
+    return entry.isEmpty() ? null : entry.build(priority);
+  }
+
+  /**
+   * Records that an entry is no longer in flight.
+   *
+   * @param openSessions how many of its sessions are still open
+   * @return true if the next entry should wait for them; see {@link #lingerUntil}
+   */
+  boolean onEntryCompleted(int openSessions) {
+    inFlight--;
+    lastEntrySessions = openSessions;
+    return openSessions > 1 && inFlight == 0;
+  }
+
+  /**
+   * Delays a small entry until the deadline, or until as many sessions wait as shared the last
+   * entry.
+   */
+  void lingerUntil(long nanos) {
+    lingerUntilNanos = nanos;
+  }
+}

@@ -1,0 +1,30 @@
+package bindery.feed;
+
+import bindery.model.DhcpTime;
+import bindery.v1.RejectReason;
+
+/** Checks that a timestamp is in the storable range, 2000-01-01 to 2136-02-07 (RFC 7653 2). */
+final class TimestampRange {
+  static final long MIN = DhcpTime.EPOCH_UNIX_SECONDS;
+
+  /** In Unix seconds; one more would be read as infinity. */
+  static final long MAX = DhcpTime.EPOCH_UNIX_SECONDS + DhcpTime.INFINITY - 1;
+
+  private TimestampRange() {}
+
+  static long check(long unixSeconds, String field) throws InvalidItemException {
+    if (unixSeconds < MIN || unixSeconds > MAX) {
+      throw new InvalidItemException(
+          RejectReason.BAD_INSTANT,
+          field
+              + " "
+              + Long.toUnsignedString(unixSeconds)
+              + " (expected seconds since 1970, "
+              + MIN
+              + ".."
+              + MAX
+              + ")");
+    }
+    return unixSeconds;
+  }
+}

@@ -1,0 +1,145 @@
+package bindery.leasequery;
+
+import bindery.wire.ActiveQuery;
+import bindery.wire.Incoming;
+import bindery.wire.Status;
+import bindery.wire.StatusCode;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits and tracks the single active leasequery that a connection may run. No other query may
+ * share that connection. Confined to the connection's event loop.
+ */
+final class ActiveQuerySlot {
+  private static final Logger LOG = LoggerFactory.getLogger(ActiveQuerySlot.class);
+
+  /** The status for a query that would share a connection with an active query. */
+  static final Status NEEDS_OWN_CONNECTION =
+      new Status(
+          StatusCode.NOT_ALLOWED,
+          "an ACTIVELEASEQUERY has its connection to itself (expected another one)");
+
+  private final InetSocketAddress requestor;
+  private final ServerContext serverContext;
+  private final Channel channel;
+  private final ConnectionHandler owner;
+
+  // The rule is the one that matched the requestor when the query started.
+  private @Nullable ActiveAnswerPump pump;
+  private @Nullable RequestorRule rule;
+
+  /**
+   * Creates a free slot.
+   *
+   * @param owner notified when the query ends, and must then call {@link #free}
+   */
+  ActiveQuerySlot(
+      InetSocketAddress requestor,
+      ServerContext serverContext,
+      Channel channel,
+      ConnectionHandler owner) {
+    this.requestor = requestor;
+    this.serverContext = serverContext;
+    this.channel = channel;
+    this.owner = owner;
+  }
+
+  boolean isOccupied() {
+    return pump != null;
+  }
+
+  /**
+   * Starts answering an active query.
+   *
+   * @param isBusy whether the connection has other queries
+   * @return the refusal to send; empty if the answer has started
+   */
+  Optional<Incoming.Refused> start(ActiveQuery query, RequestorRule matchedRule, boolean isBusy) {
+    ActiveQueryContext activeContext = serverContext.active().orElseThrow();
+    if (isBusy) {
+      return Optional.of(refused(query, NEEDS_OWN_CONNECTION, false));
+    }
+    if (!matchedRule.allowsActiveQuery()) {
+      Status status =
+          new Status(StatusCode.NOT_ALLOWED, "this requestor may not ask by active leasequery");
+      return Optional.of(refused(query, status, true));
+    }
+    int limit = activeContext.options().maxQueries();
+    if (!serverContext.stats().tryStartActiveQuery(limit)) {
+      return Optional.of(overLimit(query, limit, "leasequery.max-active"));
+    }
+    int requestorLimit = serverContext.limits().maxConnections(matchedRule);
+    if (!serverContext.connections().subscribe(owner, requestorLimit)) {
+      serverContext.stats().activeQueryEnded();
+      return Optional.of(
+          overLimit(query, requestorLimit, "leasequery.max-connections-per-requestor"));
+    }
+    ActiveAnswerPump newPump =
+        new ActiveAnswerPump(
+            query, matchedRule.scope(), serverContext, activeContext, requestor, channel, owner);
+    rule = matchedRule;
+    pump = newPump;
+    newPump.start(serverContext.answers().admit(query));
+    return Optional.empty();
+  }
+
+  private Incoming.Refused overLimit(ActiveQuery query, int limit, String option) {
+    if (serverContext.logLimiter().admits()) {
+      LOG.warn(
+          "event=active_queries_exhausted limit={} option={} from={}", limit, option, requestor);
+    }
+    Status status =
+        new Status(StatusCode.QUERY_TERMINATED, "too many active queries; ask again later");
+    return refused(query, status, true);
+  }
+
+  private static Incoming.Refused refused(ActiveQuery query, Status status, boolean closes) {
+    return new Incoming.Refused(
+        query.transactionId(),
+        QueryAudit.queryType(new Incoming.Active(query)),
+        query.requestor(),
+        status,
+        closes,
+        query.baseTimeRequested());
+  }
+
+  void free() {
+    pump = null;
+    rule = null;
+  }
+
+  /** Terminates the answer if the requestor's access rule has changed. */
+  void rulesChanged(Optional<RequestorRule> newRule) {
+    if (pump != null && !newRule.equals(Optional.ofNullable(rule))) {
+      pump.terminate("what this requestor may be told has changed; ask again");
+    }
+  }
+
+  /** Returns true, and logs the stall, if the send timeout has passed without progress. */
+  boolean isStalled(long now) {
+    if (pump == null || !pump.isStalled(now)) {
+      return false;
+    }
+    new StallReporter(requestor, serverContext.stats())
+        .reportActiveAnswer(
+            pump.bytesSent(), serverContext.active().orElseThrow().options().sendTimeout());
+    return true;
+  }
+
+  void terminate(String reason) {
+    if (pump != null) {
+      pump.terminate(reason);
+    }
+  }
+
+  void abandon() {
+    if (pump != null) {
+      pump.abandon();
+    }
+  }
+}

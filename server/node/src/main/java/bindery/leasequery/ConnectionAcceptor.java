@@ -1,0 +1,121 @@
+package bindery.leasequery;
+
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets up the Netty pipeline of each new TCP connection, or closes the connection if its address is
+ * not in the access list or a connection limit is reached (S-03, S-04). Thread-safe.
+ */
+// The result of closing a rejected connection does not matter.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
+  // The largest TLS record (RFC 8446 5.1). Under TLS the socket delivers records, not frames.
+  private static final int TLS_RECORD_BYTES_MAX = 16_384 + 256;
+
+  private final LeasequeryLimits limits;
+  private final ServerContext serverContext;
+  private final Supplier<AccessList> access;
+  private final TlsMode tlsMode;
+
+  /**
+   * Holds the TLS settings of one listener.
+   *
+   * @param tls empty if TLS is not offered
+   * @param isImplicit true if TLS starts with the connection, false if it starts on STARTTLS
+   */
+  record TlsMode(Optional<LeasequeryTls> tls, boolean isImplicit) {}
+
+  ConnectionAcceptor(
+      LeasequeryLimits limits,
+      ServerContext serverContext,
+      Supplier<AccessList> access,
+      TlsMode tlsMode) {
+    this.limits = limits;
+    this.serverContext = serverContext;
+    this.access = access;
+    this.tlsMode = tlsMode;
+  }
+
+  @Override
+  protected void initChannel(SocketChannel channel) {
+    InetSocketAddress requestor = channel.remoteAddress();
+    AccessList accessList = access.get();
+    Optional<RequestorRule> rule =
+        requestor == null ? Optional.empty() : accessList.find(requestor);
+    if (requestor == null || rule.isEmpty()) {
+      serverContext.stats().count(LeasequeryCounter.TURNED_AWAY);
+      if (serverContext.logLimiter().admits()) {
+        LOG.warn("event=requestor_not_listed from={} option=leasequery.requestors", requestor);
+      }
+      channel.close();
+      return;
+    }
+    FrameDecoder frames = new FrameDecoder();
+    ConnectionHandler connection =
+        new ConnectionHandler(
+            requestor, rule.get(), serverContext, access, channel, frames, tlsMode);
+    ConnectionRegistry.Admission admission =
+        serverContext.connections().add(connection, rule.get(), accessList.slotReservation());
+    if (admission != ConnectionRegistry.Admission.ADMITTED) {
+      reject(channel, requestor, admission, limits.maxOpen(rule.get()));
+      return;
+    }
+    serverContext.stats().countAccepted();
+    serverContext.connections().evictIdle();
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new FrameReadAllocator(
+                () -> connection.isTls() ? TLS_RECORD_BYTES_MAX : connection.nextReadSize()));
+    channel.pipeline().addLast(frames, connection);
+    if (tlsMode.isImplicit()) {
+      connection.enableTls();
+    }
+  }
+
+  private void reject(
+      SocketChannel channel,
+      InetSocketAddress requestor,
+      ConnectionRegistry.Admission reason,
+      int requestorLimit) {
+    String warning = "";
+    switch (reason) {
+      case FULL -> {
+        serverContext.stats().count(LeasequeryCounter.OVER_CAP);
+        warning =
+            "event=connections_exhausted limit="
+                + limits.maxOpen()
+                + " option=leasequery.max-waiting";
+      }
+      case REQUESTOR_FULL -> {
+        serverContext.stats().count(LeasequeryCounter.OVER_REQUESTOR_CAP);
+        warning =
+            "event=requestor_exhausted limit="
+                + requestorLimit
+                + " option=\"leasequery.max-waiting, leasequery.max-connections-per-requestor, or"
+                + " max-connections of its entry\"";
+      }
+      case KEPT_FOR_OTHERS -> {
+        serverContext.stats().count(LeasequeryCounter.KEPT_FOR_OTHERS);
+        warning =
+            "event=last_slot_kept open="
+                + (limits.maxOpen() - limits.waiting().reserved())
+                + " limit="
+                + limits.maxOpen()
+                + " option=leasequery.max-waiting";
+      }
+      case STOPPING, ADMITTED -> {}
+    }
+    if (!warning.isEmpty() && serverContext.logLimiter().admits()) {
+      LOG.warn("{} from={}", warning, requestor);
+    }
+    channel.close();
+  }
+}

@@ -1,0 +1,64 @@
+package bindery.leasequery;
+
+import bindery.query.QueryScope;
+import bindery.query.ReadMode;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds the configuration of the leasequery server.
+ *
+ * @param listen at least one address. The standard port is {@value #PORT} (S-01, S-02); 0 picks a
+ *     free one
+ * @param readMode how queries are handled without a quorum
+ * @param barrierTimeout how long a query waits for a quorum, or for the re-homing of its link; at
+ *     least 10 ms
+ * @param scanThreads threads that read the store for answers, 1..256
+ * @param requestors the access list; empty allows loopback only (S-04)
+ * @param sensitiveOptions option codes that are never returned, even if requested (S-53)
+ * @param udp empty if UDP is not offered
+ * @param tls empty if TLS is not offered
+ */
+public record LeasequeryOptions(
+    List<InetSocketAddress> listen,
+    ReadMode readMode,
+    Duration barrierTimeout,
+    LeasequeryLimits limits,
+    int scanThreads,
+    List<RequestorRule> requestors,
+    Set<Integer> sensitiveOptions,
+    Optional<UdpOptions> udp,
+    Optional<LeasequeryTlsOptions> tls,
+    ActiveQueryOptions active) {
+  /** The port of leasequery over TCP (RFC 5460 5.6), and of servers and relays over UDP. */
+  public static final int PORT = 547;
+
+  public LeasequeryOptions {
+    listen = List.copyOf(listen);
+    requestors = List.copyOf(requestors);
+    sensitiveOptions = Set.copyOf(sensitiveOptions);
+    if (listen.isEmpty()) {
+      throw new IllegalArgumentException("no address to listen on (expected at least one)");
+    }
+    if (active.allowsStartTls() && tls.isEmpty()) {
+      throw new IllegalArgumentException(
+          "STARTTLS without TLS (expected an address to listen on for TLS, too)");
+    }
+    LeasequeryLimits.checkTimeout("barrier-timeout", barrierTimeout);
+    LeasequeryLimits.checkRange("scan-threads", scanThreads, 1, 256);
+    for (int code : sensitiveOptions) {
+      LeasequeryLimits.checkRange("sensitive option", code, 0, 65_535);
+      QueryScope.checkHidden(code);
+    }
+  }
+
+  /** Returns the most memory, in bytes, that all answers together can use. */
+  public long answerBytesMax() {
+    long answers = (long) limits.maxConnections() * limits.maxQueriesPerConnection();
+    long pages = answers * LeasequeryLimits.PAGES_PER_ANSWER + active.maxSubscriptions();
+    return (pages + scanThreads) * limits.pageBytes();
+  }
+}

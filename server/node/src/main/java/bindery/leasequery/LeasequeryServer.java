@@ -1,0 +1,443 @@
+package bindery.leasequery;
+
+import bindery.model.FutureFailure;
+import bindery.model.LineLimit;
+import bindery.query.ActiveAnswerService;
+import bindery.query.AnswerFactory;
+import bindery.query.ReadBarrier;
+import bindery.query.ReadGate;
+import bindery.query.WithheldAnswerCounter;
+import bindery.store.ChangeSource;
+import bindery.store.StoreView;
+import bindery.store.model.StoreException;
+import io.netty.bootstrap.AbstractBootstrap;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers bulk leasequery over TCP (RFC 5460), and optionally leasequery over UDP (RFC 5007) and
+ * active leasequery (RFC 7653), from snapshots of the node's store.
+ *
+ * <p>Answer memory is bounded by connections × queries × pages; the bound is logged at startup. One
+ * thread starts and closes the server, once; the server runs on its own threads.
+ */
+public final class LeasequeryServer implements AutoCloseable {
+  /** The rate limit for warnings that requestors can trigger. */
+  static final int WARNINGS_PER_SECOND = 5;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeasequeryServer.class);
+
+  private static final int EVENT_LOOP_THREADS = 2;
+  private static final int BACKLOG_MIN = 128;
+  // How long a stopping node waits for requestors to read their last messages.
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  // A slow requestor must read the kernel buffer before it sees the end of its answer. By default
+  // Linux buffers 2.6 MB or more, which takes longer than a stopping node waits.
+  private static final int SEND_BUFFER_BYTES = 64 << 10;
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration EVENT_LOOP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
+
+  public static final Duration CLOSE_TIMEOUT =
+      LeasequeryPorts.CLOSE_TIMEOUT
+          .plus(DRAIN_TIMEOUT)
+          .plus(RELEASE_TIMEOUT)
+          .plus(ScanExecutor.CLOSE_TIMEOUT)
+          .plus(EVENT_LOOP_SHUTDOWN_TIMEOUT);
+
+  // Queue capacity for tasks other than answers.
+  private static final int SPARE_QUEUE_CAPACITY = 16;
+  // Large enough that no datagram is truncated.
+  private static final int DATAGRAM_BYTES_MAX = 65_535;
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration READINESS_POLL_INTERVAL = Duration.ofMillis(100);
+
+  private final LeasequeryOptions options;
+  private final AnswerFactory answers;
+  private volatile AccessList access;
+  private final LeasequeryStats stats = new LeasequeryStats();
+  private final ConnectionRegistry connections;
+  private final ServerContext serverContext;
+  private final LineLimit logLimiter = newLogLimiter(System::nanoTime);
+  private final ScanExecutor scanExecutor;
+  private final EventLoopGroup eventLoops;
+  private final ReadGate gate;
+  private final LeasequeryPorts ports;
+  private final Optional<LeasequeryTls> tlsConnections;
+  private final Optional<ActiveQueryContext> active;
+  private final CompletableFuture<@Nullable Void> listening = new CompletableFuture<>();
+  private volatile boolean isWaitLogged;
+
+  private LeasequeryServer(
+      LeasequeryPorts ports,
+      LeasequeryOptions options,
+      Optional<LeasequeryTls> tlsConnections,
+      ReadBarrier barrier,
+      Supplier<StoreView> views,
+      ChangeSource changes,
+      Consumer<StoreException> onStoreFailure) {
+    this.ports = ports;
+    this.tlsConnections = tlsConnections;
+    this.options = options;
+    access = new AccessList(options.requestors());
+    LeasequeryLimits limits = options.limits();
+    connections = new ConnectionRegistry(limits);
+    scanExecutor =
+        new ScanExecutor(
+            options.scanThreads(),
+            limits.maxOpen() * limits.maxQueriesPerConnection()
+                + options.active().maxSubscriptions()
+                + options.udp().map(UdpOptions::maxQueries).orElse(0)
+                + SPARE_QUEUE_CAPACITY,
+            limits.pageBytes(),
+            logLimiter);
+    gate =
+        new ReadGate(
+            barrier,
+            options.readMode(),
+            views,
+            scanExecutor::execute,
+            System::nanoTime,
+            System::currentTimeMillis);
+    answers =
+        new AnswerFactory(
+            gate,
+            views,
+            scanExecutor::execute,
+            System::nanoTime,
+            options.barrierTimeout(),
+            options.sensitiveOptions(),
+            onStoreFailure);
+    active =
+        options.active().offer() == ActiveQueryOptions.Offer.NONE
+            ? Optional.empty()
+            : Optional.of(
+                new ActiveQueryContext(
+                    options.active(),
+                    new ActiveAnswerService(
+                        answers,
+                        views,
+                        changes,
+                        options.sensitiveOptions(),
+                        onStoreFailure,
+                        System::nanoTime)));
+    serverContext =
+        new ServerContext(
+            limits,
+            answers,
+            scanExecutor,
+            stats,
+            connections,
+            new SlotQueue(limits.maxConnections(), access.slotReservation(), stats),
+            new RequestorQueryLimiter(stats),
+            logLimiter,
+            active);
+    eventLoops =
+        new MultiThreadIoEventLoopGroup(
+            EVENT_LOOP_THREADS,
+            new DefaultThreadFactory("leasequery", true),
+            NioIoHandler.newFactory());
+  }
+
+  /**
+   * Starts a server that listens as soon as the node can answer: a quorum is reachable, the store
+   * has all acknowledged updates, and the cluster has a DUID. It then keeps listening even if the
+   * quorum is lost.
+   *
+   * @param ports reserved for the same options; closed with the server
+   * @param barrier called once for each valid query
+   * @param views pins a store snapshot; the server closes all of them before {@link #close} returns
+   * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
+   *     has ended with QueryTerminated, and the node should stop
+   * @throws IOException if the Java runtime does not support TLS
+   */
+  public static LeasequeryServer start(
+      LeasequeryPorts ports,
+      LeasequeryOptions options,
+      ReadBarrier barrier,
+      Supplier<StoreView> views,
+      ChangeSource changes,
+      Consumer<StoreException> onStoreFailure)
+      throws IOException {
+    Optional<LeasequeryTls> tlsConnections =
+        options.tls().isPresent()
+            ? Optional.of(new LeasequeryTls(options.tls().get()))
+            : Optional.empty();
+    LeasequeryServer server =
+        new LeasequeryServer(
+            ports, options, tlsConnections, barrier, views, changes, onStoreFailure);
+    server.warnIfLoopbackOnly();
+    server.scheduleRefresh();
+    server.checkReadiness();
+    return server;
+  }
+
+  /**
+   * Returns a stage that completes when the server listens. It fails with an {@link IOException} if
+   * a reserved port has become unavailable, and never completes if the server is closed first.
+   */
+  public CompletionStage<Void> listening() {
+    return listening.minimalCompletionStage();
+  }
+
+  public boolean isListening() {
+    return listening.isDone() && !listening.isCompletedExceptionally();
+  }
+
+  private void checkReadiness() {
+    gate.pass(false)
+        .whenComplete(
+            (point, failure) -> {
+              if (failure == null) {
+                onScanThread(this::listenIfBootstrapped);
+              } else {
+                logWaiting(FutureFailure.cause(failure));
+                scheduleReadinessCheck();
+              }
+            });
+  }
+
+  private void onScanThread(Runnable step) {
+    try {
+      scanExecutor.execute(step);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("event=stopping nothing is listened on any more", e);
+    }
+  }
+
+  private void scheduleReadinessCheck() {
+    try {
+      var unused =
+          eventLoops.schedule(
+              this::checkReadiness, READINESS_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("event=stopping nothing is listened on any more", e);
+    }
+  }
+
+  private void logWaiting(Throwable cause) {
+    if (!isWaitLogged) {
+      isWaitLogged = true;
+      LOG.warn(
+          "event=leasequery_waiting this node cannot answer yet, and listens when it can: {}",
+          cause.getMessage());
+    }
+  }
+
+  private void listenIfBootstrapped() {
+    try {
+      if (answers.loadServerId().isEmpty()) {
+        scheduleReadinessCheck(); // a new leader is about to bootstrap the cluster
+        return;
+      }
+      ports.listen(this::bootstrap);
+      logListening();
+      listening.complete(null);
+      onScanThread(() -> JitWarmup.run(answers, scanExecutor, System::nanoTime));
+    } catch (IOException e) {
+      listening.completeExceptionally(e);
+    } catch (RuntimeException e) {
+      if (logLimiter.admits()) {
+        LOG.error("event=identity_unreadable", e);
+      }
+      scheduleReadinessCheck();
+    }
+  }
+
+  private AbstractBootstrap<?, ?> bootstrap(LeasequeryPorts.Kind kind) {
+    return switch (kind) {
+      case PLAIN ->
+          tcpBootstrap(
+              new ConnectionAcceptor.TlsMode(
+                  tlsConnections.filter(tls -> options.active().allowsStartTls()), false));
+      case TLS -> tcpBootstrap(new ConnectionAcceptor.TlsMode(tlsConnections, true));
+      case UDP -> udpBootstrap(options.udp().orElseThrow());
+    };
+  }
+
+  private ServerBootstrap tcpBootstrap(ConnectionAcceptor.TlsMode tlsMode) {
+    return new ServerBootstrap()
+        .group(eventLoops)
+        .channel(NioServerSocketChannel.class)
+        // A SYN that finds the backlog full is repeated only after a second. Linux caps the value
+        // at net.core.somaxconn.
+        .option(ChannelOption.SO_BACKLOG, Math.max(BACKLOG_MIN, options.limits().maxOpen()))
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+        .childOption(ChannelOption.AUTO_READ, false)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true)
+        .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
+        .childOption(
+            ChannelOption.WRITE_BUFFER_WATER_MARK,
+            new WriteBufferWaterMark(
+                options.limits().pageBytes() / 4, options.limits().pageBytes() / 2))
+        .childHandler(
+            new ConnectionAcceptor(options.limits(), serverContext, () -> access, tlsMode));
+  }
+
+  private Bootstrap udpBootstrap(UdpOptions udp) {
+    return new Bootstrap()
+        .group(eventLoops)
+        .channel(NioDatagramChannel.class)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
+        .handler(new UdpQueryHandler(udp, serverContext, () -> access));
+  }
+
+  /**
+   * Replaces the access list and closes the connections of addresses that it no longer allows.
+   * Running queries keep their old rule; waiting queries use the new one.
+   */
+  public void setRequestors(List<RequestorRule> rules) {
+    AccessList next = new AccessList(rules);
+    access = next;
+    connections.all().stream()
+        .filter(connection -> !next.allows(connection.requestor()))
+        .forEach(connection -> connection.stop(ConnectionHandler.NOT_LISTED));
+    connections.all().forEach(connection -> connection.rulesChanged(next));
+    serverContext
+        .queryLimiter()
+        .limitsChanged(
+            address -> RequestorQueryLimiter.maxQueries(next.find(address), options.limits()));
+    serverContext
+        .slots()
+        .limitsChanged(
+            next.slotReservation(),
+            address -> next.find(address).map(options.limits()::maxConnections).orElse(0));
+    LOG.info("event=requestors_changed entries={}", rules.size());
+    warnIfLoopbackOnly();
+  }
+
+  public boolean isLoopbackOnly() {
+    return access.isLoopbackOnly();
+  }
+
+  private void warnIfLoopbackOnly() {
+    if (access.isLoopbackOnly()) {
+      LOG.warn(
+          "event=requestors_loopback_only no requestor is listed, so only this host may ask;"
+              + " name the relays by the option leasequery.requestors");
+    }
+  }
+
+  private void logListening() {
+    LeasequeryLimits limits = options.limits();
+    LOG.info(
+        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={} waiting={}",
+        addresses(),
+        limits.maxConnections(),
+        limits.maxQueriesPerConnection(),
+        limits.pageBytes(),
+        options.answerBytesMax(),
+        limits.waiting().maxWaiting());
+    options.udp().ifPresent(this::logListening);
+  }
+
+  private void scheduleRefresh() {
+    var unused =
+        eventLoops.scheduleWithFixedDelay(
+            () -> {
+              answers.refresh(REFRESH_INTERVAL);
+              logSuppressedWarnings();
+            },
+            REFRESH_INTERVAL.toMillis(),
+            REFRESH_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void logListening(UdpOptions udp) {
+    LOG.info(
+        "event=leasequery_udp_listening on={} relayed={} queries={} queries_each={} rate={}",
+        udpAddress().orElseThrow(),
+        udp.answersRelayed(),
+        udp.maxQueries(),
+        udp.maxQueriesPerRequestor(),
+        udp.maxPerSecond());
+  }
+
+  private void logSuppressedWarnings() {
+    long count = logLimiter.takeLeftOut();
+    if (count > 0) {
+      LOG.warn("event=notices_left_out count={} limit_per_second={}", count, WARNINGS_PER_SECOND);
+    }
+  }
+
+  static LineLimit newLogLimiter(LongSupplier nanoClock) {
+    return new LineLimit(WARNINGS_PER_SECOND, Duration.ofSeconds(1), nanoClock);
+  }
+
+  /** Returns the TCP addresses in configuration order, TLS last, even before the server listens. */
+  public List<InetSocketAddress> addresses() {
+    return ports.addresses();
+  }
+
+  /** Returns the UDP address, even before the server listens; empty if UDP is not offered. */
+  public Optional<InetSocketAddress> udpAddress() {
+    return ports.udpAddress();
+  }
+
+  /** Returns how many reads were served without a quorum. */
+  public long staleReads() {
+    return answers.staleReads();
+  }
+
+  public WithheldAnswerCounter withheld() {
+    return answers.withheld();
+  }
+
+  public LeasequeryStats stats() {
+    return stats;
+  }
+
+  /**
+   * Stops accepting connections, ends every answer with QueryTerminated if its socket still accepts
+   * data, and waits until all snapshots are released. Blocks for at most {@link #CLOSE_TIMEOUT}.
+   * Idempotent.
+   */
+  @Override
+  public void close() {
+    ports.close();
+    List<ConnectionHandler> open = connections.close();
+    open.forEach(connection -> connection.stop("the node is stopping"));
+    try {
+      if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
+        open.forEach(ConnectionHandler::forceClose);
+        if (!connections.awaitEmpty(RELEASE_TIMEOUT)) {
+          LOG.error("event=answers_unreleased count={}", stats.snapshotsPinned());
+        }
+      }
+    } catch (InterruptedException e) {
+      open.forEach(ConnectionHandler::forceClose);
+      Thread.currentThread().interrupt();
+    }
+    active.ifPresent(activeContext -> activeContext.answers().close());
+    scanExecutor.close();
+    eventLoops
+        .shutdownGracefully(0, EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds() - 1, TimeUnit.SECONDS)
+        .awaitUninterruptibly(EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    logSuppressedWarnings();
+  }
+}

@@ -1,0 +1,97 @@
+package bindery.leasequery;
+
+import bindery.model.TlsLimits;
+import bindery.tls.CertificateAuthenticator;
+import bindery.tls.CertificateNameVerifier;
+import bindery.tls.CertificatePrincipal;
+import bindery.tls.ReloadingTls;
+import bindery.tls.Role;
+import bindery.tls.TlsRejectionLog;
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Creates the TLS handlers of leasequery connections, authorizes client certificates, and closes
+ * connections whose certificate is revoked. Thread-safe.
+ */
+final class LeasequeryTls {
+  private static final long HANDSHAKE_TIMEOUT_MILLIS = 10_000;
+
+  private final CertificateAuthenticator authenticator;
+  private final SslContext context;
+  private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final TlsRejectionLog refusals = new TlsRejectionLog("leasequery");
+
+  LeasequeryTls(LeasequeryTlsOptions options) throws IOException {
+    authenticator = options.authenticator();
+    ReloadingTls tls = authenticator.tls();
+    context =
+        SslContextBuilder.forServer(tls.keyManager())
+            .sslProvider(SslProvider.JDK)
+            .trustManager(tls.trustManager(CertificateNameVerifier.ANY, (peer, reason) -> {}))
+            .clientAuth(ClientAuth.REQUIRE)
+            .sessionTimeout(TlsLimits.RESUMED_SECONDS_MAX)
+            .build();
+    tls.addRevocationListener(() -> openChannels.forEach(this::closeIfRevoked));
+  }
+
+  private void closeIfRevoked(Channel connection) {
+    SslHandler sslHandler = connection.pipeline().get(SslHandler.class);
+    if (sslHandler == null) {
+      return; // already closed
+    }
+    authenticator
+        .tls()
+        .revocationReason(sslHandler.engine().getSession())
+        .ifPresent(
+            reason -> {
+              logRefused(String.valueOf(connection.remoteAddress()), reason);
+              var unused = connection.close();
+            });
+  }
+
+  /**
+   * Creates the handler for one connection, which is closed if its client certificate is revoked.
+   */
+  SslHandler newHandler(Channel channel) {
+    SslHandler handler = context.newHandler(channel.alloc());
+    handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
+    handler.handshakeFuture().addListener(done -> openChannels.add(channel));
+    return handler;
+  }
+
+  /** Returns why the session's certificate may not query; empty if it may. */
+  Optional<String> rejectionReason(SSLSession session) {
+    try {
+      CertificatePrincipal principal = authenticator.authenticate(session);
+      return principal.role() == Role.FEEDER
+          ? Optional.of(
+              principal
+                  + " may not ask (expected a certificate of the role viewer or operator, or of a"
+                  + " node)")
+          : Optional.empty();
+    } catch (CertificateException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  void logRefused(InetSocketAddress from, String reason) {
+    logRefused(String.valueOf(from), reason);
+  }
+
+  private void logRefused(String from, String reason) {
+    refusals.write(from.replaceFirst("^/", ""), reason);
+  }
+}

@@ -1,0 +1,147 @@
+package bindery.leasequery;
+
+import bindery.wire.ActiveQuery;
+import bindery.wire.Incoming;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import bindery.wire.Status;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one line per decoded query, answered or not, to the {@code bindery.audit} logger: the
+ * requestor, the query and the outcome.
+ *
+ * <p>A message that cannot be decoded is logged as a discarded message instead, and one that is
+ * dropped before decoding is only counted. A UDP retransmission of a query in flight gets no line
+ * of its own.
+ *
+ * <p>{@code event=query by=tcp from=[2001:db8:ff::1]:49152 xid=0a1b2c type=3 relay=00:03:00:01:aa
+ * link=:: revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered}
+ */
+final class QueryAudit {
+  private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
+
+  private final Transport transport;
+  private final InetSocketAddress from;
+  private final int transactionId;
+  private final Supplier<String> description;
+
+  private QueryAudit(
+      Transport transport,
+      InetSocketAddress from,
+      int transactionId,
+      Supplier<String> description) {
+    this.transport = transport;
+    this.from = from;
+    this.transactionId = transactionId;
+    this.description = description;
+  }
+
+  /**
+   * Creates the audit record of a valid or refused query.
+   *
+   * @throws IllegalArgumentException for any other message
+   */
+  static QueryAudit of(Transport transport, InetSocketAddress from, Incoming incoming) {
+    if (incoming instanceof Incoming.Query request) {
+      return of(transport, from, request.query());
+    }
+    if (incoming instanceof Incoming.Refused refused) {
+      return of(transport, from, refused);
+    }
+    if (incoming instanceof Incoming.Active active) {
+      return of(transport, from, active.query());
+    }
+    throw new IllegalArgumentException("no query: " + incoming);
+  }
+
+  /** Returns the query type code for the metrics; 0 if there is none. */
+  static int queryType(Incoming incoming) {
+    if (incoming instanceof Incoming.Query request) {
+      return request.query().type().code();
+    }
+    if (incoming instanceof Incoming.Active active) {
+      return active.query().filter().map(filter -> filter.type().code()).orElse(0);
+    }
+    return incoming instanceof Incoming.Refused refused ? refused.queryType() : 0;
+  }
+
+  private static QueryAudit of(Transport transport, InetSocketAddress from, LeaseQuery query) {
+    return new QueryAudit(transport, from, query.transactionId(), () -> describe(query));
+  }
+
+  private static QueryAudit of(Transport transport, InetSocketAddress from, ActiveQuery query) {
+    return new QueryAudit(
+        transport,
+        from,
+        query.transactionId(),
+        () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"));
+  }
+
+  private static String describe(LeaseQuery query) {
+    return "type="
+        + query.type().code()
+        + " "
+        + describe(query.key())
+        + "link="
+        + query.linkAddress();
+  }
+
+  private static QueryAudit of(
+      Transport transport, InetSocketAddress from, Incoming.Refused refused) {
+    return new QueryAudit(
+        transport, from, refused.transactionId(), () -> "type=" + refused.queryType());
+  }
+
+  private static String describe(QueryKey key) {
+    String value = key.text(); // empty for a query by link, whose address follows anyway
+    return value.isEmpty() ? "" : key.word() + "=" + value + " ";
+  }
+
+  String from() {
+    return NetUtil.toSocketAddressString(from);
+  }
+
+  String description() {
+    return description.get();
+  }
+
+  void logUnanswered(QueryOutcome outcome) {
+    log(-1, 0, 0, 0, outcome, Status.SUCCESS);
+  }
+
+  /**
+   * Logs a query that has ended.
+   *
+   * @param revision of the answer's snapshot; -1 if there was none
+   * @param status omitted from the line if it is Success
+   */
+  void log(
+      long revision,
+      long bindings,
+      long bytesSent,
+      long elapsedNanos,
+      QueryOutcome outcome,
+      Status status) {
+    if (LOG.isInfoEnabled()) {
+      LOG.info(
+          "event=query by={} from={} xid={} {} revision={} bindings={} octets={} ms={}"
+              + " outcome={}{}",
+          transport.label(),
+          from(),
+          String.format(Locale.ROOT, "%06x", transactionId),
+          description.get(),
+          revision,
+          bindings,
+          bytesSent,
+          elapsedNanos / 1_000_000,
+          outcome.name().toLowerCase(Locale.ROOT),
+          status.isSuccess() ? "" : " status=\"" + status + "\"");
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package bindery.leasequery;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Grants the {@code max-connections} slots to connections that have an answer to send. The slots
+ * bound the snapshots and the memory that answers use.
+ *
+ * <p>A free slot goes round-robin to the entries of the access list, within an entry round-robin to
+ * its addresses, and within an address to the oldest request. So a requestor gains nothing from
+ * opening many connections. Each connection has at most one request, so {@link ConnectionRegistry}
+ * bounds the queue. A grant skips only entries and addresses that hold a slot: its cost does not
+ * grow with the length of the queue.
+ *
+ * <p>Thread-safe. Callbacks run outside the lock.
+ */
+final class SlotQueue {
+  /** One request for a slot, from {@link #request} to {@link #release}. */
+  static final class Ticket {
+    private final InetAddress address;
+    private final String entry;
+    private final Consumer<Ticket> onGrant;
+    private int addressLimit; // under the queue's lock
+
+    /**
+     * Creates a request.
+     *
+     * @param entry the network of the access list entry that matches the address
+     * @param addressLimit how many slots the address may hold
+     * @param onGrant called on any thread when the request gets its slot after waiting
+     */
+    Ticket(InetAddress address, String entry, int addressLimit, Consumer<Ticket> onGrant) {
+      this.address = address;
+      this.entry = entry;
+      this.addressLimit = addressLimit;
+      this.onGrant = onGrant;
+    }
+  }
+
+  private final int slots;
+  private final LeasequeryStats stats;
+
+  // By entry, then by address; the one that was served last is at the end.
+  @GuardedBy("this") private final Map<String, Map<InetAddress, Set<Ticket>>> waiting = new LinkedHashMap<>();
+
+  @GuardedBy("this") private final Set<Ticket> holders = new HashSet<>();
+
+  @GuardedBy("this") private final Map<InetAddress, Integer> heldByAddress = new HashMap<>();
+
+  @GuardedBy("this") private final Map<String, Integer> heldByEntry = new HashMap<>();
+
+  @GuardedBy("this") private ConnectionRegistry.ReservedFor reservedFor;
+
+  SlotQueue(int slots, ConnectionRegistry.ReservedFor reservedFor, LeasequeryStats stats) {
+    this.slots = slots;
+    this.reservedFor = reservedFor;
+    this.stats = stats;
+  }
+
+  /** Takes a slot and returns true, or queues the request and returns false. */
+  synchronized boolean request(Ticket ticket) {
+    // No queued request can use a slot that is free now, so this overtakes none.
+    if (holders.size() < slots && mayTake(ticket.entry) && mayTake(ticket)) {
+      hold(ticket);
+      return true;
+    }
+    waiting
+        .computeIfAbsent(ticket.entry, entry -> new LinkedHashMap<>())
+        .computeIfAbsent(ticket.address, address -> new LinkedHashSet<>())
+        .add(ticket);
+    stats.waitingChanged(1);
+    return false;
+  }
+
+  /** Frees the ticket's slot, or removes the ticket from the queue. */
+  void release(Ticket ticket) {
+    List<Ticket> granted;
+    synchronized (this) {
+      if (holders.remove(ticket)) {
+        ConnectionRegistry.decrement(heldByAddress, ticket.address);
+        ConnectionRegistry.decrement(heldByEntry, ticket.entry);
+        stats.slotsChanged(-1);
+      } else {
+        dequeue(ticket);
+      }
+      granted = grant();
+    }
+    granted.forEach(next -> next.onGrant.accept(next));
+  }
+
+  synchronized boolean hasWaiters() {
+    return !waiting.isEmpty();
+  }
+
+  /** Applies the limits of a new access list to the queued requests. */
+  void limitsChanged(
+      ConnectionRegistry.ReservedFor newReservedFor, ToIntFunction<InetAddress> addressLimit) {
+    List<Ticket> granted;
+    synchronized (this) {
+      reservedFor = newReservedFor;
+      for (Map<InetAddress, Set<Ticket>> addresses : waiting.values()) {
+        addresses.forEach(
+            (address, tickets) -> {
+              int limit = addressLimit.applyAsInt(address);
+              tickets.forEach(ticket -> ticket.addressLimit = limit);
+            });
+      }
+      granted = grant();
+    }
+    granted.forEach(next -> next.onGrant.accept(next));
+  }
+
+  @GuardedBy("this") private List<Ticket> grant() {
+    List<Ticket> granted = new ArrayList<>();
+    while (holders.size() < slots) {
+      Ticket ticket = next();
+      if (ticket == null) {
+        break;
+      }
+      dequeue(ticket);
+      Map<InetAddress, Set<Ticket>> addresses = moveToEnd(waiting, ticket.entry);
+      if (addresses != null) {
+        var unused = moveToEnd(addresses, ticket.address);
+      }
+      hold(ticket);
+      granted.add(ticket);
+    }
+    return granted;
+  }
+
+  private static <K, V> @Nullable V moveToEnd(Map<K, V> order, K key) {
+    V value = order.remove(key);
+    if (value != null) {
+      order.put(key, value);
+    }
+    return value;
+  }
+
+  @GuardedBy("this") private @Nullable Ticket next() {
+    for (Map.Entry<String, Map<InetAddress, Set<Ticket>>> entry : waiting.entrySet()) {
+      if (mayTake(entry.getKey())) {
+        for (Set<Ticket> tickets : entry.getValue().values()) {
+          Ticket oldest = tickets.iterator().next();
+          if (mayTake(oldest)) {
+            return oldest;
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  @GuardedBy("this") private boolean mayTake(String entry) {
+    return !(isLastSlotReservedFor(ConnectionRegistry.ReservedFor.ANOTHER_ENTRY)
+        && heldByEntry.containsKey(entry));
+  }
+
+  @GuardedBy("this") private boolean mayTake(Ticket ticket) {
+    int heldCount = heldByAddress.getOrDefault(ticket.address, 0);
+    return heldCount < ticket.addressLimit
+        && !(isLastSlotReservedFor(ConnectionRegistry.ReservedFor.ANOTHER_ADDRESS)
+            && heldCount > 0);
+  }
+
+  @GuardedBy("this") private boolean isLastSlotReservedFor(ConnectionRegistry.ReservedFor beneficiary) {
+    return reservedFor == beneficiary && holders.size() == slots - 1;
+  }
+
+  @GuardedBy("this") private void hold(Ticket ticket) {
+    holders.add(ticket);
+    heldByAddress.merge(ticket.address, 1, Integer::sum);
+    heldByEntry.merge(ticket.entry, 1, Integer::sum);
+    stats.slotsChanged(1);
+  }
+
+  @GuardedBy("this") private void dequeue(Ticket ticket) {
+    Map<InetAddress, Set<Ticket>> addresses = waiting.get(ticket.entry);
+    Set<Ticket> tickets = addresses == null ? null : addresses.get(ticket.address);
+    if (addresses == null || tickets == null || !tickets.remove(ticket)) {
+      return;
+    }
+    stats.waitingChanged(-1);
+    if (tickets.isEmpty()) {
+      addresses.remove(ticket.address);
+    }
+    if (addresses.isEmpty()) {
+      waiting.remove(ticket.entry);
+    }
+  }
+}

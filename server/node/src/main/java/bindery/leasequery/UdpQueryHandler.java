@@ -1,0 +1,246 @@
+package bindery.leasequery;
+
+import bindery.model.Duid;
+import bindery.model.FutureFailure;
+import bindery.query.UdpReply;
+import bindery.query.UdpReplyFactory;
+import bindery.wire.Incoming;
+import bindery.wire.LeaseQuery;
+import bindery.wire.MalformedMessageException;
+import bindery.wire.QueryDecoder;
+import bindery.wire.RelayPath;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.DatagramPacket;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers leasequeries that arrive on one UDP socket (RFC 5007), with one reply per query and no
+ * state between queries (U-12).
+ *
+ * <p>Invalid datagrams and those over a limit are dropped and counted; the sender retries. A reply
+ * returns through the same relays as its query.
+ *
+ * <p>Confined to the socket's event loop, except that replies are built on a scan thread.
+ */
+final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
+  private static final Logger LOG = LoggerFactory.getLogger(UdpQueryHandler.class);
+
+  private final UdpOptions options;
+  private final ServerContext serverContext;
+  private final UdpStats stats;
+  private final UdpReplyFactory replies;
+  private final Supplier<AccessList> access;
+  private final UdpRateLimiter rateLimiter;
+  private final InFlightUdpQueries inFlight;
+
+  UdpQueryHandler(UdpOptions options, ServerContext serverContext, Supplier<AccessList> access) {
+    this.options = options;
+    this.serverContext = serverContext;
+    this.access = access;
+    stats = serverContext.stats().udp();
+    replies = new UdpReplyFactory(serverContext.answers());
+    inFlight = new InFlightUdpQueries(options.maxQueries());
+    rateLimiter = new UdpRateLimiter(options.maxPerSecond(), System::nanoTime);
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket datagram) {
+    InetSocketAddress from = datagram.sender();
+    Optional<RequestorRule> rule = access.get().find(from);
+    if (rule.isEmpty()) {
+      drop(UdpDropReason.NOT_LISTED, from, "not listed by the option leasequery.requestors");
+      return;
+    }
+    if (!rateLimiter.tryAcquire(from.getAddress())) {
+      drop(UdpDropReason.TOO_MANY, from, "over the option leasequery.udp-max-rate");
+      return;
+    }
+    byte[] bytes = new byte[datagram.content().readableBytes()];
+    datagram.content().readBytes(bytes);
+    try {
+      dispatch(ctx, from, rule.get(), RelayPath.read(bytes));
+    } catch (MalformedMessageException e) {
+      drop(UdpDropReason.DISCARDED, from, "a message that cannot be read: " + e.getMessage());
+    }
+  }
+
+  private void dispatch(
+      ChannelHandlerContext ctx, InetSocketAddress from, RequestorRule rule, RelayPath path) {
+    if (path.isRelayed() && !options.answersRelayed()) {
+      drop(UdpDropReason.RELAYED, from, "relayed, see the option leasequery.udp-relayed");
+      return;
+    }
+    if (UdpQuery.maxReplySize(from, path) < UdpReplyFactory.REPLY_SIZE_LIMIT_MIN) {
+      drop(UdpDropReason.DISCARDED, from, "its way back leaves no room for a reply");
+      return;
+    }
+    Duid serverId =
+        serverContext.answers().serverId().orElseThrow(); // known before the server listens
+    Incoming incoming = QueryDecoder.decodeDatagram(path.message().toArray(), serverId);
+    if (incoming instanceof Incoming.Query request) {
+      LeaseQuery query = request.query();
+      answer(ctx, UdpQuery.of(from, path, query.transactionId(), incoming), query, rule);
+    } else if (incoming instanceof Incoming.Refused refused) {
+      UdpQuery query = UdpQuery.of(from, path, refused.transactionId(), incoming);
+      byte[] page = new byte[UdpReplyFactory.REPLY_SIZE_LIMIT_MIN];
+      send(ctx, query, replies.refused(refused, page), System.nanoTime());
+    } else if (incoming instanceof Incoming.Discard discard) {
+      drop(UdpDropReason.DISCARDED, from, discard.reason());
+    }
+  }
+
+  private void answer(
+      ChannelHandlerContext ctx, UdpQuery udpQuery, LeaseQuery query, RequestorRule rule) {
+    InetSocketAddress from = udpQuery.from();
+    if (inFlight.contains(udpQuery)) {
+      drop(UdpDropReason.REPEATED, from, "sent again while in work");
+      return;
+    }
+    if (inFlight.countFor(from.getAddress())
+        >= rule.maxQueries().orElse(options.maxQueriesPerRequestor())) {
+      drop(
+          UdpDropReason.TOO_MANY,
+          udpQuery,
+          "over its max-queries, or leasequery.udp-max-queries-per-requestor");
+      return;
+    }
+    if (inFlight.isFull()) {
+      drop(UdpDropReason.BUSY, udpQuery, "over the option leasequery.udp-max-queries");
+      return;
+    }
+    inFlight.add(udpQuery);
+    stats.queryStarted();
+    long startNanos = System.nanoTime();
+    serverContext
+        .answers()
+        .admit(query)
+        .whenComplete(
+            (point, failure) ->
+                buildReplyAsync(
+                    ctx,
+                    udpQuery,
+                    startNanos,
+                    page ->
+                        failure == null
+                            ? replies.answer(
+                                query, rule.scope(), point, page, udpQuery.maxReplySize())
+                            : replies.terminated(query, reason(failure), page)));
+  }
+
+  private static String reason(Throwable failure) {
+    return String.valueOf(FutureFailure.cause(failure).getMessage());
+  }
+
+  /** Builds the reply on a scan thread. Thread-safe. */
+  private void buildReplyAsync(
+      ChannelHandlerContext ctx,
+      UdpQuery udpQuery,
+      long startNanos,
+      Function<byte[], UdpReply> builder) {
+    try {
+      serverContext
+          .scanExecutor()
+          .execute(
+              () -> {
+                UdpReply reply = null;
+                try {
+                  reply = builder.apply(serverContext.scanExecutor().page());
+                } catch (RuntimeException | Error e) {
+                  LOG.error("event=answer_failed xid={}", udpQuery.transactionId(), e);
+                }
+                UdpReply built = reply;
+                runOnEventLoop(ctx, () -> onReplyBuilt(ctx, udpQuery, built, startNanos));
+              });
+    } catch (RejectedExecutionException e) {
+      String reason = String.valueOf(e.getMessage());
+      runOnEventLoop(ctx, () -> onReplyFailed(udpQuery, reason));
+    }
+  }
+
+  private static void runOnEventLoop(ChannelHandlerContext ctx, Runnable task) {
+    try {
+      ctx.channel().eventLoop().execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("event=stopping a query by UDP goes unanswered", e);
+    }
+  }
+
+  private void onReplyBuilt(
+      ChannelHandlerContext ctx, UdpQuery udpQuery, @Nullable UdpReply reply, long startNanos) {
+    if (reply == null) {
+      onReplyFailed(udpQuery, "its reply could not be made");
+      return;
+    }
+    inFlight.remove(udpQuery);
+    stats.queryEnded();
+    send(ctx, udpQuery, reply, startNanos);
+  }
+
+  private void onReplyFailed(UdpQuery udpQuery, String reason) {
+    inFlight.remove(udpQuery);
+    stats.queryEnded();
+    drop(UdpDropReason.UNSENT, udpQuery, reason);
+  }
+
+  private void send(ChannelHandlerContext ctx, UdpQuery udpQuery, UdpReply reply, long startNanos) {
+    if (!ctx.channel().isWritable()) {
+      drop(UdpDropReason.UNSENT, udpQuery, "the socket takes no more");
+      return;
+    }
+    byte[] bytes = udpQuery.path().wrap(reply.message());
+    ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), udpQuery.replyTo()))
+        .addListener(
+            sent -> {
+              if (sent.isSuccess()) {
+                onReplySent(udpQuery, reply, bytes.length, startNanos);
+              } else {
+                drop(UdpDropReason.UNSENT, udpQuery, String.valueOf(sent.cause()));
+              }
+            });
+  }
+
+  private void onReplySent(UdpQuery udpQuery, UdpReply reply, int size, long startNanos) {
+    QueryOutcome outcome = QueryOutcome.of(reply.result());
+    stats.queries().add(udpQuery.type(), outcome);
+    if (reply.omittedLinks() > 0) {
+      serverContext.stats().count(LeasequeryCounter.UDP_LINKS_LEFT_OUT, reply.omittedLinks());
+      if (serverContext.logLimiter().admits()) {
+        LOG.warn(
+            "event=links_left_out from={} count={}: all of their addresses lead to other links;"
+                + " give each a prefix or an alias of its own (bindery link put)",
+            udpQuery.from(),
+            reply.omittedLinks());
+      }
+    }
+    long nanos = System.nanoTime() - startNanos;
+    udpQuery.audit().log(reply.revision(), reply.bindings(), size, nanos, outcome, reply.status());
+  }
+
+  private void drop(UdpDropReason dropReason, UdpQuery udpQuery, String reason) {
+    stats.queries().add(udpQuery.type(), QueryOutcome.UNANSWERED);
+    udpQuery.audit().logUnanswered(QueryOutcome.UNANSWERED);
+    drop(dropReason, udpQuery.from(), reason);
+  }
+
+  private void drop(UdpDropReason dropReason, InetSocketAddress from, String reason) {
+    stats.countDrop(dropReason);
+    if (dropReason != UdpDropReason.REPEATED && serverContext.logLimiter().admits()) {
+      LOG.warn("event=datagram_dropped from={} why={} reason=\"{}\"", from, dropReason, reason);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    // The error affects one datagram, so the socket stays open.
+    LOG.error("event=datagram_failed", cause);
+  }
+}

@@ -1,0 +1,107 @@
+package bindery.node;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiSecurity;
+import bindery.apiclient.ServerList;
+import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.HaOptions;
+import bindery.model.HostPort;
+import bindery.node.config.NodeConfig;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the Kea high-availability connector inside a node, feeding the node's own API like any other
+ * feeder. If the cluster rejects it permanently, the connector stops and the node keeps running.
+ * Thread-safe.
+ */
+final class EmbeddedKeaConnector implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKeaConnector.class);
+
+  private final ServerList servers;
+  private final ServerList auxiliaryServers;
+  private final HaConnector connector;
+  private volatile String failure = "";
+
+  private EmbeddedKeaConnector(
+      ServerList servers, ServerList auxiliaryServers, HaConnector connector) {
+    this.servers = servers;
+    this.auxiliaryServers = auxiliaryServers;
+    this.connector = connector;
+  }
+
+  /**
+   * Starts listening for Kea.
+   *
+   * @param api the address of this node's API
+   * @param security TLS settings for that API; null if it has no TLS
+   * @throws IOException if the address cannot be bound or the state directory cannot be used
+   */
+  static EmbeddedKeaConnector start(
+      HaOptions options,
+      InetSocketAddress api,
+      @Nullable ApiSecurity security,
+      PrometheusRegistry metrics)
+      throws IOException {
+    HostPort ownApi = connectAddress(api);
+    ServerList servers = ServerList.forLocalNode(ownApi, security);
+    ServerList auxiliaryServers = ServerList.forLocalNode(ownApi, security);
+    CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
+    HaConnector connector;
+    try {
+      connector = HaConnector.start(options, servers, auxiliaryServers, fatalError::complete);
+    } catch (IOException | RuntimeException e) {
+      servers.close();
+      auxiliaryServers.close();
+      throw e;
+    }
+    metrics.register((MultiCollector) connector::metrics);
+    EmbeddedKeaConnector endpoint = new EmbeddedKeaConnector(servers, auxiliaryServers, connector);
+    // Not on the feed thread, because closing the connector waits for that thread.
+    var unused =
+        fatalError.thenAcceptAsync(
+            e -> endpoint.disable(e, options), task -> new Thread(task, "kea-ha-off").start());
+    LOG.info("event=kea_ha_listening on={} source={}", connector.address(), options.source());
+    return endpoint;
+  }
+
+  private static HostPort connectAddress(InetSocketAddress api) {
+    InetAddress host =
+        api.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : api.getAddress();
+    return HostPort.parse(NodeConfig.formatAddress(new InetSocketAddress(host, api.getPort())));
+  }
+
+  private void disable(ApiException reason, HaOptions options) {
+    String advice =
+        reason.kind() == ApiException.Kind.FENCED
+            ? " (another program feeds as source "
+                + options.source()
+                + ", feeder "
+                + options.feeder()
+                + ": end it, or give another kea-ha.source, and start this node again)"
+            : " (mend it, and start this node again)";
+    failure = "the endpoint for Kea is off: " + reason.getMessage() + advice;
+    LOG.error("event=kea_ha_off {}", failure);
+    connector.close();
+  }
+
+  /** Returns why the connector stopped; empty while it runs. */
+  Optional<String> failure() {
+    return Optional.of(failure).filter(text -> !text.isEmpty());
+  }
+
+  @Override
+  public void close() {
+    connector.close();
+    servers.close();
+    auxiliaryServers.close();
+  }
+}

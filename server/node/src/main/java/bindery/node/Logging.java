@@ -1,0 +1,107 @@
+package bindery.node;
+
+import bindery.admin.RecentLogEvents;
+import bindery.model.VisibleText;
+import bindery.node.config.LogFormat;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import java.nio.charset.StandardCharsets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/**
+ * Sets up the process's log on stderr. Client commands log only warnings and errors; a node also
+ * logs its INFO events.
+ */
+public final class Logging {
+  private static final Logger LOG = LoggerFactory.getLogger(Logging.class);
+  private static final RecentLogEvents RECENT = new RecentLogEvents();
+
+  private Logging() {}
+
+  /** Redirects java.util.logging to SLF4J. Call once at startup. */
+  public static void start() {
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
+  }
+
+  /**
+   * Enables a node's logging: INFO level, rate-limited repeats, a buffer of recent events, and
+   * logging of uncaught exceptions.
+   */
+  public static void enableNodeLogging(LogFormat format) {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> LOG.error("event=thread_failed thread={}", thread.getName(), failure));
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      switch (format) {
+        case TEXT -> {}
+        case JSON -> useJsonEncoder(context);
+      }
+      context.addTurboFilter(new LogRateLimitFilter(System::nanoTime));
+      context.getLogger("bindery").setLevel(Level.INFO);
+      AppenderBase<ILoggingEvent> recorder =
+          new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+              // Query audit lines would push all other events out of the buffer.
+              if (!event.getLoggerName().equals("bindery.audit")) {
+                RECENT.add(
+                    new RecentLogEvents.Event(
+                        event.getTimeStamp(),
+                        event.getLevel().toString(),
+                        event.getFormattedMessage()));
+              }
+            }
+          };
+      recorder.setContext(context);
+      recorder.start();
+      context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(recorder);
+    }
+  }
+
+  private static void useJsonEncoder(LoggerContext context) {
+    if (context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")
+        instanceof ConsoleAppender<ILoggingEvent> appender) {
+      appender.setEncoder(jsonEncoder(context));
+    }
+  }
+
+  /** Returns an encoder for the JSON format described in docs/logs.md. */
+  static Encoder<ILoggingEvent> jsonEncoder(LoggerContext context) {
+    JsonEncoder encoder =
+        new JsonEncoder() {
+          // JSON escaping leaves some characters that terminals interpret.
+          @Override
+          public byte[] encode(ILoggingEvent event) {
+            String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
+            return (VisibleText.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
+          }
+        };
+    encoder.setContext(context);
+    encoder.setWithSequenceNumber(false);
+    encoder.setWithNanoseconds(false);
+    encoder.setWithContext(false);
+    encoder.setWithMarkers(false);
+    encoder.setWithMDC(false);
+    encoder.setWithKVPList(false);
+    encoder.setWithMessage(false);
+    encoder.setWithArguments(false);
+    encoder.setWithFormattedMessage(true);
+    encoder.start();
+    return encoder;
+  }
+
+  /**
+   * Returns the buffer of recent events, which is filled once {@link #enableNodeLogging} has been
+   * called.
+   */
+  static RecentLogEvents recentEvents() {
+    return RECENT;
+  }
+}

@@ -1,0 +1,356 @@
+package bindery.node;
+
+import bindery.admin.AdminHttpServer;
+import bindery.admin.AdminService;
+import bindery.admin.HealthMetrics;
+import bindery.admin.MetricHistory;
+import bindery.admin.NodeInfo;
+import bindery.admin.ReadinessMonitor;
+import bindery.admin.ReplicaMetrics;
+import bindery.admin.SourceWarningLogger;
+import bindery.admin.StatusPage;
+import bindery.admin.StatusPageJson;
+import bindery.admin.StoreMetrics;
+import bindery.base.ProgramVersion;
+import bindery.base.ResourceCloser;
+import bindery.feed.FeedService;
+import bindery.grpc.ApiServer;
+import bindery.http.HttpListener;
+import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.HaOptions;
+import bindery.leasequery.LeasequeryMetrics;
+import bindery.leasequery.LeasequeryOptions;
+import bindery.leasequery.LeasequeryPorts;
+import bindery.leasequery.LeasequeryServer;
+import bindery.model.FutureFailure;
+import bindery.node.config.ConfigReloader;
+import bindery.node.config.ConfigSource;
+import bindery.node.config.NodeConfig;
+import bindery.raft.Replica;
+import bindery.watch.WatchService;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one Bindery node: starts its components in order and stops them in reverse.
+ *
+ * <p>HTTP starts first and stops last, so that health checks are answered throughout. The replica
+ * and its store follow, then the leasequery server, the API and the Kea endpoint. After a fatal
+ * error in any component the process exits, and the service manager restarts it from the state on
+ * disk.
+ */
+public final class Node implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+  private static final Duration OTHER_COMPONENTS_STOP_TIMEOUT =
+      ApiServer.CLOSE_TIMEOUT
+          .plus(Replica.CLOSE_TIMEOUT)
+          .plus(HttpListener.CLOSE_TIMEOUT)
+          .plus(HaConnector.CLOSE_TIMEOUT);
+
+  /** The time allowed from a fatal error to process exit: the sum of all close timeouts. */
+  static final Duration FATAL_STOP_TIMEOUT =
+      LeasequeryServer.CLOSE_TIMEOUT.plus(OTHER_COMPONENTS_STOP_TIMEOUT);
+
+  /** How long a second call to {@link #close} waits for the first. */
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(70);
+
+  enum State {
+    STARTING,
+    SERVING,
+    STOPPING
+  }
+
+  private final ConfigSource source;
+  private final NodeConfig config;
+  private final PrometheusRegistry metrics = new PrometheusRegistry();
+
+  // The node may have to stop while it is still starting.
+  private final ResourceCloser components =
+      new ResourceCloser(
+          (component, e) ->
+              LOG.error("event=stop_failed part={}", component.getClass().getSimpleName(), e));
+
+  private final CountDownLatch startFinished = new CountDownLatch(1);
+  private final CountDownLatch terminated = new CountDownLatch(1);
+  private final AtomicReference<@Nullable String> fatalError = new AtomicReference<>();
+  private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
+  private final StatusPage statusPage = new StatusPage();
+  private final NodeHealth health = new NodeHealth(state::get);
+  private volatile @Nullable NodeTls tls;
+  private volatile @Nullable LeasequeryServer leasequeryServer;
+  private volatile @Nullable EmbeddedKeaConnector keaConnector;
+
+  private Node(ConfigSource source, NodeConfig config) {
+    this.source = source;
+    this.config = config;
+  }
+
+  /**
+   * Starts all components.
+   *
+   * @param source the origin of the configuration; its file is watched for changes
+   * @throws NodeStartException if a component fails to start; the others are stopped again
+   */
+  public static Node start(ConfigSource source, NodeConfig config) throws NodeStartException {
+    Node node = new Node(source, config);
+    try {
+      node.startComponents();
+      return node;
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      node.close();
+      throw new NodeStartException(
+          OutOfMemoryDetector.describeShortage(e).orElseGet(() -> String.valueOf(e.getMessage())),
+          e);
+    } finally {
+      node.startFinished.countDown();
+    }
+  }
+
+  /** Registers a started component, or closes it if the node is already stopping. */
+  private <T extends AutoCloseable> T add(T component) throws IOException {
+    if (!components.addOrClose(component, () -> state.get() == State.STARTING)) {
+      throw startAborted();
+    }
+    return component;
+  }
+
+  private IOException startAborted() {
+    String reason = fatalError.get();
+    return new IOException(reason == null ? "told to stop during the start" : reason);
+  }
+
+  private void startComponents() throws IOException {
+    LOG.info(
+        "event=starting version={} cluster={} node={} data={}",
+        ProgramVersion.get(),
+        config.identity().cluster(),
+        config.identity().node(),
+        config.identity().dataDirectory());
+    FileDescriptorBudget.check(config);
+    DirectMemoryCheck.findWarning(
+            DirectMemoryCheck.maxDirectMemory(),
+            config.leasequery().limits(),
+            config.leasequery().active().maxSubscriptions())
+        .ifPresent(text -> LOG.warn("event=answer_memory_tight {}", text));
+    add(OutOfMemoryDetector.start(this::fail));
+    Optional<NodeTls> nodeTls = startTls();
+    HealthMetrics.register(metrics, config.identity().node(), ProgramVersion.get(), health);
+    add(AdminHttpServer.start(config.http(), health, metrics, statusPage));
+    LeasequeryOptions options = ComponentOptions.leasequery(config, nodeTls);
+    LeasequeryPorts ports = add(LeasequeryPorts.reserve(options));
+    Replica replica = startReplica(nodeTls);
+    LeasequeryServer leasequery = startLeasequery(ports, options, replica);
+    startApi(replica, leasequery, nodeTls);
+    startKeaConnector(nodeTls);
+    if (!state.compareAndSet(State.STARTING, State.SERVING)) {
+      throw startAborted();
+    }
+    LOG.info("event=serving node={}", config.identity().node());
+  }
+
+  private Optional<NodeTls> startTls() throws IOException {
+    if (config.tls().isEmpty()) {
+      return Optional.empty();
+    }
+    NodeTls nodeTls =
+        add(
+            NodeTls.start(
+                config.tls().get(), config.identity().cluster(), config.identity().node()));
+    tls = nodeTls;
+    health.monitor(nodeTls);
+    nodeTls.registerMetrics(metrics);
+    return Optional.of(nodeTls);
+  }
+
+  private Replica startReplica(Optional<NodeTls> nodeTls) throws IOException {
+    Replica replica = add(Replica.start(ComponentOptions.replica(config, nodeTls), this::fail));
+    health.monitor(replica);
+    nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
+    ReplicaMetrics.register(metrics, replica);
+    StoreMetrics.register(metrics, replica.store()::view);
+    add(SourceWarningLogger.start(replica.store()::view));
+    return replica;
+  }
+
+  private LeasequeryServer startLeasequery(
+      LeasequeryPorts ports, LeasequeryOptions options, Replica replica) throws IOException {
+    LeasequeryServer leasequery =
+        add(
+            LeasequeryServer.start(
+                ports,
+                options,
+                new ReplicaReadBarrier(replica),
+                replica.store()::view,
+                replica.store(),
+                e -> fail("the store cannot be trusted: " + e.getMessage())));
+    leasequeryServer = leasequery;
+    health.monitor(leasequery);
+    var unused =
+        leasequery
+            .listening()
+            .exceptionally(
+                e -> {
+                  fail(String.valueOf(FutureFailure.cause(e).getMessage()));
+                  return null;
+                });
+    LeasequeryMetrics.register(
+        metrics, leasequery.stats(), leasequery.withheld(), leasequery::staleReads);
+    add(ConfigReloader.start(source, config, leasequery::setRequestors));
+    return leasequery;
+  }
+
+  private void startApi(Replica replica, LeasequeryServer leasequery, Optional<NodeTls> nodeTls)
+      throws IOException {
+    NodeInfo nodeInfo =
+        new NodeInfo(
+            config.identity().node(),
+            ProgramVersion.get(),
+            leasequery.stats()::connections,
+            leasequery.stats()::answersInProgress,
+            health,
+            this::warnings,
+            config.feed().explicit());
+    startStatusPage(nodeInfo, replica, leasequery);
+    AdminService admin = add(new AdminService(replica, nodeInfo));
+    WatchService watch = add(new WatchService(replica.store(), replica.store()::view));
+    ApiServer api =
+        add(
+            ApiServer.start(
+                config.api(),
+                FeedService.of(replica, metrics),
+                List.of(admin, watch),
+                nodeTls.map(NodeTls::apiServerTls),
+                metrics));
+    add(ReadinessMonitor.start(health, api::setReady));
+  }
+
+  private void startKeaConnector(Optional<NodeTls> nodeTls) throws IOException {
+    if (config.keaHa().isEmpty()) {
+      return;
+    }
+    List<String> problems = new ArrayList<>();
+    HaOptions options =
+        config
+            .keaHa()
+            .get()
+            .options(config.identity().node(), config.identity().dataDirectory(), problems);
+    if (!problems.isEmpty()) {
+      throw new IOException(String.join("; ", problems));
+    }
+    keaConnector =
+        add(
+            EmbeddedKeaConnector.start(
+                options,
+                config.api(),
+                nodeTls.map(NodeTls::apiClientSecurity).orElse(null),
+                metrics));
+  }
+
+  private void startStatusPage(NodeInfo nodeInfo, Replica replica, LeasequeryServer leasequery)
+      throws IOException {
+    MetricHistory history = add(StatusPageCharts.start(replica, leasequery.stats()));
+    statusPage.setContent(
+        new StatusPageJson(
+            nodeInfo,
+            config.http(),
+            replica,
+            leasequery.stats()::runningAnswers,
+            Logging.recentEvents(),
+            history));
+  }
+
+  private List<String> warnings() {
+    List<String> warnings = new ArrayList<>(config.warnings());
+    LeasequeryServer server = leasequeryServer;
+    if (server != null && server.isLoopbackOnly()) {
+      warnings.add(
+          "leasequery.requestors names nobody: only this host may ask (name the relays there)");
+    }
+    NodeTls nodeTls = tls;
+    if (nodeTls != null) {
+      warnings.addAll(nodeTls.warnings());
+    }
+    EmbeddedKeaConnector connector = keaConnector;
+    if (connector != null) {
+      connector.failure().ifPresent(warnings::add);
+    }
+    warnings.addAll(health.warnings());
+    return warnings;
+  }
+
+  /** Stops the node after a fatal error. Only the first reason is kept. */
+  private void fail(String reason) {
+    if (fatalError.compareAndSet(null, reason)) {
+      LOG.error("event=fatal {}", reason);
+      Thread watchdog =
+          new Thread(
+              () -> {
+                try {
+                  if (!terminated.await(FATAL_STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                      || !startFinished.await(FATAL_STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    Runtime.getRuntime().halt(1);
+                  }
+                } catch (InterruptedException e) {
+                  Runtime.getRuntime().halt(1);
+                }
+              },
+              "fatal");
+      watchdog.setDaemon(true);
+      Thread stop = new Thread(this::close, "fatal-stop");
+      stop.setDaemon(true);
+      try {
+        watchdog.start();
+        stop.start();
+      } catch (OutOfMemoryError e) {
+        Runtime.getRuntime().halt(1); // no threads left for an orderly stop
+      }
+    }
+  }
+
+  public int awaitTermination() throws InterruptedException {
+    terminated.await();
+    return exitCode();
+  }
+
+  /** Returns 0 after a requested stop and 1 after a fatal error. */
+  public int exitCode() {
+    return fatalError.get() == null ? 0 : 1;
+  }
+
+  /**
+   * Stops all components in reverse start order. A second call waits up to {@link #STOP_TIMEOUT}
+   * for the first.
+   */
+  @Override
+  public void close() {
+    if (state.getAndSet(State.STOPPING) == State.STOPPING) {
+      awaitStopped();
+      return;
+    }
+    LOG.info("event=stopping node={}", config.identity().node());
+    components.closeAll();
+    LOG.info("event=stopped node={}", config.identity().node());
+    terminated.countDown();
+  }
+
+  private void awaitStopped() {
+    try {
+      if (!terminated.await(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        LOG.error("event=stop_slow not stopped within {} s", STOP_TIMEOUT.toSeconds());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

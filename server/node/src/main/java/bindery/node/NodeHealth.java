@@ -1,0 +1,92 @@
+package bindery.node;
+
+import bindery.admin.HealthCheck;
+import bindery.admin.HealthCheck.CheckType;
+import bindery.admin.Readiness;
+import bindery.admin.ReplicaHealthChecks;
+import bindery.leasequery.LeasequeryServer;
+import bindery.raft.Replica;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the health checks of a node throughout its lifecycle. Thread-safe. */
+final class NodeHealth implements Readiness {
+  private final Supplier<Node.State> state;
+  private volatile @Nullable Replica replica;
+  private volatile @Nullable NodeTls tls;
+  private volatile @Nullable LeasequeryServer leasequeryServer;
+
+  NodeHealth(Supplier<Node.State> state) {
+    this.state = state;
+  }
+
+  void monitor(Replica started) {
+    replica = started;
+  }
+
+  /** Makes readiness depend on this server listening. */
+  void monitor(LeasequeryServer started) {
+    leasequeryServer = started;
+  }
+
+  void monitor(NodeTls started) {
+    tls = started;
+  }
+
+  @Override
+  public List<HealthCheck> readinessChecks() {
+    Node.State current = state.get();
+    Replica running = replica;
+    String text = "the node is " + String.valueOf(current).toLowerCase(Locale.ROOT);
+    if (current != Node.State.SERVING || running == null) {
+      return List.of(HealthCheck.failed(CheckType.START, text));
+    }
+    List<HealthCheck> checks = new ArrayList<>();
+    LeasequeryServer leasequery = leasequeryServer;
+    checks.add(
+        leasequery != null && leasequery.isListening()
+            ? HealthCheck.ok(CheckType.START, text)
+            : HealthCheck.failed(
+                CheckType.START,
+                "no leasequery is taken yet: requestors are let in when it can answer"));
+    checks.addAll(ReplicaHealthChecks.readinessChecks(running.status()));
+    return checks;
+  }
+
+  @Override
+  public List<HealthCheck> advisoryChecks() {
+    Replica running = replica;
+    if (running == null || state.get() != Node.State.SERVING) {
+      return List.of();
+    }
+    ReplicaStatus status = running.status();
+    List<HealthCheck> checks = new ArrayList<>();
+    try (StoreView view = running.store().view()) {
+      checks.addAll(ReplicaHealthChecks.advisoryChecks(status, view));
+    }
+    NodeTls nodeTls = tls;
+    if (nodeTls != null) {
+      checks.add(nodeTls.healthCheck());
+    }
+    return checks;
+  }
+
+  /** Returns the disk error, if any, and the text of each failing readiness check. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    Replica running = replica;
+    String diskError = running == null ? "" : running.status().disk().problem();
+    if (!diskError.isEmpty()) {
+      warnings.add(diskError);
+    }
+    readinessChecks().stream()
+        .filter(check -> !check.isOk())
+        .forEach(check -> warnings.add(check.text()));
+    return warnings;
+  }
+}

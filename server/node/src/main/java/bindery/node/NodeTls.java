@@ -1,0 +1,206 @@
+package bindery.node;
+
+import bindery.admin.HealthCheck;
+import bindery.admin.HealthCheck.CheckType;
+import bindery.apiclient.ApiSecurity;
+import bindery.grpc.ApiTls;
+import bindery.leasequery.LeasequeryTlsOptions;
+import bindery.metric.CallbackMetrics;
+import bindery.model.DaemonThreads;
+import bindery.node.config.TlsConfig;
+import bindery.raft.model.PeerTls;
+import bindery.tls.CertificateAuthenticator;
+import bindery.tls.CertificatePrincipal;
+import bindery.tls.ReloadingTls;
+import bindery.tls.Role;
+import bindery.tls.TlsFiles;
+import bindery.tls.TlsRejectionLog;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Provides a node's TLS configuration for its Raft, API and leasequery ports. The certificate must
+ * name this node. The files are checked for changes every two seconds. Thread-safe.
+ */
+final class NodeTls implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  private final String cluster;
+  private final String node;
+  private final ReloadingTls live;
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("tls-watch"));
+  private volatile Predicate<String> isMember = name -> false;
+
+  private NodeTls(String cluster, String node, ReloadingTls live) {
+    this.cluster = cluster;
+    this.node = node;
+    this.live = live;
+  }
+
+  void registerMetrics(PrometheusRegistry registry) {
+    CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_tls_");
+    metrics.gauge(
+        "certificate_end_seconds",
+        "When this node's certificate ends, in seconds since 1970.",
+        () -> live.expiry().getEpochSecond());
+    metrics.gauge(
+        "authority_end_seconds",
+        "When the authority ends that vouches for it, in seconds since 1970.",
+        () -> live.caExpiry().getEpochSecond());
+    if (live.files().crl().isPresent()) {
+      metrics.gauge(
+          "revocations_next_update_seconds",
+          "When a newer list of revoked certificates was to follow, in seconds since 1970.",
+          () -> live.crlNextUpdate().getEpochSecond());
+    }
+  }
+
+  /**
+   * Reads the files and begins to look after them.
+   *
+   * @throws IOException as of {@link TlsConfig#problems}
+   */
+  static NodeTls start(TlsFiles files, String cluster, String node) throws IOException {
+    List<String> problems = TlsConfig.problems(files, cluster, node);
+    if (!problems.isEmpty()) {
+      throw new IOException(String.join("; ", problems));
+    }
+    NodeTls tls =
+        new NodeTls(
+            cluster, node, ReloadingTls.open(files, TlsConfig.requireNodeName(cluster, node)));
+    var unused =
+        tls.scheduler.scheduleWithFixedDelay(
+            tls.live::reloadIfChanged,
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+    return tls;
+  }
+
+  /**
+   * Starts accepting the certificates of nodes that are members.
+   *
+   * @param membership tests whether a node name is a member
+   */
+  void setMembership(Predicate<String> membership) {
+    isMember = membership;
+  }
+
+  // The node's own certificate is always accepted, even before it is a member: its Kea endpoint and
+  // commands on its host use it.
+  private CertificateAuthenticator authenticator() {
+    return new CertificateAuthenticator(
+        live, cluster, name -> name.equals(node) || isMember.test(name));
+  }
+
+  ApiTls apiServerTls() {
+    return new ApiTls(authenticator());
+  }
+
+  /**
+   * Returns client settings for this node's own API, verified by node name regardless of address.
+   */
+  ApiSecurity apiClientSecurity() {
+    return ApiSecurity.verifyingNames(live, TlsConfig.requireNodeName(cluster, node));
+  }
+
+  LeasequeryTlsOptions leasequeryTls(InetSocketAddress listen) {
+    return new LeasequeryTlsOptions(listen, authenticator());
+  }
+
+  PeerTls peerTls() {
+    return new MemberTls();
+  }
+
+  private final class MemberTls implements PeerTls {
+    private final TlsRejectionLog refusals = new TlsRejectionLog("raft");
+
+    @Override
+    public X509ExtendedKeyManager keyManager() {
+      return live.keyManager();
+    }
+
+    @Override
+    public X509ExtendedTrustManager trustManager(ExpectedMembers expected) {
+      return live.trustManager(
+          (certificate, endpoint) -> {
+            certificate.checkValidity();
+            String name = nodeName(certificate);
+            Set<String> members = endpoint.isEmpty() ? Set.of() : expected.at(endpoint);
+            if (!members.isEmpty() && !members.contains(name)) {
+              throw new CertificateException(
+                  "at "
+                      + endpoint
+                      + " answers the node with the certificate of "
+                      + name
+                      + " (expected that of "
+                      + String.join(" or ", members)
+                      + ", by the members of this cluster)");
+            }
+          },
+          this::logRefusal);
+    }
+
+    @Override
+    public Optional<String> revocationReason(SSLSession session) {
+      return live.revocationReason(session);
+    }
+
+    @Override
+    public void onRevocationsChanged(Runnable listener) {
+      live.addRevocationListener(listener);
+    }
+
+    @Override
+    public String nodeName(X509Certificate certificate) throws CertificateException {
+      live.checkRevoked(certificate);
+      CertificatePrincipal principal = TlsConfig.principal(certificate, cluster);
+      if (principal.role() != Role.NODE) {
+        throw new CertificateException(
+            principal + " is no node of cluster " + cluster + " (expected the certificate of one)");
+      }
+      return principal.name();
+    }
+
+    @Override
+    public void logRefusal(String from, String reason) {
+      refusals.write(from.isEmpty() ? "a caller" : from, reason);
+    }
+  }
+
+  HealthCheck healthCheck() {
+    List<String> warnings = live.warnings();
+    return warnings.isEmpty()
+        ? HealthCheck.ok(
+            CheckType.TLS,
+            "the certificate is valid until "
+                + live.expiry()
+                + ", its authority until "
+                + live.caExpiry())
+        : HealthCheck.warning(CheckType.TLS, String.join("; ", warnings));
+  }
+
+  List<String> warnings() {
+    return live.warnings();
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

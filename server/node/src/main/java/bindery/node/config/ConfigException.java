@@ -1,0 +1,19 @@
+package bindery.node.config;
+
+import java.util.List;
+
+/** Thrown when a configuration is invalid; lists every problem found. */
+public final class ConfigException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final transient List<String> problems;
+
+  ConfigException(List<String> problems) {
+    super(String.join(System.lineSeparator(), problems));
+    this.problems = List.copyOf(problems);
+  }
+
+  public List<String> problems() {
+    return problems;
+  }
+}

@@ -1,0 +1,101 @@
+package bindery.node.config;
+
+import bindery.leasequery.RequestorRule;
+import bindery.model.DaemonThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the configuration file and applies changes to its list of requestors. An invalid file is
+ * logged and ignored. Other options take effect at the next start.
+ */
+public final class ConfigReloader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final int MISSING_POLLS_BEFORE_ERROR = 2;
+
+  private final ConfigSource source;
+  private final Consumer<List<RequestorRule>> requestorListener;
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("config-watch"));
+
+  // Confined to the polling thread.
+  private int missingPolls;
+  private NodeConfig current;
+  private Optional<String> fingerprint;
+
+  private ConfigReloader(
+      ConfigSource source, NodeConfig current, Consumer<List<RequestorRule>> requestorListener) {
+    this.source = source;
+    this.current = current;
+    this.requestorListener = requestorListener;
+    fingerprint = source.fingerprint();
+  }
+
+  /** Starts polling from the {@code current} configuration. */
+  public static ConfigReloader start(
+      ConfigSource source, NodeConfig current, Consumer<List<RequestorRule>> requestorListener) {
+    ConfigReloader reloader = new ConfigReloader(source, current, requestorListener);
+    var unused =
+        reloader.scheduler.scheduleWithFixedDelay(
+            reloader::poll,
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+    return reloader;
+  }
+
+  private void poll() {
+    Optional<String> latest = source.fingerprint();
+    checkFileExists();
+    if (latest.isEmpty() || latest.equals(fingerprint)) {
+      return;
+    }
+    fingerprint = latest;
+    try {
+      apply(source.load());
+    } catch (ConfigException e) {
+      e.problems()
+          .forEach(problem -> LOG.error("event=config_refused nothing is changed: {}", problem));
+    } catch (RuntimeException e) {
+      LOG.error("event=config_refused nothing is changed", e);
+    }
+  }
+
+  // Wait for two polls in a row: the file may be missing briefly while it is replaced.
+  private void checkFileExists() {
+    missingPolls = source.isFileMissing() ? missingPolls + 1 : 0;
+    if (missingPolls == MISSING_POLLS_BEFORE_ERROR) {
+      LOG.error(
+          "event=config_gone nothing is changed: there is no file any more (expected one until the"
+              + " node stops: put it back)");
+    }
+  }
+
+  private void apply(NodeConfig next) {
+    if (!next.withRequestorsOf(current).equals(current)) {
+      LOG.warn(
+          "event=config_changed of what has changed the requestors alone are put in force now, the"
+              + " rest at the next start");
+    }
+    next.warnings().stream()
+        .filter(warning -> !current.warnings().contains(warning))
+        .forEach(warning -> LOG.warn("event=config_warning {}", warning));
+    if (!next.leasequery().requestors().equals(current.leasequery().requestors())) {
+      requestorListener.accept(next.leasequery().requestors());
+    }
+    current = next;
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

@@ -1,0 +1,39 @@
+package bindery.node.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the flags (by option key), environment and optional file of a node's configuration, so that
+ * it can be reloaded.
+ */
+public record ConfigSource(
+    Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
+  public ConfigSource {
+    flags = Map.copyOf(flags);
+    environment = Map.copyOf(environment);
+  }
+
+  public NodeConfig load() throws ConfigException {
+    return NodeConfig.load(flags, environment, file);
+  }
+
+  boolean isFileMissing() {
+    return file != null && !Files.exists(file);
+  }
+
+  /** Returns the file's modification time and size, or empty if there is no file at the moment. */
+  Optional<String> fingerprint() {
+    try {
+      return file == null
+          ? Optional.empty()
+          : Optional.of(Files.getLastModifiedTime(file) + " " + Files.size(file));
+    } catch (IOException e) {
+      return Optional.empty(); // the file may be in the middle of being replaced
+    }
+  }
+}

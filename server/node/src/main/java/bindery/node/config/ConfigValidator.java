@@ -1,0 +1,287 @@
+package bindery.node.config;
+
+import bindery.leasequery.ActiveQueryOptions;
+import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.RequestorRule;
+import bindery.leasequery.UdpOptions;
+import bindery.leasequery.WaitLimits;
+import bindery.model.ListenAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates constraints between node options, and derives the values that depend on several of
+ * them. A constraint is skipped if one of its options could not be parsed.
+ */
+final class ConfigValidator {
+  private static final String SINGLE_NODE_RAFT_LISTEN = "127.0.0.1:5471";
+
+  private ConfigValidator() {}
+
+  static void check(ConfigValues values, ConfigProblems problems) {
+    checkMembers(values, problems);
+    TlsConfig.checkConfig(values, problems);
+    boolean isSecure = TlsConfig.isConfigured(values);
+    checkInsecure(values, isSecure, problems);
+    if (!isSecure && values.find(LeasequerySettings.TLS_LISTEN) != null) {
+      problems.add(
+          values.origin(LeasequerySettings.TLS_LISTEN)
+              + ": without TLS (expected tls.ca, tls.cert and tls.key, which bindery cert makes)");
+    }
+    if (Boolean.TRUE.equals(values.find(LeasequerySettings.STARTTLS))
+        && values.find(LeasequerySettings.TLS_LISTEN) == null) {
+      problems.add(
+          values.origin(LeasequerySettings.STARTTLS)
+              + ": true, without "
+              + LeasequerySettings.TLS_LISTEN.key()
+              + " (expected an address there, such as [::]:5473)");
+    }
+    checkPorts(values, problems);
+    checkOutputMemory(values, problems);
+    KeaHaConfig.check(values, problems);
+  }
+
+  /**
+   * Builds the limits of the leasequery server.
+   *
+   * @throws IllegalArgumentException if they are inconsistent, which {@link #check} reports
+   */
+  static LeasequeryLimits limits(ConfigValues values) {
+    return new LeasequeryLimits(
+        values.get(LeasequerySettings.MAX_CONNECTIONS),
+        values.get(LeasequerySettings.MAX_CONNECTIONS_PER_REQUESTOR),
+        values.get(LeasequerySettings.MAX_QUERIES),
+        values.get(LeasequerySettings.MAX_QUERIES_PER_REQUESTOR),
+        values.get(LeasequerySettings.MAX_EMPTY_REPLIES),
+        clampToInt(values.get(LeasequerySettings.OUTPUT_MEMORY)),
+        clampToInt(values.get(LeasequerySettings.LEAST_PROGRESS)),
+        values.get(LeasequerySettings.DATA_TIMEOUT),
+        values.get(LeasequerySettings.IDLE_TIMEOUT),
+        values.get(LeasequerySettings.MAX_ANSWER_TIME),
+        new WaitLimits(
+            values.get(LeasequerySettings.MAX_WAITING),
+            values.get(LeasequerySettings.MAX_WAIT),
+            WaitLimits.IDLE_GRACE));
+  }
+
+  static ActiveQueryOptions activeOptions(ConfigValues values) {
+    return ActiveQueryOptions.of(
+        values.get(LeasequerySettings.ACTIVE),
+        values.get(LeasequerySettings.MAX_ACTIVE),
+        values.get(LeasequerySettings.STARTTLS));
+  }
+
+  static Optional<UdpOptions> udpOptions(ConfigValues values) {
+    return Optional.ofNullable(values.find(LeasequerySettings.UDP_LISTEN))
+        .map(
+            listen ->
+                new UdpOptions(
+                    listen,
+                    values.get(LeasequerySettings.UDP_RELAYED),
+                    values.get(LeasequerySettings.UDP_MAX_QUERIES),
+                    values.get(LeasequerySettings.UDP_MAX_QUERIES_PER_REQUESTOR),
+                    values.get(LeasequerySettings.UDP_MAX_RATE)));
+  }
+
+  private static int clampToInt(long size) {
+    return (int) Math.min(Integer.MAX_VALUE, size);
+  }
+
+  private static void checkOutputMemory(ConfigValues values, ConfigProblems problems) {
+    Long memory = values.find(LeasequerySettings.OUTPUT_MEMORY);
+    Integer queries = values.find(LeasequerySettings.MAX_QUERIES);
+    if (memory == null || queries == null) {
+      return;
+    }
+    long minimum = (long) queries * LeasequeryLimits.OUTPUT_BYTES_PER_QUERY_MIN;
+    if (memory < minimum) {
+      problems.add(
+          values.origin(LeasequerySettings.OUTPUT_MEMORY)
+              + ": "
+              + memory
+              + " octets for "
+              + queries
+              + " queries (expected at least "
+              + (minimum >> 10)
+              + "KiB, or fewer queries by the option "
+              + LeasequerySettings.MAX_QUERIES.key()
+              + ")");
+    }
+  }
+
+  static List<String> warnings(ConfigValues values) {
+    List<String> warnings = new ArrayList<>();
+    if (LeasequeryLimits.isBelowRecommended(values.get(LeasequerySettings.DATA_TIMEOUT))) {
+      warnings.add("leasequery.data-timeout is below 30s, which is not recommended (RFC 5460 5.6)");
+    }
+    List<RequestorRule> requestors = values.find(LeasequerySettings.REQUESTORS);
+    for (RequestorRule rule : requestors == null ? List.<RequestorRule>of() : requestors) {
+      if (rule.dataTimeout().filter(LeasequeryLimits::isBelowRecommended).isPresent()) {
+        warnings.add(
+            "leasequery.requestors: the data-timeout of "
+                + rule.from()
+                + " is below 30s, which is not recommended (RFC 5460 5.6)");
+      }
+    }
+    Duration election = values.get(NodeSettings.RAFT_ELECTION_TIMEOUT).multipliedBy(2);
+    if (values.get(LeasequerySettings.BARRIER_TIMEOUT).compareTo(election) < 0) {
+      warnings.add(
+          "leasequery.barrier-timeout is shorter than an election can take (twice"
+              + " raft.election-timeout): queries will be refused while a leader is elected");
+    }
+    warnings.addAll(KeaHaConfig.warnings(values));
+    if (!ListenAddress.HAS_IPV6
+        && values.get(LeasequerySettings.LISTEN).getAddress().isAnyLocalAddress()) {
+      warnings.add(
+          "this host has no IPv6 (net.ipv6.conf.all.disable_ipv6 is 1, or Java has"
+              + " java.net.preferIPv4Stack): [::] is every IPv4 address here, and relays reach this node"
+              + " by IPv4 alone");
+    }
+    return warnings;
+  }
+
+  /** Returns the Raft listen address: the configured one, or else this node's member address. */
+  static InetSocketAddress raftListen(ConfigValues values) {
+    InetSocketAddress configured = values.find(NodeSettings.RAFT_LISTEN);
+    Map<String, String> members = values.find(NodeSettings.MEMBERS);
+    String node = values.find(NodeSettings.NODE);
+    if (configured != null) {
+      return configured;
+    }
+    String ownAddress = members == null || node == null ? null : members.get(node);
+    return SettingType.LISTEN_ADDRESS
+        .parser()
+        .apply(ownAddress == null ? SINGLE_NODE_RAFT_LISTEN : ownAddress);
+  }
+
+  private static void checkMembers(ConfigValues values, ConfigProblems problems) {
+    Map<String, String> members = values.find(NodeSettings.MEMBERS);
+    String node = values.find(NodeSettings.NODE);
+    if (Boolean.TRUE.equals(values.find(NodeSettings.JOIN))
+        && (members == null || members.size() < 2)) {
+      problems.add(
+          values.origin(NodeSettings.JOIN)
+              + ": true, and no member but this node is named (expected members of the cluster that"
+              + " it is to join)");
+    }
+    if (members == null || node == null) {
+      return;
+    }
+    if (!members.containsKey(node)) {
+      problems.add(
+          values.origin(NodeSettings.NODE)
+              + ": \""
+              + node
+              + "\" is not one of the members "
+              + members.keySet()
+              + " (expected one of them)");
+    }
+    if (members.values().stream().distinct().count() < members.size()) {
+      problems.add(
+          values.origin(NodeSettings.MEMBERS)
+              + ": two members have one address (expected an address for each)");
+    }
+    // Other members' names may not resolve yet; they are looked up on each connection.
+    if (values.find(NodeSettings.RAFT_LISTEN) == null) {
+      checkOwnAddress(values, node, members.get(node), problems);
+    }
+  }
+
+  private static void checkOwnAddress(
+      ConfigValues values, String node, @Nullable String address, ConfigProblems problems) {
+    if (address == null) {
+      return;
+    }
+    try {
+      Objects.requireNonNull(SettingType.LISTEN_ADDRESS.parser().apply(address));
+    } catch (IllegalArgumentException e) {
+      problems.add(
+          values.origin(NodeSettings.MEMBERS)
+              + ": "
+              + node
+              + "="
+              + address
+              + ": "
+              + e.getMessage()
+              + ", and this node listens there (expected an address of this host, or "
+              + NodeSettings.RAFT_LISTEN.key()
+              + " with one, such as [::]:5471)");
+    }
+  }
+
+  private static void checkInsecure(
+      ConfigValues values, boolean isSecure, ConfigProblems problems) {
+    if (isSecure || Boolean.TRUE.equals(values.find(NodeSettings.INSECURE))) {
+      return;
+    }
+    Map<Setting<?>, InetSocketAddress> loopbackOnly = new LinkedHashMap<>();
+    InetSocketAddress api = values.find(NodeSettings.API_LISTEN);
+    if (api != null) {
+      loopbackOnly.put(NodeSettings.API_LISTEN, api);
+    }
+    try {
+      loopbackOnly.put(raftSetting(values), raftListen(values));
+    } catch (IllegalArgumentException e) {
+      return; // reported by checkMembers
+    }
+    loopbackOnly.forEach(
+        (setting, address) -> {
+          if (!address.getAddress().isLoopbackAddress()) {
+            problems.add(
+                values.origin(setting)
+                    + ": "
+                    + NodeConfig.formatAddress(address)
+                    + " is not loopback, and there is no TLS (expected tls.ca, tls.cert and"
+                    + " tls.key, which bindery cert makes; or a loopback address; or insecure: true"
+                    + " on a closed network)");
+          }
+        });
+  }
+
+  private static void checkPorts(ConfigValues values, ConfigProblems problems) {
+    Map<Integer, String> keyByPort = new HashMap<>();
+    try {
+      keyByPort.put(raftListen(values).getPort(), raftSetting(values).key());
+    } catch (IllegalArgumentException e) {
+      keyByPort.clear(); // reported by checkMembers
+    }
+    for (Setting<InetSocketAddress> setting :
+        List.of(
+            NodeSettings.API_LISTEN,
+            NodeSettings.HTTP_LISTEN,
+            LeasequerySettings.LISTEN,
+            LeasequerySettings.TLS_LISTEN,
+            KeaHaSettings.LISTEN)) {
+      InetSocketAddress address = values.find(setting);
+      if (address != null && address.getPort() != 0) {
+        String other = keyByPort.put(address.getPort(), setting.key());
+        if (other != null) {
+          problems.add(
+              values.origin(setting)
+                  + ": port "
+                  + address.getPort()
+                  + " is also that of "
+                  + other
+                  + " (expected a port for each)");
+        }
+      }
+    }
+  }
+
+  private static Setting<?> raftSetting(ConfigValues values) {
+    Map<String, String> members = values.find(NodeSettings.MEMBERS);
+    String node = values.find(NodeSettings.NODE);
+    boolean isMember = members != null && node != null && members.containsKey(node);
+    return values.find(NodeSettings.RAFT_LISTEN) == null && isMember
+        ? NodeSettings.MEMBERS
+        : NodeSettings.RAFT_LISTEN;
+  }
+}

@@ -1,0 +1,123 @@
+package bindery.node.config;
+
+import bindery.kea.ha.HaOptions;
+import bindery.kea.ha.HaSecurity;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Holds the configuration of the endpoint that acts as a backup server in Kea's high availability.
+ *
+ * @param access credential files for authentication between Kea and this node; not yet read
+ */
+public record KeaHaConfig(
+    InetSocketAddress listen,
+    List<URI> urls,
+    String source,
+    Optional<Path> config,
+    Optional<Path> controlSocket,
+    Duration ackWithin,
+    Duration reconcileEvery,
+    int pageLeases,
+    HaSecurity.SecuritySettings access) {
+  private static final String SECTION = "kea-ha.";
+
+  /** Returns the configuration, or empty if the endpoint is disabled. */
+  static Optional<KeaHaConfig> of(ConfigValues values) {
+    List<URI> urls = values.find(KeaHaSettings.KEA_URLS);
+    return Optional.ofNullable(values.find(KeaHaSettings.LISTEN))
+        .map(
+            listen ->
+                new KeaHaConfig(
+                    listen,
+                    urls == null ? List.of() : urls,
+                    values.get(KeaHaSettings.SOURCE),
+                    Optional.ofNullable(values.find(KeaHaSettings.CONFIG)),
+                    Optional.ofNullable(values.find(KeaHaSettings.CONTROL_SOCKET)),
+                    values.get(KeaHaSettings.ACK_WITHIN),
+                    values.get(KeaHaSettings.RECONCILE_EVERY),
+                    values.get(KeaHaSettings.PAGE),
+                    access(values)));
+  }
+
+  private static HaSecurity.SecuritySettings access(ConfigValues values) {
+    return new HaSecurity.SecuritySettings(
+        Optional.ofNullable(values.find(KeaHaSettings.INBOUND_USER)),
+        Optional.ofNullable(values.find(KeaHaSettings.INBOUND_PASSWORD_FILE)),
+        Optional.ofNullable(values.find(KeaHaSettings.OUTBOUND_USER)),
+        Optional.ofNullable(values.find(KeaHaSettings.OUTBOUND_PASSWORD_FILE)),
+        Optional.ofNullable(values.find(KeaHaSettings.CERTIFICATE)),
+        Optional.ofNullable(values.find(KeaHaSettings.KEY)),
+        Optional.ofNullable(values.find(KeaHaSettings.CLIENT_CA)),
+        Optional.ofNullable(values.find(KeaHaSettings.KEA_CA)));
+  }
+
+  static void check(ConfigValues values, ConfigProblems problems) {
+    InetSocketAddress listen = values.find(KeaHaSettings.LISTEN);
+    if (listen == null) {
+      return;
+    }
+    if (values.find(KeaHaSettings.KEA_URLS) == null && !values.isSet(KeaHaSettings.KEA_URLS)) {
+      problems.add(
+          values.origin(KeaHaSettings.LISTEN)
+              + ": without kea-ha.urls (expected where Kea listens for its peers, such as"
+              + " http://127.0.0.1:8005/)");
+    }
+    if (!listen.getAddress().isLoopbackAddress()
+        && !values.isSet(KeaHaSettings.CERTIFICATE)
+        && !Boolean.TRUE.equals(values.find(NodeSettings.INSECURE))) {
+      problems.add(
+          values.origin(KeaHaSettings.LISTEN)
+              + ": "
+              + NodeConfig.formatAddress(listen)
+              + " is not loopback, and there is no HTTPS (expected a loopback address,"
+              + " kea-ha.certificate and kea-ha.key, or insecure: true on a closed network)");
+    }
+  }
+
+  static List<String> warnings(ConfigValues values) {
+    List<String> warnings = new ArrayList<>();
+    InetSocketAddress listen = values.find(KeaHaSettings.LISTEN);
+    if (listen == null) {
+      KeaHaSettings.ALL.stream()
+          .filter(values::isSet)
+          .findFirst()
+          .ifPresent(
+              setting ->
+                  warnings.add(
+                      setting.key()
+                          + " is given, and kea-ha.listen is not: nothing listens for Kea"));
+    } else if (!listen.getAddress().isLoopbackAddress()) {
+      warnings.add(
+          "kea-ha.listen is not loopback: while this host cannot be reached, each request costs Kea"
+              + " up to 10s, and a client its answer where Kea waits for its backups");
+    }
+    return warnings;
+  }
+
+  /**
+   * Reads the credential files and builds the connector's options.
+   *
+   * @param data the node's data directory
+   * @param problems receives every problem with the files
+   */
+  public HaOptions options(String node, Path data, List<String> problems) {
+    return new HaOptions(
+        source,
+        node,
+        listen,
+        access.load(name -> SECTION + name, problems),
+        urls,
+        ackWithin,
+        reconcileEvery,
+        pageLeases,
+        data.resolve("kea-ha"),
+        config,
+        controlSocket);
+  }
+}

@@ -1,0 +1,147 @@
+package bindery.node.config;
+
+import bindery.kea.ha.HaOptions;
+import bindery.kea.ha.KeaHaOption;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Declares the options of the {@code kea-ha} section, in sample file order. Keys, defaults and help
+ * come from {@link KeaHaOption}; this class adds the value types.
+ */
+final class KeaHaSettings {
+  private static final SettingType<Path> FILE =
+      new SettingType<>(
+          "a file, such as /etc/kea/kea-dhcp6.conf",
+          SettingType.Shape.SCALAR,
+          SettingType.DIRECTORY.parser());
+
+  private static final SettingType<List<URI>> URL_LIST =
+      new SettingType<>(
+          "URLs such as http://127.0.0.1:8005/, several with commas",
+          SettingType.Shape.LIST,
+          KeaHaSettings::parseUrls);
+
+  private static final SettingType<String> USER_NAME =
+      new SettingType<>(
+          "a name without a colon", SettingType.Shape.SCALAR, KeaHaSettings::parseUser);
+
+  static final Setting<InetSocketAddress> LISTEN =
+      Setting.withoutDefault(
+          key(KeaHaOption.LISTEN),
+          SettingType.LISTEN_ADDRESS,
+          KeaHaOption.LISTEN.defaultValue().orElseThrow(),
+          KeaHaOption.LISTEN.description(KeaHaSettings::key)
+              + ", if this node is to pose as a backup server of Kea's high availability"
+              + " and feed what it is told, as bindery feed kea-ha does. Best on Kea's own host:"
+              + " Kea waits 10s for each request to a host that does not answer, while one whose"
+              + " node is stopped refuses at once. Without one: nowhere.");
+
+  static final Setting<List<URI>> KEA_URLS =
+      Setting.withoutDefault(
+          key(KeaHaOption.KEA),
+          URL_LIST,
+          "[ \"http://127.0.0.1:8005/\" ]",
+          KeaHaOption.KEA.description(KeaHaSettings::key) + " Needed with kea-ha.listen.");
+
+  static final Setting<String> SOURCE =
+      Setting.of(
+          "kea-ha.source",
+          SettingType.NAME,
+          "kea",
+          "The source that is fed: the name of that Kea, or of the pair. The feeder's name within"
+              + " it is the node's.");
+
+  static final Setting<Path> CONFIG =
+      setting(KeaHaOption.CONFIGURATION, FILE, "/etc/kea/kea-dhcp6.conf");
+
+  static final Setting<Path> CONTROL_SOCKET =
+      setting(KeaHaOption.CONTROL_SOCKET, FILE, "/run/kea/kea6-ctrl-socket");
+
+  static final Setting<Duration> ACK_WITHIN =
+      setting(
+          KeaHaOption.ACK_WITHIN,
+          SettingType.duration("10ms", HaOptions.ACK_WITHIN_MAX.toSeconds() + "s"));
+
+  static final Setting<Duration> RECONCILE_EVERY =
+      setting(KeaHaOption.RECONCILE_EVERY, SettingType.duration("1s", "365d"));
+
+  static final Setting<Integer> PAGE =
+      setting(KeaHaOption.PAGE, SettingType.count(1, HaOptions.PAGE_LEASES_MAX));
+
+  static final Setting<String> INBOUND_USER = setting(KeaHaOption.USER, USER_NAME, "kea1");
+
+  static final Setting<Path> INBOUND_PASSWORD_FILE =
+      setting(KeaHaOption.PASSWORD_FILE, FILE, "/etc/bindery/kea1.password");
+
+  static final Setting<String> OUTBOUND_USER = setting(KeaHaOption.KEA_USER, USER_NAME, "bindery");
+
+  static final Setting<Path> OUTBOUND_PASSWORD_FILE =
+      setting(KeaHaOption.KEA_PASSWORD_FILE, FILE, "/etc/bindery/bindery.password");
+
+  static final Setting<Path> CERTIFICATE =
+      setting(KeaHaOption.CERTIFICATE, FILE, "/etc/bindery/kea-ha.crt");
+
+  static final Setting<Path> KEY = setting(KeaHaOption.KEY, FILE, "/etc/bindery/kea-ha.key");
+
+  static final Setting<Path> CLIENT_CA =
+      setting(KeaHaOption.CLIENT_AUTHORITY, FILE, "/etc/bindery/kea-ca.crt");
+
+  static final Setting<Path> KEA_CA =
+      setting(KeaHaOption.KEA_AUTHORITY, FILE, "/etc/bindery/kea-ca.crt");
+
+  static final List<Setting<?>> ALL =
+      List.of(
+          LISTEN,
+          KEA_URLS,
+          SOURCE,
+          CONFIG,
+          CONTROL_SOCKET,
+          ACK_WITHIN,
+          RECONCILE_EVERY,
+          PAGE,
+          INBOUND_USER,
+          INBOUND_PASSWORD_FILE,
+          OUTBOUND_USER,
+          OUTBOUND_PASSWORD_FILE,
+          CERTIFICATE,
+          KEY,
+          CLIENT_CA,
+          KEA_CA);
+
+  private KeaHaSettings() {}
+
+  private static String key(KeaHaOption option) {
+    return "kea-ha." + option.key();
+  }
+
+  private static <T> Setting<T> setting(KeaHaOption option, SettingType<T> type) {
+    return Setting.of(
+        key(option),
+        type,
+        option.defaultValue().orElseThrow(),
+        option.description(KeaHaSettings::key));
+  }
+
+  private static <T> Setting<T> setting(KeaHaOption option, SettingType<T> type, String example) {
+    return Setting.withoutDefault(
+        key(option), type, example, option.description(KeaHaSettings::key));
+  }
+
+  private static List<URI> parseUrls(String text) {
+    List<URI> urls = new ArrayList<>();
+    ConfigProblems.readList(text, part -> urls.add(HaOptions.parseUrl(part.strip())));
+    return List.copyOf(urls);
+  }
+
+  private static String parseUser(String text) {
+    if (text.isEmpty() || text.indexOf(':') >= 0) {
+      throw new IllegalArgumentException("no user");
+    }
+    return text;
+  }
+}

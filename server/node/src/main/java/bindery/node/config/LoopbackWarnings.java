@@ -1,0 +1,53 @@
+package bindery.node.config;
+
+import bindery.model.HostPort;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Warns when the API or leasequery port is bound to loopback although members run on other hosts.
+ * This may be intended, so only the configuration check reports it.
+ */
+public final class LoopbackWarnings {
+  private LoopbackWarnings() {}
+
+  public static List<String> of(NodeConfig config) {
+    boolean isSingleHost =
+        config.identity().members().stream()
+            .allMatch(member -> HostPort.parse(member.address()).isLoopback());
+    List<String> warnings = new ArrayList<>();
+    if (isSingleHost) {
+      return warnings;
+    }
+    if (isLoopback(config.api())) {
+      warnings.add(
+          message(
+              NodeSettings.API_LISTEN,
+              config.api(),
+              "feeders and the bindery command of other hosts"));
+    }
+    if (isLoopback(config.leasequery().listen())) {
+      warnings.add(
+          message(LeasequerySettings.LISTEN, config.leasequery().listen(), "relays and routers"));
+    }
+    return warnings;
+  }
+
+  private static boolean isLoopback(InetSocketAddress address) {
+    return address.getAddress() != null && address.getAddress().isLoopbackAddress();
+  }
+
+  private static String message(Setting<?> setting, InetSocketAddress address, String clients) {
+    return setting.key()
+        + " is on loopback, port "
+        + address.getPort()
+        + ", while members are on other hosts: "
+        + clients
+        + " do not reach this node (if they should: "
+        + setting.key()
+        + ": \"[::]:"
+        + address.getPort()
+        + "\", or one address of this host)";
+  }
+}

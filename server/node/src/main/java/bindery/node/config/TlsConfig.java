@@ -1,0 +1,98 @@
+package bindery.node.config;
+
+import bindery.tls.CertificateNameVerifier;
+import bindery.tls.CertificatePrincipal;
+import bindery.tls.NoPrincipalException;
+import bindery.tls.ReloadingTls;
+import bindery.tls.Role;
+import bindery.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and validates the {@code tls} section of a node's configuration. */
+public final class TlsConfig {
+  private static final String SECTION = "tls.";
+
+  private TlsConfig() {}
+
+  /** Returns true if any option of the {@code tls} section is set. */
+  static boolean isConfigured(ConfigValues values) {
+    return TlsSettings.ALL.stream().anyMatch(values::isSet);
+  }
+
+  /** Reports an incomplete section, unless one of its options already failed to parse. */
+  static void checkConfig(ConfigValues values, ConfigProblems problems) {
+    if (TlsSettings.ALL.stream()
+        .noneMatch(setting -> values.isSet(setting) && values.find(setting) == null)) {
+      List<String> found = new ArrayList<>();
+      var unused = read(values, found);
+      found.forEach(problems::add);
+    }
+  }
+
+  static Optional<TlsFiles> files(ConfigValues values) {
+    return Optional.ofNullable(read(values, new ArrayList<>()));
+  }
+
+  private static @Nullable TlsFiles read(ConfigValues values, List<String> problems) {
+    TlsFiles files =
+        TlsFiles.of(
+            values.find(TlsSettings.CA),
+            values.find(TlsSettings.CERT),
+            values.find(TlsSettings.KEY),
+            name -> SECTION + name,
+            problems);
+    Optional<Path> crl = Optional.ofNullable(values.find(TlsSettings.CRL));
+    if (files == null && crl.isPresent() && problems.isEmpty()) {
+      problems.add(
+          TlsSettings.CRL.key()
+              + ": without tls.ca, tls.cert and tls.key (expected them too: there is no TLS to"
+              + " refuse anybody by)");
+    }
+    return files == null ? null : files.withCrl(crl);
+  }
+
+  public static List<String> problems(TlsFiles files, String cluster, String node) {
+    List<String> problems = files.problems(name -> SECTION + name);
+    if (problems.isEmpty()) {
+      try {
+        var unused = ReloadingTls.open(files, requireNodeName(cluster, node));
+      } catch (IOException e) {
+        problems.add(SECTION + TlsFiles.CERT + ": " + e.getMessage());
+      }
+    }
+    return problems;
+  }
+
+  /** Returns a check that a certificate names the given node. */
+  public static CertificateNameVerifier requireNodeName(String cluster, String node) {
+    return (certificate, endpoint) -> {
+      CertificatePrincipal principal = principal(certificate, cluster);
+      if (principal.role() != Role.NODE || !principal.name().equals(node)) {
+        throw new CertificateException(
+            "it names "
+                + principal
+                + " (expected node "
+                + node
+                + ": bindery cert node "
+                + node
+                + " makes one)");
+      }
+    };
+  }
+
+  public static CertificatePrincipal principal(X509Certificate certificate, String cluster)
+      throws CertificateException {
+    try {
+      return CertificatePrincipal.of(certificate, cluster);
+    } catch (NoPrincipalException e) {
+      throw new CertificateException(e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package bindery.query;
+
+import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
+import bindery.store.StoreView;
+import bindery.store.history.HistoryCursor;
+import bindery.store.history.HistoryEntry;
+import bindery.store.row.BindingKey;
+import bindery.store.scan.BindingCursor;
+import bindery.store.scan.BindingSelector;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans the store, in bounded steps, for the changes that an active leasequery subscriber has
+ * missed since a given time. It reads the history for leases that left the subscription, then the
+ * bindings that changed or have an expired lease.
+ *
+ * <p>Pins a snapshot until closed. Not thread-safe.
+ */
+final class ChangeScan implements AutoCloseable {
+  private static final int ROWS_PER_STEP = 4_096;
+  private static final int FORMER_OWNERS_MAX = 16_384;
+  // An expiry is reported a few seconds late, so base-time may already have passed it.
+  private static final long EXPIRY_DELAY_SECONDS = 15;
+
+  private final StoreView view;
+  private final Subscription subscription;
+  private final long since;
+  private final long sinceMillis;
+  private final BindingCursor rows;
+  // By address, the answer has all leases of the owner, also those that ended before the owner lost
+  // the address. So the history is read twice: first for the owners, then for their leases.
+  private final Set<BindingKey> owners = new HashSet<>();
+  private boolean isFindingOwners;
+  private @Nullable HistoryCursor history;
+  private @Nullable String missingReason;
+
+  /**
+   * Starts a scan.
+   *
+   * @param view closed by this scan
+   * @param since seconds since 2000, inclusive
+   */
+  ChangeScan(StoreView view, Subscription subscription, long since) {
+    this.view = view;
+    this.subscription = subscription;
+    this.since = since;
+    sinceMillis = DhcpTime.toUnixSeconds(since) * 1_000;
+    BindingSelector selector = subscription.trigger();
+    isFindingOwners = selector instanceof BindingSelector.ByAddress;
+    try {
+      owners.addAll(subscription.owners(view));
+      openHistory();
+      // By address, this finds the owner as of that time.
+      rows = view.scan(selector, !isFindingOwners, since);
+    } catch (RuntimeException e) {
+      closeHistory();
+      view.close();
+      throw e;
+    }
+  }
+
+  private void openHistory() {
+    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    if (since >= now - view.effectiveSettings().getRetainEndedSeconds()) {
+      history = view.historySince(since).orElse(null);
+    }
+    if (history == null) {
+      missingReason = "the history does not reach back to that time";
+    }
+  }
+
+  Optional<String> missingReason() {
+    return Optional.ofNullable(missingReason);
+  }
+
+  /**
+   * Adds the next changes to the pending bindings.
+   *
+   * @return false when the scan is finished
+   */
+  boolean next(PendingBindings found) {
+    long expiredUntil = LeaseExpiryTracker.knownUntil(view);
+    for (int rowCount = 0; rowCount < ROWS_PER_STEP && found.hasScanCapacity(); rowCount++) {
+      if (history != null) {
+        readHistory(history.next(), found);
+      } else if (missingReason != null || !rows.next()) {
+        return false;
+      } else {
+        List<LeaseKey> expired =
+            rows.row().endedBetween(since - EXPIRY_DELAY_SECONDS, expiredUntil);
+        if (rows.row().lastChange() >= since || !expired.isEmpty()) {
+          BindingKey key = new BindingKey(rows.linkId(), rows.row().client());
+          found.addFromScan(key, view.revision(), expired, rows.row().cltt(), sinceMillis);
+        }
+      }
+    }
+    return true;
+  }
+
+  private void readHistory(@Nullable HistoryEntry entry, PendingBindings found) {
+    if (entry == null) {
+      closeHistory();
+      if (isFindingOwners) {
+        isFindingOwners = false;
+        addExcludedOwners(found);
+        openHistory();
+      }
+      return;
+    }
+    BindingSelector.MatchFields former = entry.formerBinding().orElse(null);
+    if (former == null) {
+      if (entry.formerLink().filter(subscription::selectsDifferently).isPresent()) {
+        giveUp("the query selected other links at that time");
+      }
+    } else if (isFindingOwners) {
+      addOwner(former);
+    } else if (owners.contains(former.key()) || subscription.trigger().matches(former)) {
+      Set<LeaseKey> lost = new HashSet<>(former.leases());
+      if (owners.contains(former.key())) {
+        // The subscriber gets no later change of a former owner, so take its leases from here.
+        view.binding(former.key()).ifPresent(binding -> lost.addAll(binding.state().leaseKeys()));
+      }
+      found.addFromScan(former.key(), view.revision(), lost, entry.cltt(), sinceMillis);
+    }
+  }
+
+  // An owner leaves the answer without a change when its lease expires.
+  private void addExcludedOwners(PendingBindings found) {
+    for (BindingKey key : subscription.owners(view)) {
+      if (view.binding(key).filter(binding -> subscription.includes(binding, view)).isEmpty()) {
+        found.addFromScan(key, view.revision(), List.of(), 0, sinceMillis);
+      }
+    }
+  }
+
+  private void addOwner(BindingSelector.MatchFields former) {
+    if (subscription.trigger().matches(former)) {
+      owners.add(former.key());
+      if (owners.size() > FORMER_OWNERS_MAX) {
+        giveUp("the address had more than " + FORMER_OWNERS_MAX + " owners since that time");
+      }
+    }
+  }
+
+  private void giveUp(String reason) {
+    missingReason = reason;
+    closeHistory();
+  }
+
+  private void closeHistory() {
+    if (history != null) {
+      history.close();
+      history = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    try (view;
+        rows) {
+      closeHistory();
+    }
+  }
+}

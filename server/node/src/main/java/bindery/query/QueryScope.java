@@ -1,0 +1,75 @@
+package bindery.query;
+
+import bindery.model.Duid;
+import bindery.model.OptionCode;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Restricts which queries a requestor may send and which links and options it may see (RFC 5007
+ * 4.4.1, RFC 5460 8). Immutable.
+ *
+ * @param queryTypes the allowed type codes; empty allows all
+ * @param links the names of the visible links; empty allows all. An unknown name matches nothing
+ * @param relayIds if not empty, only queries by these relay-IDs are allowed
+ * @param hiddenOptions option codes hidden in addition to the sensitive ones (S-53). Code 47 hides
+ *     relay data; the options inside it cannot be hidden separately
+ */
+public record QueryScope(
+    Set<Integer> queryTypes, List<String> links, Set<Duid> relayIds, Set<Integer> hiddenOptions) {
+  public static final QueryScope ALL = new QueryScope(Set.of(), List.of(), Set.of(), Set.of());
+
+  public QueryScope {
+    queryTypes = Set.copyOf(queryTypes);
+    links = List.copyOf(links);
+    relayIds = Set.copyOf(relayIds);
+    hiddenOptions = Set.copyOf(hiddenOptions);
+    hiddenOptions.forEach(QueryScope::checkHidden);
+  }
+
+  /**
+   * Checks that an option can be hidden.
+   *
+   * @throws IllegalArgumentException if it appears only inside relay data, which is returned whole
+   *     or not at all
+   */
+  public static void checkHidden(int code) {
+    if (RequestedOptions.RELAY_OPTIONS.contains(code)) {
+      throw new IllegalArgumentException(
+          code
+              + " is told inside relay data alone, whole or not at all (expected "
+              + OptionCode.LQ_RELAY_DATA
+              + ", which hides relay data)");
+    }
+  }
+
+  /** Returns why the query is not allowed, as text for the requestor; empty if it is allowed. */
+  Optional<String> denialReason(LeaseQuery query) {
+    int type = query.type().code();
+    if (!queryTypes.isEmpty() && !queryTypes.contains(type)) {
+      return Optional.of("this requestor may not ask by query type " + type);
+    }
+    boolean isAllowedRelay =
+        query.key() instanceof QueryKey.ByRelayId relay && relayIds.contains(relay.relay());
+    return relayIds.isEmpty() || isAllowedRelay
+        ? Optional.empty()
+        : Optional.of("this requestor may ask by its own relay-ID alone");
+  }
+
+  QueryScope restrictToLink(String name) {
+    return new QueryScope(queryTypes, List.of(name), relayIds, hiddenOptions);
+  }
+
+  Set<Integer> allHiddenOptions(Set<Integer> sensitiveOptions) {
+    if (hiddenOptions.isEmpty()) {
+      return sensitiveOptions;
+    }
+    Set<Integer> all = new HashSet<>(sensitiveOptions);
+    all.addAll(hiddenOptions);
+    return all;
+  }
+}

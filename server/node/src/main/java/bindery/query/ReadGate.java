@@ -1,0 +1,182 @@
+package bindery.query;
+
+import bindery.model.FutureFailure;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a query may read the local store: after a read barrier or, without a quorum, as
+ * far as the {@link ReadMode} allows stale reads.
+ *
+ * <p>Staleness is measured from when the last successful barrier was <i>sent</i>. The store has
+ * everything acknowledged before then, so the snapshot is never older than that.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class ReadGate {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadGate.class);
+
+  private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final ReadBarrier barrier;
+  private final ReadMode mode;
+  private final Supplier<StoreView> views;
+  private final Executor readExecutor;
+  private final LongSupplier nanoClock;
+  private final LongSupplier wallClock;
+  private final AtomicReference<@Nullable ReadPoint> lastReadPoint = new AtomicReference<>();
+  private final LongAdder staleReads = new LongAdder();
+  private final AtomicLong lastLogNanos;
+
+  /**
+   * Creates the gate.
+   *
+   * @param views pins a store snapshot, which the gate closes
+   * @param readExecutor runs store reads, which must not block the thread that completes a barrier
+   * @param nanoClock the monotonic clock of {@link ReadPoint#sentNanos}
+   * @param wallClock the wall clock, in milliseconds since 1970; used only under {@link
+   *     ReadMode#UNLIMITED} after a restart
+   */
+  public ReadGate(
+      ReadBarrier barrier,
+      ReadMode mode,
+      Supplier<StoreView> views,
+      Executor readExecutor,
+      LongSupplier nanoClock,
+      LongSupplier wallClock) {
+    this.barrier = barrier;
+    this.mode = mode;
+    this.views = views;
+    this.readExecutor = readExecutor;
+    this.nanoClock = nanoClock;
+    this.wallClock = wallClock;
+    lastLogNanos = new AtomicLong(nanoClock.getAsLong() - LOG_INTERVAL_NANOS);
+  }
+
+  /**
+   * Requests permission to read. A snapshot pinned after the stage completes may be used for the
+   * answer.
+   *
+   * @param isTimed whether the answer includes base-time; see {@link ReadBarrier#timedBarrier}
+   * @return the read point, or a failure with {@link ReadRefusedException}
+   */
+  public CompletionStage<ReadPoint> pass(boolean isTimed) {
+    CompletionStage<ReadPoint> result;
+    try {
+      result = isTimed ? barrier.timedBarrier() : barrier.barrier();
+    } catch (RuntimeException e) {
+      result = CompletableFuture.failedStage(e);
+    }
+    return result
+        .handle(
+            (point, failure) -> {
+              if (failure != null) {
+                return withoutBarrier(failure);
+              }
+              recordReadPoint(point);
+              return CompletableFuture.completedStage(point);
+            })
+        .thenCompose(next -> next);
+  }
+
+  /**
+   * Sends a barrier if none has succeeded within {@code age}, so that the staleness stays known on
+   * an idle node. Does nothing in linearizable mode.
+   */
+  public void refresh(Duration age) {
+    ReadPoint latest = lastReadPoint.get();
+    boolean isDue = latest == null || nanoClock.getAsLong() - latest.sentNanos() >= age.toNanos();
+    if (mode.kind() != ReadMode.Kind.LINEARIZABLE && isDue) {
+      barrier.barrier().thenAccept(this::recordReadPoint);
+    }
+  }
+
+  public long staleReads() {
+    return staleReads.sum();
+  }
+
+  private void recordReadPoint(ReadPoint point) {
+    lastReadPoint.accumulateAndGet(
+        point,
+        (latest, candidate) ->
+            latest == null || (candidate != null && candidate.sentNanos() - latest.sentNanos() > 0)
+                ? candidate
+                : latest);
+  }
+
+  private CompletionStage<ReadPoint> withoutBarrier(Throwable failure) {
+    Throwable cause = FutureFailure.cause(failure);
+    String reason =
+        cause instanceof ReadRefusedException
+            ? String.valueOf(cause.getMessage())
+            : "no majority of the cluster answered: " + cause.getMessage();
+    ReadPoint latest = lastReadPoint.get();
+    return switch (mode.kind()) {
+      case LINEARIZABLE -> throw new ReadRefusedException(reason, cause);
+      case BOUNDED -> CompletableFuture.completedStage(bounded(latest, reason, cause));
+      case UNLIMITED -> unlimited(latest, reason);
+    };
+  }
+
+  private ReadPoint bounded(@Nullable ReadPoint latest, String reason, Throwable cause) {
+    if (latest == null) {
+      throw new ReadRefusedException(
+          reason + "; the age of the local snapshot is unknown since the start", cause);
+    }
+    long age = nanoClock.getAsLong() - latest.sentNanos();
+    if (age > mode.maxStaleness().toNanos()) {
+      throw new ReadRefusedException(
+          reason
+              + "; the local snapshot is "
+              + Duration.ofNanos(age).toSeconds()
+              + " s old (at most "
+              + mode.maxStaleness().toSeconds()
+              + " s)",
+          cause);
+    }
+    staleReads.increment();
+    logStaleRead(Duration.ofNanos(age).toMillis() + " ms", reason);
+    return latest;
+  }
+
+  private CompletionStage<ReadPoint> unlimited(@Nullable ReadPoint latest, String reason) {
+    staleReads.increment();
+    if (latest != null) {
+      long age = nanoClock.getAsLong() - latest.sentNanos();
+      logStaleRead(Duration.ofNanos(age).toMillis() + " ms", reason);
+      return CompletableFuture.completedStage(latest);
+    }
+    return CompletableFuture.supplyAsync(() -> readPointOfUnknownAge(reason), readExecutor);
+  }
+
+  private ReadPoint readPointOfUnknownAge(String reason) {
+    try (StoreView view = views.get()) {
+      logStaleRead("unknown", reason);
+      return new ReadPoint(
+          view.revision(),
+          Math.max(view.clusterTimeMillis(), wallClock.getAsLong()),
+          nanoClock.getAsLong());
+    }
+  }
+
+  /** Logs at most once a second, because requestors control how often this happens. */
+  private void logStaleRead(String age, String reason) {
+    long now = nanoClock.getAsLong();
+    long lastLogged = lastLogNanos.get();
+    if (now - lastLogged >= LOG_INTERVAL_NANOS && lastLogNanos.compareAndSet(lastLogged, now)) {
+      LOG.warn("event=stale_read age=\"{}\" count={} reason=\"{}\"", age, staleReads.sum(), reason);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package bindery.query;
+
+import bindery.log.v1.Job;
+import bindery.model.Ipv6Address;
+import bindery.store.StoreView;
+import bindery.store.model.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Delays a query that names a link until the job that moves bindings to or from that link has
+ * finished, because until then some bindings are on the wrong link. Other queries find each lease
+ * exactly once at any time, and do not wait.
+ *
+ * <p>Thread-safe; waiting blocks no thread.
+ */
+final class RehomingWaiter {
+  private static final long POLL_INTERVAL_MILLIS = 50;
+
+  private final Supplier<StoreView> views;
+  private final Executor readExecutor;
+  // The delay thread only submits the next check, and sees whether it is rejected.
+  private final Executor delayedExecutor =
+      CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+  private final LongSupplier nanoClock;
+  private final Duration timeout;
+
+  /**
+   * Creates the waiter.
+   *
+   * @param views pins a store snapshot, which the waiter closes
+   * @param readExecutor runs store reads, which must not block the thread that completes a barrier
+   * @param nanoClock a monotonic clock
+   * @param timeout after this time the query proceeds anyway, and the planner refuses it
+   */
+  RehomingWaiter(
+      Supplier<StoreView> views, Executor readExecutor, LongSupplier nanoClock, Duration timeout) {
+    this.views = views;
+    this.readExecutor = readExecutor;
+    this.nanoClock = nanoClock;
+    this.timeout = timeout;
+  }
+
+  static boolean isRehoming(StoreView view, List<Integer> links) {
+    return view.jobs().stream()
+        .filter(Job::hasRehome)
+        .anyMatch(job -> job.getRehome().getLinksList().stream().anyMatch(links::contains));
+  }
+
+  /**
+   * Completes with the value once no link that contains the address is being re-homed. Fails if any
+   * check cannot be run.
+   */
+  <T> CompletionStage<T> await(Ipv6Address linkAddress, T value) {
+    if (linkAddress.isUnspecified()) {
+      return CompletableFuture.completedStage(value);
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    submitCheck(linkAddress, value, nanoClock.getAsLong(), result);
+    return result;
+  }
+
+  private <T> void submitCheck(
+      Ipv6Address linkAddress, T value, long startNanos, CompletableFuture<T> result) {
+    try {
+      readExecutor.execute(() -> check(linkAddress, value, startNanos, result));
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  private <T> void check(
+      Ipv6Address linkAddress, T value, long startNanos, CompletableFuture<T> result) {
+    try {
+      if (nanoClock.getAsLong() - startNanos >= timeout.toNanos() || !isLinkRehoming(linkAddress)) {
+        result.complete(value);
+      } else {
+        delayedExecutor.execute(() -> submitCheck(linkAddress, value, startNanos, result));
+      }
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  private boolean isLinkRehoming(Ipv6Address linkAddress) {
+    try (StoreView view = views.get()) {
+      return view.jobs().stream().anyMatch(Job::hasRehome)
+          && isRehoming(view, view.topology().containing(linkAddress));
+    } catch (StoreException e) {
+      return false; // the answer hits the same error and reports it
+    }
+  }
+}

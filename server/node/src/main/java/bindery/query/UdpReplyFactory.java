@@ -1,0 +1,157 @@
+package bindery.query;
+
+import bindery.log.v1.Link;
+import bindery.model.Ipv6Address;
+import bindery.store.ReadPoint;
+import bindery.store.model.StoreException;
+import bindery.wire.Frame;
+import bindery.wire.Incoming;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import bindery.wire.ReplyEncoder;
+import bindery.wire.Status;
+import bindery.wire.StatusCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Builds the reply to a UDP leasequery (RFC 5007 4.4.1): a single message about at most one client
+ * on one link.
+ *
+ * <ul>
+ *   <li>If the query names no link and the client has bindings on several, the reply has
+ *       LQ_CLIENT_LINK with one address per link for follow-up queries (U-05, U-06). A link without
+ *       a usable global address is omitted.
+ *   <li>A reply that is too large is sent without relay data. If it is still too large, the status
+ *       is UnspecFail (U-13).
+ *   <li>QueryTerminated applies only to connections, so it becomes UnspecFail (U-14).
+ * </ul>
+ *
+ * <p>Thread-safe. No snapshot stays pinned after a method returns.
+ */
+public final class UdpReplyFactory {
+  /** The smallest allowed reply size limit; any reply with a status fits. */
+  public static final int REPLY_SIZE_LIMIT_MIN = ReplyEncoder.STATUS_FRAME_SIZE_MAX;
+
+  private final AnswerFactory answers;
+
+  public UdpReplyFactory(AnswerFactory answers) {
+    this.answers = answers;
+  }
+
+  /**
+   * Builds the reply to an admitted query. Blocks on the store.
+   *
+   * @param page scratch buffer of {@link Answer#PAGE_BYTES_MIN} bytes plus space for a DONE
+   * @param maxSize the reply size limit in bytes, at least {@link #REPLY_SIZE_LIMIT_MIN}
+   */
+  public UdpReply answer(
+      LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
+    try (Answer answer = answers.start(query, scope, point)) {
+      ClientLinks links = links(query, answer);
+      Optional<Link> nearestLink = Optional.empty();
+      if (links.hasMultiple() && query.linkAddress().isUnspecified()) {
+        return clientLinks(query, links, answer.revision(), page, maxSize);
+      }
+      if (links.hasMultiple()) {
+        nearestLink = links.nearest(query.linkAddress());
+      }
+      if (nearestLink.isPresent()) {
+        return answer(
+            query, scope.restrictToLink(nearestLink.get().getName()), point, page, maxSize);
+      }
+      return asSingleMessage(answer, query, page)
+          .filter(reply -> reply.message().length <= maxSize)
+          .orElseGet(() -> shrinkOrRefuse(query, scope, point, page, maxSize));
+    }
+  }
+
+  private static ClientLinks links(LeaseQuery query, Answer answer) {
+    try {
+      return query.key() instanceof QueryKey.ByClientId ? answer.links() : ClientLinks.NONE;
+    } catch (StoreException e) {
+      return ClientLinks.NONE; // the answer hits the same error and reports it
+    }
+  }
+
+  /** Returns the answer as one message; empty if it needs more. */
+  private Optional<UdpReply> asSingleMessage(Answer answer, LeaseQuery query, byte[] page) {
+    int size = 0;
+    while (size == 0 && !answer.hasEnded()) {
+      size = answer.fill(page);
+    }
+    if (answer.result() == Answer.Result.TERMINATED) {
+      return Optional.of(terminated(query, answer.status().text(), page));
+    }
+    if (!answer.hasEnded() || answer.bindings() > 1) {
+      return Optional.empty();
+    }
+    int end = Frame.PREFIX_SIZE + ((page[0] & 0xff) << 8 | (page[1] & 0xff));
+    int bindings = (int) answer.bindings();
+    byte[] message = Arrays.copyOfRange(page, Frame.PREFIX_SIZE, end);
+    return Optional.of(
+        new UdpReply(message, answer.result(), answer.status(), bindings, 0, answer.revision()));
+  }
+
+  private UdpReply shrinkOrRefuse(
+      LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
+    return query.wantsRelayData()
+        ? answer(query.withoutRelayData(), scope, point, page, maxSize)
+        : tooLarge(query, "the binding", page);
+  }
+
+  private UdpReply clientLinks(
+      LeaseQuery query, ClientLinks links, long revision, byte[] page, int maxSize) {
+    List<Ipv6Address> addresses = links.addresses();
+    int size = REPLY_SIZE_LIMIT_MIN + addresses.size() * Ipv6Address.SIZE;
+    if (addresses.isEmpty() || links.isTruncated() || size > maxSize) {
+      return tooLarge(query, "the list of the client's links", page);
+    }
+    int end = newEncoder(query).writeClientLinks(page, 0, addresses);
+    byte[] message = Arrays.copyOfRange(page, Frame.PREFIX_SIZE, end);
+    return new UdpReply(
+        message, Answer.Result.ANSWERED, Status.SUCCESS, 0, links.omittedCount(), revision);
+  }
+
+  private UdpReply tooLarge(LeaseQuery query, String subject, byte[] page) {
+    return refusal(
+        newEncoder(query),
+        new Status(StatusCode.UNSPEC_FAIL, subject + " cannot be told in a datagram: use TCP"),
+        Answer.Result.REFUSED,
+        page);
+  }
+
+  /**
+   * Builds the reply to a query that cannot be answered now. Never blocks.
+   *
+   * @param page scratch buffer of at least {@link #REPLY_SIZE_LIMIT_MIN} bytes
+   */
+  public UdpReply terminated(LeaseQuery query, String reason, byte[] page) {
+    Status status = new Status(StatusCode.UNSPEC_FAIL, reason);
+    return refusal(newEncoder(query), status, Answer.Result.TERMINATED, page);
+  }
+
+  /**
+   * Builds the reply to a refused message. Never blocks.
+   *
+   * @param page scratch buffer of at least {@link #REPLY_SIZE_LIMIT_MIN} bytes
+   */
+  public UdpReply refused(Incoming.Refused refused, byte[] page) {
+    ReplyEncoder encoder =
+        answers.newEncoder(refused.requestor(), refused.transactionId(), OptionalLong.empty());
+    return refusal(encoder, refused.status(), Answer.Result.REFUSED, page);
+  }
+
+  private static UdpReply refusal(
+      ReplyEncoder encoder, Status status, Answer.Result result, byte[] page) {
+    int end = encoder.writeRefusal(page, 0, status);
+    byte[] message = Arrays.copyOfRange(page, Frame.PREFIX_SIZE, end);
+    return new UdpReply(message, result, status, 0, 0, -1);
+  }
+
+  private ReplyEncoder newEncoder(LeaseQuery query) {
+    return answers.newEncoder(query.requestor(), query.transactionId(), OptionalLong.empty());
+  }
+}

@@ -1,0 +1,85 @@
+package bindery.admin;
+
+import static bindery.query.QueryStoreFixture.address;
+import static bindery.query.QueryStoreFixture.exchange;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.query.QueryStoreFixture;
+import bindery.store.scan.BindingCensus;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that status page requests do not each trigger a count. */
+final class BindingCensusCacheTest {
+  private static final int TIMEOUT_SECONDS = 30;
+
+  // The page is requested during a slow count, as on a large node or a slow disk.
+  @Test
+  void census_duringARefresh_returnsThePreviousOne(@TempDir Path directory) throws Exception {
+    AtomicLong nanos = new AtomicLong();
+    AtomicReference<CountDownLatch> disk = new AtomicReference<>(new CountDownLatch(0));
+    CountDownLatch reading = new CountDownLatch(2);
+    ExecutorService other = Executors.newSingleThreadExecutor();
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
+      BindingCensusCache cache =
+          new BindingCensusCache(
+              () -> {
+                reading.countDown();
+                await(Objects.requireNonNull(disk.get()));
+                return store.view();
+              },
+              nanos::get);
+      BindingCensus first = cache.census();
+      nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+      CountDownLatch slow = new CountDownLatch(1);
+      disk.set(slow);
+      Future<BindingCensus> next = other.submit(cache::census);
+      await(reading);
+
+      assertThat(cache.census()).isSameAs(first);
+
+      slow.countDown();
+      assertThat(next.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isNotSameAs(first);
+    } finally {
+      other.shutdownNow();
+    }
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void census_requestedAgainAtOnce_isCached(@TempDir Path directory) {
+    AtomicInteger counts = new AtomicInteger();
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
+      BindingCensusCache cache =
+          new BindingCensusCache(
+              () -> {
+                counts.incrementAndGet();
+                return store.view();
+              });
+      store.feed(exchange(1, "").addLeases(address("2001:db8::1", 60, 60)));
+      BindingCensus first = cache.census();
+      assertThat(first.bindings()).isEqualTo(1);
+
+      store.feed(exchange(2, "").addLeases(address("2001:db8::2", 60, 60)));
+      assertThat(cache.census()).isSameAs(first);
+      assertThat(counts).hasValue(1);
+    }
+  }
+}

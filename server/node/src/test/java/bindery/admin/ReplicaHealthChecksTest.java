@@ -1,0 +1,135 @@
+package bindery.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.admin.HealthCheck.CheckType;
+import bindery.admin.HealthCheck.Verdict;
+import bindery.model.Member;
+import bindery.query.QueryStoreFixture;
+import bindery.raft.model.ApplyLag;
+import bindery.raft.model.ReplicaStatus;
+import bindery.raft.model.ReplicaStatus.Disk;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.raft.model.ReplicaStatus.Role;
+import bindery.store.StoreView;
+import bindery.store.model.AppliedIndex;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the verdict and the text of each replica health check. */
+final class ReplicaHealthChecksTest {
+  private String leader = "n2";
+  private ApplyLag lag = ApplyLag.NONE;
+  private long barrierAge = 20;
+  private long clockOffset = 3;
+  private long lastSeenMillis = 500;
+  private String diskError = "";
+
+  private ReplicaStatus status() {
+    return new ReplicaStatus(
+        Role.FOLLOWER,
+        7,
+        leader,
+        new AppliedIndex(7, 100),
+        100 + lag.entries(),
+        lag,
+        50,
+        1,
+        4_096,
+        barrierAge,
+        clockOffset,
+        new Disk(4, 3L << 30, diskError),
+        List.of(
+            member("n1", 0, true),
+            member("n2", lastSeenMillis, false),
+            member("n3", lastSeenMillis, false)));
+  }
+
+  private MemberStatus member(String name, long heardMillis, boolean isSelf) {
+    return new MemberStatus(
+        new Member(name, "10.0.0.1:5471"), 0, 100, heardMillis, OptionalLong.empty(), isSelf);
+  }
+
+  private HealthCheck check(CheckType type) {
+    return ReplicaHealthChecks.readinessChecks(status()).stream()
+        .filter(check -> check.type() == type)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private HealthCheck advisoryCheck(CheckType type, Path directory) {
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory);
+        StoreView view = store.view()) {
+      return ReplicaHealthChecks.advisoryChecks(status(), view).stream()
+          .filter(check -> check.type() == type)
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  @Test
+  void readinessChecks_healthy_areOkWithDetails() {
+    assertThat(ReplicaHealthChecks.readinessChecks(status()).stream().map(HealthCheck::toLine))
+        .containsExactly(
+            "[+]quorum ok: n2 leads; 3 of 3 voters were heard within 10 s",
+            "[+]read-barrier ok: a majority answered the one sent 20 ms ago",
+            "[+]apply-lag ok: all committed entries are applied");
+  }
+
+  @Test
+  void quorum_noLeader_failsWithTheVoterCount() {
+    leader = "";
+    lastSeenMillis = 10_001;
+
+    assertThat(check(CheckType.QUORUM).verdict()).isEqualTo(Verdict.FAILED);
+    assertThat(check(CheckType.QUORUM).text())
+        .contains("no leader is known; 1 of 3 voters were heard")
+        .contains("expected 2 or more");
+  }
+
+  @Test
+  void readBarrier_noneYetOrTooOld_fails() {
+    barrierAge = -1;
+    assertThat(check(CheckType.READ_BARRIER).text()).endsWith("a read barrier yet");
+    barrierAge = 15_001;
+    assertThat(check(CheckType.READ_BARRIER).verdict()).isEqualTo(Verdict.FAILED);
+    barrierAge = 15_000;
+    assertThat(check(CheckType.READ_BARRIER).verdict()).isEqualTo(Verdict.OK);
+  }
+
+  @Test
+  void applyLag_moreEntriesThanTheLimit_fails() {
+    lag = new ApplyLag(ReplicaHealthChecks.LAG_ENTRIES_MAX, 0, false);
+    assertThat(check(CheckType.APPLY_LAG).verdict()).isEqualTo(Verdict.OK);
+    lag = new ApplyLag(ReplicaHealthChecks.LAG_ENTRIES_MAX + 1, 0, false);
+    assertThat(check(CheckType.APPLY_LAG).verdict()).isEqualTo(Verdict.FAILED);
+  }
+
+  @Test
+  void readinessChecks_nodeLags_reportLagInsteadOfLostMajority() {
+    lag = new ApplyLag(400, 21_500, true);
+    barrierAge = 20_000;
+
+    assertThat(check(CheckType.APPLY_LAG).verdict()).isEqualTo(Verdict.FAILED);
+    assertThat(check(CheckType.APPLY_LAG).text())
+        .startsWith("this node is 21.5 s (400 entries) behind");
+    assertThat(check(CheckType.READ_BARRIER).text())
+        .isEqualTo("no read barrier has completed for 20000 ms, because this node is behind");
+  }
+
+  @Test
+  void advisoryChecks_clockAndDisk_warnAndNeverFail(@TempDir Path directory) {
+    clockOffset = -2_500;
+    diskError = "12.0 MiB are free";
+
+    assertThat(advisoryCheck(CheckType.CLOCK, directory.resolve("a")).toLine())
+        .startsWith("[!]clock warning: its clock is 2.5s behind");
+    assertThat(advisoryCheck(CheckType.DISK, directory.resolve("b")).toLine())
+        .isEqualTo("[!]disk warning: 12.0 MiB are free");
+    assertThat(advisoryCheck(CheckType.FEED, directory.resolve("c")).verdict())
+        .isEqualTo(Verdict.OK);
+  }
+}

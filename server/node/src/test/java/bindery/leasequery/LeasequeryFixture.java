@@ -1,0 +1,150 @@
+package bindery.leasequery;
+
+import bindery.query.QueryStoreFixture;
+import bindery.query.ReadBarrier;
+import bindery.query.ReadMode;
+import bindery.store.ReadPoint;
+import bindery.store.model.StoreException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a leasequery server on loopback for tests. Change its fields before starting it. */
+final class LeasequeryFixture implements AutoCloseable {
+  Duration dataTimeout = Duration.ofSeconds(30);
+  Duration idleTimeout = Duration.ofMinutes(5);
+  Duration maxAnswerTime = Duration.ofMinutes(10);
+  int maxConnections = 10;
+  int maxConnectionsPerRequestor = 10;
+  WaitLimits waiting = new WaitLimits(2_000, Duration.ofMinutes(1), WaitLimits.IDLE_GRACE);
+  int maxQueries = 4;
+  int maxQueriesPerRequestor = 16;
+  int maxEmptyReplies;
+  int pageBytes = 128 << 10;
+  int minProgressBytes = 64 << 10;
+  List<RequestorRule> requestors = List.of(RequestorRule.of("::1"), RequestorRule.of("127.0.0.1"));
+  Set<Integer> sensitive = Set.of();
+  Optional<UdpOptions> udp = Optional.empty();
+  Optional<LeasequeryTlsOptions> tls = Optional.empty();
+  // firstBarrier is used until the server listens, barrier for every query.
+  ActiveQueryOptions active = ActiveQueryOptions.OFF;
+  ReadBarrier firstBarrier;
+  ReadBarrier barrier;
+
+  final Queue<StoreException> storeFailures = new ConcurrentLinkedQueue<>();
+
+  private final QueryStoreFixture store;
+  private final AtomicInteger barrierCount = new AtomicInteger();
+  private volatile @Nullable LeasequeryServer server;
+
+  LeasequeryFixture(QueryStoreFixture store) {
+    this.store = store;
+    firstBarrier = store::barrier;
+    barrier = store::barrier;
+  }
+
+  LeasequeryOptions options(InetSocketAddress listen) {
+    return new LeasequeryOptions(
+        List.of(listen),
+        ReadMode.LINEARIZABLE,
+        Duration.ofSeconds(5),
+        new LeasequeryLimits(
+            maxConnections,
+            maxConnectionsPerRequestor,
+            maxQueries,
+            maxQueriesPerRequestor,
+            maxEmptyReplies,
+            LeasequeryLimits.PAGES_PER_ANSWER * pageBytes * maxQueries,
+            minProgressBytes,
+            dataTimeout,
+            idleTimeout,
+            maxAnswerTime,
+            waiting),
+        2,
+        requestors,
+        sensitive,
+        udp,
+        tls,
+        active);
+  }
+
+  /** Starts the server and waits until it listens. */
+  LeasequeryFixture start() throws IOException {
+    startAsync().awaitListening();
+    return this;
+  }
+
+  /** Starts the server without waiting. */
+  LeasequeryFixture startAsync() throws IOException {
+    LeasequeryOptions options = options(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server =
+        LeasequeryServer.start(
+            LeasequeryPorts.reserve(options),
+            options,
+            this::barrier,
+            store::view,
+            store.changes(),
+            storeFailures::add);
+    return this;
+  }
+
+  private CompletionStage<ReadPoint> barrier() {
+    barrierCount.incrementAndGet();
+    LeasequeryServer started = server;
+    return (started != null && started.isListening() ? barrier : firstBarrier).barrier();
+  }
+
+  /** Returns how many barriers were requested. */
+  int barrierCount() {
+    return barrierCount.get();
+  }
+
+  void awaitListening() {
+    server().listening().toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
+  boolean isStarted() {
+    return server != null;
+  }
+
+  LeasequeryServer server() {
+    return Objects.requireNonNull(server, "start it first");
+  }
+
+  InetSocketAddress address() {
+    return server().addresses().get(0);
+  }
+
+  InetSocketAddress tlsAddress() {
+    return server().addresses().get(1);
+  }
+
+  LeasequeryStats stats() {
+    return server().stats();
+  }
+
+  /** Connects from another local address. */
+  RawRequestor connectFrom(String source) throws IOException {
+    return new RawRequestor(source, address());
+  }
+
+  RawRequestor connect() throws IOException {
+    return new RawRequestor(address());
+  }
+
+  @Override
+  public void close() {
+    server().close();
+  }
+}

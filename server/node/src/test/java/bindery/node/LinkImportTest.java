@@ -1,0 +1,77 @@
+package bindery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LinkClient;
+import bindery.apiclient.ServerList;
+import bindery.kea.KeaLink;
+import bindery.kea.LinkImporter;
+import bindery.model.HostPort;
+import bindery.model.Ipv6Prefix;
+import bindery.v1.Link;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks against a real node that an import of Kea's links applies all of them or none. */
+final class LinkImportTest {
+  private static KeaLink link(String name, int subnet) {
+    return new KeaLink(
+        name,
+        List.of(Ipv6Prefix.parse("2001:db8:" + Integer.toHexString(subnet) + "::/64")),
+        List.of(),
+        List.of(),
+        List.of((long) subnet));
+  }
+
+  @Test
+  void apply_manyLinksOrAnInvalidOne_isAllOrNothing(@TempDir Path directory) throws Exception {
+    List<KeaLink> links =
+        new ArrayList<>(IntStream.rangeClosed(1, 500).mapToObj(i -> link("kea/" + i, i)).toList());
+    List<String> messages = new ArrayList<>();
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory);
+        ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
+      LinkClient client = new LinkClient(servers, Duration.ofSeconds(60));
+      List<KeaLink> partlyInvalid =
+          List.of(link("kea/1", 1), link("no name", 2), link("x".repeat(200), 3));
+
+      assertThatThrownBy(
+              () -> LinkImporter.atomic(client, messages::add).apply(partlyInvalid, "kea"))
+          .isInstanceOf(ApiException.class)
+          .hasMessageContaining("link no name: ")
+          .hasMessageContaining("; link xxx");
+      assertThat(messages).isEmpty();
+      assertThat(client.list().getLinksList()).isEmpty();
+
+      LinkImporter.Result outcome = LinkImporter.atomic(client, messages::add).apply(links, "kea");
+      assertThat(outcome.summary()).isEqualTo("500 new, 0 changed, 0 unchanged");
+
+      // Renumbered: each subnet id now belongs to another link.
+      List<KeaLink> renumbered =
+          IntStream.rangeClosed(2, 500)
+              .mapToObj(
+                  i ->
+                      new KeaLink(
+                          "kea/" + (i - 1),
+                          links.get(i - 1).prefixes(),
+                          List.of(),
+                          List.of(),
+                          List.of(i - 1L)))
+              .toList();
+      assertThat(LinkImporter.atomic(client, messages::add).apply(renumbered, "kea").refused())
+          .isEmpty();
+      assertThat(LinkImporter.atomic(client, messages::add).apply(renumbered, "kea").hasChanges())
+          .isFalse();
+      assertThat(client.list().getLinksList())
+          .filteredOn(stored -> stored.getName().equals("kea/500"))
+          .extracting(Link::getPrefixesCount)
+          .containsExactly(1);
+    }
+  }
+}

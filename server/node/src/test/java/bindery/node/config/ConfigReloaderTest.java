@@ -1,0 +1,117 @@
+package bindery.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.leasequery.RequestorRule;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+final class ConfigReloaderTest {
+  private final Queue<List<RequestorRule>> applied = new ConcurrentLinkedQueue<>();
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final Logger logger = (Logger) LoggerFactory.getLogger(ConfigReloader.class);
+  private final Path file;
+
+  ConfigReloaderTest(@TempDir Path directory) {
+    file = directory.resolve("bindery.yaml");
+  }
+
+  @BeforeEach
+  void captureLog() {
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stop() {
+    logger.detachAppender(log);
+  }
+
+  private void write(String requestors, int connections) throws IOException {
+    Files.writeString(
+        file,
+        "leasequery: { requestors: ["
+            + requestors
+            + "], max-connections: "
+            + connections
+            + " } # "
+            + requestors.length());
+  }
+
+  private ConfigReloader startReloader() throws ConfigException {
+    ConfigSource source = new ConfigSource(Map.of(), Map.of(), file);
+    return ConfigReloader.start(source, source.load(), applied::add);
+  }
+
+  private boolean hasLogged(String text) {
+    return List.copyOf(log.list).stream()
+        .anyMatch(event -> event.getFormattedMessage().contains(text));
+  }
+
+  @Test
+  void reload_requestorsChanged_appliesOnlyAValidList() throws Exception {
+    write("'::1'", 10);
+    try (ConfigReloader reloader = startReloader()) {
+      assertThat(reloader).isNotNull();
+      write("'::1', relay1", 10);
+      await().atMost(Duration.ofSeconds(60)).until(() -> hasLogged("event=config_refused"));
+      assertThat(applied).isEmpty();
+
+      write("'::1', '192.0.2.7'", 10);
+      await().atMost(Duration.ofSeconds(60)).until(() -> !applied.isEmpty());
+      assertThat(applied)
+          .containsExactly(List.of(RequestorRule.of("::1"), RequestorRule.of("192.0.2.7")));
+      assertThat(hasLogged("event=config_changed")).isFalse();
+    }
+  }
+
+  @Test
+  void reload_prefixWithHostBits_isLoggedAndIgnored() throws Exception {
+    write("'::1'", 10);
+    try (ConfigReloader reloader = startReloader()) {
+      assertThat(reloader).isNotNull();
+      write("'::1', '2001:db8::5/32'", 10);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> hasLogged("2001:db8::5/32 has bits set beyond its length"));
+      assertThat(applied).isEmpty();
+    }
+  }
+
+  @Test
+  void reload_otherOptionChanged_logsThatARestartIsNeeded() throws Exception {
+    write("'::1'", 10);
+    try (ConfigReloader reloader = startReloader()) {
+      assertThat(reloader).isNotNull();
+      write("'::1'", 2_000);
+      await().atMost(Duration.ofSeconds(60)).until(() -> hasLogged("event=config_changed"));
+      assertThat(applied).isEmpty();
+    }
+  }
+
+  @Test
+  void reload_fileDeleted_isLoggedAndIgnored() throws Exception {
+    write("'::1'", 10);
+    try (ConfigReloader reloader = startReloader()) {
+      assertThat(reloader).isNotNull();
+      Files.delete(file);
+      await().atMost(Duration.ofSeconds(60)).until(() -> hasLogged("event=config_gone"));
+      assertThat(applied).isEmpty();
+    }
+  }
+}

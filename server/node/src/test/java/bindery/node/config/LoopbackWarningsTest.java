@@ -1,0 +1,42 @@
+package bindery.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class LoopbackWarningsTest {
+  private static final String REMOTE = "n1=127.0.0.1:5471,n2=192.0.2.2:5471,n3=192.0.2.3:5471";
+
+  private static NodeConfig config(String members, String api, String leasequery) throws Exception {
+    return NodeConfig.load(
+        Map.of(
+            "members", members,
+            "insecure", "true",
+            "api.listen", api,
+            "leasequery.listen", leasequery),
+        Map.of(),
+        null);
+  }
+
+  @Test
+  void loopbackPorts_withRemoteMembers_warnWithTheRemedy() throws Exception {
+    assertThat(LoopbackWarnings.of(config(REMOTE, "127.0.0.1:5470", "[::]:547")))
+        .singleElement()
+        .asString()
+        .contains("api.listen is on loopback", "feeders", "api.listen: \"[::]:5470\"");
+    assertThat(LoopbackWarnings.of(config(REMOTE, "[::]:5470", "127.0.0.1:547")))
+        .singleElement()
+        .asString()
+        .contains("leasequery.listen is on loopback", "relays");
+  }
+
+  @Test
+  void reachablePortsOrSingleHostCluster_doNotWarn() throws Exception {
+    assertThat(LoopbackWarnings.of(config(REMOTE, "[::]:5470", "[::]:547"))).isEmpty();
+    assertThat(
+            LoopbackWarnings.of(
+                config("n1=127.0.0.1:5471,n2=[::1]:5481", "127.0.0.1:5470", "127.0.0.1:547")))
+        .isEmpty();
+  }
+}

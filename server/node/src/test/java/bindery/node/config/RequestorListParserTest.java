@@ -1,0 +1,92 @@
+package bindery.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import bindery.leasequery.RequestorRule;
+import bindery.model.Duid;
+import bindery.query.QueryScope;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RequestorListParserTest {
+  @Test
+  void parse_plainPrefixes_areUnrestricted() {
+    assertThat(RequestorListParser.parse("::1, 192.0.2.0/24"))
+        .containsExactly(RequestorRule.of("::1"), RequestorRule.of("192.0.2.0/24"));
+  }
+
+  @Test
+  void file_entryWithEveryKey_isParsed(@TempDir Path directory) throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("bindery.yaml"),
+            """
+            leasequery:
+              requestors:
+                - "::1"
+                - from: 2001:db8:ff::/48
+                  query-types: [3, 5]
+                  links: [edge-1]
+                  relay-ids: ["0003000102005e1000aa"]
+                  hidden-options: [39]
+                  max-connections: 2
+                  max-queries: 3
+                  data-timeout: 60s
+            """);
+
+    assertThat(NodeConfig.load(Map.of(), Map.of(), file).leasequery().requestors())
+        .containsExactly(
+            RequestorRule.of("::1"),
+            new RequestorRule(
+                "2001:db8:ff::/48",
+                new QueryScope(
+                    Set.of(3, 5),
+                    List.of("edge-1"),
+                    Set.of(Duid.parse("0003000102005e1000aa")),
+                    Set.of(39)),
+                OptionalInt.of(2),
+                OptionalInt.of(3),
+                Optional.of(Duration.ofSeconds(60))));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "relay1 | not a prefix",
+        "::1,::1 | stands twice",
+        "fe80::1%eth0 | fe80::1%eth0 names an interface",
+        "fe80::1%eth0/64 | (expected fe80::1/64, which holds on every interface)",
+        "[{\"from\":\"fe80::1%1\"}] | from: fe80::1%1 names an interface",
+        "2001:db8::5/32 | 2001:db8::5/32 has bits set beyond its length (expected 2001:db8::/32, or 2001:db8::5 for that address alone)",
+        "[\"192.0.2.5/25\"] | (expected 192.0.2.0/25, or 192.0.2.5 for that address alone)",
+        "[{\"from\":\"2001:db8::5/32\"}] | from: 2001:db8::5/32 has bits set beyond its length",
+        "[{\"from\":\"::1\",\"links\":[\"edge 1\"]}] | links: name \"edge 1\" (expected",
+        "[{\"fro\":\"::1\"}] | entry 1: fro: unknown key (the nearest known one is from)",
+        "[{\"query-types\":[3]}] | from: none",
+        "[{\"from\":\"::1\",\"query-types\":[6]}] | query-types: 6 (expected 1..5)",
+        "[{\"from\":\"::1\",\"query-types\":[]}] | leave it out for no limit",
+        "[{\"from\":\"::1\",\"relay-ids\":[\"zz\"]}] | relay-ids",
+        "[{\"from\":\"::1\",\"max-queries\":0}] | max-queries: 0, too small",
+        "[{\"from\":\"::1\",\"data-timeout\":\"soon\"}] | data-timeout",
+        "[{\"from\":\"::1\",\"links\":\"a\"}] | links",
+        "[7] | expected a prefix",
+        "[{\"from\" | no JSON array"
+      })
+  void parse_invalidInput_reportsTheError(String text, String expected) {
+    assertThatThrownBy(() -> RequestorListParser.parse(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(expected);
+  }
+}

@@ -1,0 +1,110 @@
+package bindery.routes;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.LeaseKey;
+import bindery.model.OptionCode;
+import bindery.wire.ClientData;
+import bindery.wire.DhcpOption;
+import bindery.wire.MalformedMessageException;
+import bindery.wire.RelayData;
+import bindery.wire.RelayHop;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the parts of a binding that locate its client: the relay path or the leased addresses. It
+ * is independent of this host's interfaces, so routes can be recomputed when those change.
+ *
+ * @param hops the relays, the one nearest to the server first; empty without readable relay data
+ * @param addresses the client's leased addresses, the lowest first; only kept if there are no hops
+ * @param lastExchange the second of the client's last exchange, on the caller's clock
+ */
+record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastExchange) {
+  private static final int ADDRESSES_MAX = 8;
+
+  // An Interface-ID that is longer than any interface name is cut to this size.
+  private static final int INTERFACE_ID_SIZE_MAX = 16;
+
+  /**
+   * One relay on the path.
+   *
+   * @param sender the source address of this relay's own message, as the next receiver saw it
+   * @param interfaceId null if the relay sent none
+   * @param hasOwnRelayId whether it carries a relay-ID of this host
+   */
+  record Hop(
+      Ipv6Address sender,
+      Ipv6Address link,
+      Ipv6Address peer,
+      @Nullable Bytes interfaceId,
+      boolean hasOwnRelayId) {}
+
+  /** An address of the client, and when its lease expires; see {@link Expiry}. */
+  record LeasedAddress(Ipv6Address address, long expiry) {}
+
+  /**
+   * Extracts the location.
+   *
+   * @param relayIds the relay-IDs of this host
+   */
+  static ClientLocation of(ClientData data, List<Duid> relayIds, long now) {
+    List<Hop> hops = data.relayData().map(relay -> hops(relay, relayIds)).orElse(List.of());
+    return new ClientLocation(
+        hops, hops.isEmpty() ? addresses(data, now) : List.of(), now - data.cltAge());
+  }
+
+  private static List<LeasedAddress> addresses(ClientData data, long now) {
+    return data.leases().stream()
+        .filter(lease -> lease.key().kind() != LeaseKey.Kind.PREFIX && lease.validLifetime() > 0)
+        .map(
+            lease ->
+                new LeasedAddress(
+                    lease.key().prefix().address(), Expiry.of(lease.validLifetime(), now)))
+        .sorted(Comparator.comparing(LeasedAddress::address))
+        .limit(ADDRESSES_MAX)
+        .toList();
+  }
+
+  private static List<Hop> hops(RelayData relay, List<Duid> relayIds) {
+    List<Hop> hops = new ArrayList<>();
+    Ipv6Address sender = relay.source();
+    try {
+      for (RelayHop hop : relay.hops()) {
+        Optional<Bytes> relayId = hop.option(OptionCode.RELAY_ID).map(DhcpOption::data);
+        hops.add(
+            new Hop(
+                sender,
+                hop.linkAddress(),
+                hop.peerAddress(),
+                hop.option(OptionCode.INTERFACE_ID).map(ClientLocation::interfaceId).orElse(null),
+                relayId.isPresent()
+                    && relayIds.stream().anyMatch(own -> own.octets().equals(relayId.get()))));
+        sender = hop.peerAddress();
+      }
+    } catch (MalformedMessageException e) {
+      return List.of();
+    }
+    return List.copyOf(hops);
+  }
+
+  private static Bytes interfaceId(DhcpOption option) {
+    byte[] bytes = option.data().toArray();
+    return Bytes.of(Arrays.copyOf(bytes, Math.min(bytes.length, INTERFACE_ID_SIZE_MAX)));
+  }
+
+  /** Returns the innermost hop with a link-address (RFC 8415 13.1), else the innermost hop. */
+  Hop nearest() {
+    for (int i = hops.size() - 1; i >= 0; i--) {
+      if (!hops.get(i).link().isUnspecified()) {
+        return hops.get(i);
+      }
+    }
+    return hops.get(hops.size() - 1);
+  }
+}

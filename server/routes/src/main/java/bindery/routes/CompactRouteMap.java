@@ -1,0 +1,231 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Maps prefixes to routes in primitive arrays, at 40 bytes for each route. Objects would take five
+ * times as much, and a relay has little memory.
+ *
+ * <p>Uses open addressing with linear probing. A row is identified by its index, which is valid
+ * until the next row is added. The owner defines the meaning of the flags. Not thread-safe.
+ */
+final class CompactRouteMap {
+  static final int DEVICES_MAX = 0xffff;
+
+  private static final int CAPACITY_MIN = 64;
+  private static final int NEVER_USED = 0;
+  private static final int FREED = 0xff;
+
+  // A row's attributes, lowest byte first: prefix length (or NEVER_USED or FREED), flags,
+  // interface.
+  private static final int LENGTH_MASK = 0xff;
+  private static final int FLAG_SHIFT = 8;
+  private static final int DEVICE_SHIFT = 16;
+
+  /** An interface and a routing table, which many routes share. */
+  private record Egress(String device, long table) {}
+
+  private final List<Egress> egresses = new ArrayList<>();
+  private final Map<Egress, Integer> egressNumbers = new HashMap<>();
+
+  private long[] prefixes; // two for each row, as in nextHops
+  private long[] nextHops;
+  private int[] expiries;
+  private int[] attributes;
+  private int size;
+  private int used; // includes freed rows
+
+  CompactRouteMap() {
+    allocate(CAPACITY_MIN);
+  }
+
+  private void allocate(int capacity) {
+    prefixes = new long[2 * capacity];
+    nextHops = new long[2 * capacity];
+    expiries = new int[capacity];
+    attributes = new int[capacity];
+    size = 0;
+    used = 0;
+  }
+
+  int size() {
+    return size;
+  }
+
+  private int length(int row) {
+    return attributes[row] & LENGTH_MASK;
+  }
+
+  private boolean isOccupied(int row) {
+    return length(row) != NEVER_USED && length(row) != FREED;
+  }
+
+  private int firstProbe(long high, long low, int length) {
+    long mixed = (high * 0x9e3779b97f4a7c15L ^ low) * 0xc2b2ae3d27d4eb4fL + length;
+    return (int) ((mixed ^ mixed >>> 32) & (attributes.length - 1));
+  }
+
+  /** Returns the row of a prefix, or -1. */
+  int find(Ipv6Prefix prefix) {
+    long high = prefix.address().high();
+    long low = prefix.address().low();
+    int length = prefix.length();
+    int row = firstProbe(high, low, length);
+    while (length(row) != NEVER_USED) {
+      if (length(row) == length && prefixes[2 * row] == high && prefixes[2 * row + 1] == low) {
+        return row;
+      }
+      row = (row + 1) & (attributes.length - 1);
+    }
+    return -1;
+  }
+
+  /** Adds a row for an absent prefix of length 1..128. Other rows may move. */
+  int add(Ipv6Prefix prefix) {
+    if (4 * (used + 1) > 3 * attributes.length) {
+      rebuild();
+    }
+    return insert(prefix.address().high(), prefix.address().low(), prefix.length());
+  }
+
+  private int insert(long high, long low, int length) {
+    int row = firstProbe(high, low, length);
+    while (isOccupied(row)) {
+      row = (row + 1) & (attributes.length - 1);
+    }
+    used += length(row) == NEVER_USED ? 1 : 0;
+    size++;
+    prefixes[2 * row] = high;
+    prefixes[2 * row + 1] = low;
+    attributes[row] = length;
+    return row;
+  }
+
+  private void rebuild() {
+    long[] oldPrefixes = prefixes;
+    long[] oldNextHops = nextHops;
+    int[] oldExpiries = expiries;
+    int[] oldAttributes = attributes;
+    int capacity = attributes.length;
+    allocate(2 * (size + 1) > capacity ? 2 * capacity : capacity);
+    for (int old = 0; old < capacity; old++) {
+      int length = oldAttributes[old] & LENGTH_MASK;
+      if (length != NEVER_USED && length != FREED) {
+        int row = insert(oldPrefixes[2 * old], oldPrefixes[2 * old + 1], length);
+        nextHops[2 * row] = oldNextHops[2 * old];
+        nextHops[2 * row + 1] = oldNextHops[2 * old + 1];
+        expiries[row] = oldExpiries[old];
+        attributes[row] = oldAttributes[old];
+      }
+    }
+  }
+
+  /** Removes a row without moving the others. */
+  void remove(int row) {
+    attributes[row] = FREED;
+    size--;
+  }
+
+  /** Returns the row after the given one, or -1 at the end. Pass -1 to get the first row. */
+  int next(int row) {
+    for (int next = row + 1; next < attributes.length; next++) {
+      if (isOccupied(next)) {
+        return next;
+      }
+    }
+    return -1;
+  }
+
+  Ipv6Prefix prefix(int row) {
+    return new Ipv6Prefix(new Ipv6Address(prefixes[2 * row], prefixes[2 * row + 1]), length(row));
+  }
+
+  String device(int row) {
+    return egress(row).device();
+  }
+
+  long table(int row) {
+    return egress(row).table();
+  }
+
+  private Egress egress(int row) {
+    return egresses.get(attributes[row] >>> DEVICE_SHIFT);
+  }
+
+  Route route(int row) {
+    return new Route(
+        prefix(row),
+        new Ipv6Address(nextHops[2 * row], nextHops[2 * row + 1]),
+        device(row),
+        table(row));
+  }
+
+  /** Returns whether the row has the route's next hop, interface and table. */
+  boolean hasSameTarget(int row, Route route) {
+    return nextHops[2 * row] == route.nextHop().high()
+        && nextHops[2 * row + 1] == route.nextHop().low()
+        && device(row).equals(route.device())
+        && table(row) == route.table();
+  }
+
+  /**
+   * Sets the row's next hop, interface and table from a route.
+   *
+   * @throws IllegalStateException if there are more than 65,535 interfaces
+   */
+  void setTarget(int row, Route route) {
+    nextHops[2 * row] = route.nextHop().high();
+    nextHops[2 * row + 1] = route.nextHop().low();
+    int otherBits = attributes[row] & ((1 << DEVICE_SHIFT) - 1);
+    attributes[row] =
+        otherBits | (egressNumber(new Egress(route.device(), route.table())) << DEVICE_SHIFT);
+  }
+
+  private int egressNumber(Egress egress) {
+    Integer known = egressNumbers.get(egress);
+    if (known != null) {
+      return known;
+    }
+    int number = egresses.size();
+    if (number > DEVICES_MAX) {
+      throw new IllegalStateException("routes to more than " + DEVICES_MAX + " interfaces");
+    }
+    egresses.add(egress);
+    egressNumbers.put(egress, number);
+    return number;
+  }
+
+  int expiry(int row) {
+    return expiries[row];
+  }
+
+  void setExpiry(int row, int expiry) {
+    expiries[row] = expiry;
+  }
+
+  /** Returns whether the row has any of these flags, 1..255. */
+  boolean hasFlag(int row, int flags) {
+    return (attributes[row] & (flags << FLAG_SHIFT)) != 0;
+  }
+
+  void setFlags(int row, int flags) {
+    attributes[row] |= flags << FLAG_SHIFT;
+  }
+
+  void clearFlags(int row, int flags) {
+    attributes[row] &= ~(flags << FLAG_SHIFT);
+  }
+
+  void clearFlagsInAllRows(int flags) {
+    for (int row = 0; row < attributes.length; row++) {
+      if (isOccupied(row)) {
+        clearFlags(row, flags);
+      }
+    }
+  }
+}

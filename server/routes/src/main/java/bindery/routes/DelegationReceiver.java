@@ -1,0 +1,53 @@
+package bindery.routes;
+
+import bindery.wire.ClientData;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Receives the bulk answers and changes that describe a relay's delegated prefixes. Answers come
+ * from one thread, and changes concurrently from the subscription threads. A lease with lifetimes
+ * of 0 has ended or left the subject.
+ */
+interface DelegationReceiver {
+  /** Forgets all subjects except these. */
+  void retain(Set<QuerySubject> subjects);
+
+  void beginRound();
+
+  void onAnswer(QuerySubject subject, ClientData data);
+
+  /**
+   * Ends a round of bulk queries.
+   *
+   * @param complete the subjects for which all bindings were received
+   * @param unanswered the subjects whose query failed
+   * @return false if the answers may have overwritten newer changes, which must be requested again
+   */
+  boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered);
+
+  /**
+   * Removes the routes that complete answers did not contain.
+   *
+   * @param isCovered whether the answers so far cover all clients behind an interface
+   * @param isFullScope whether the last round queried all subjects
+   */
+  void removeMissing(Predicate<String> isCovered, boolean isFullScope);
+
+  /** Receives a change from the subscription of one subject. */
+  void onChange(QuerySubject subject, ClientData data);
+
+  /**
+   * Receives a change from the subscription to all bindings.
+   *
+   * @param subject empty if the binding belongs to no subject, as far as its data shows
+   */
+  void onSharedChange(Optional<QuerySubject> subject, ClientData data);
+
+  /** Returns and clears the subjects whose changes were contradictory and need a bulk query. */
+  Set<QuerySubject> takeInconsistent();
+
+  /** Reports that no server answers. All routes are kept. */
+  void onUnavailable(String reason);
+}

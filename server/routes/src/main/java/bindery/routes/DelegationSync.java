@@ -1,0 +1,293 @@
+package bindery.routes;
+
+import bindery.client.QueryResult;
+import bindery.client.QueryResult.Outcome;
+import bindery.model.Backoff;
+import bindery.model.LineLimit;
+import bindery.routes.BulkQueryRounds.Round;
+import bindery.wire.ClientData;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a relay's view of its delegated prefixes up to date by bulk query, subscription and
+ * polling. It queries each subject once and then subscribes to its changes. It polls the subjects
+ * that have no working subscription, so any bulk leasequery server works.
+ *
+ * <p>After a poll it pauses for at least three times the poll's duration, so it uses at most a
+ * quarter of a server's time. One thread runs it; any thread may close it.
+ */
+final class DelegationSync implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DelegationSync.class);
+  private static final long RESYNC_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WAKE_MILLIS = 100;
+  private static final int PAUSE_FACTOR = 3;
+  private static final int DOUBLINGS_MAX = 10;
+
+  // After this many failed rounds with subscriptions open, the subscriptions are closed.
+  private static final int BLOCKED_ROUNDS_MAX = 2;
+
+  private final RouteOptions options;
+  private final Supplier<InterfaceSnapshot> interfaces;
+  private final DelegationReceiver receiver;
+  private final LongSupplier nanos;
+  private final BulkQueryRounds bulk;
+  private final ScopeFilter filter;
+  private final RelaySubscriptions subscriptions;
+  private final QuerySubjectStates subjects = new QuerySubjectStates();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
+
+  private boolean hasBaseTime;
+  private boolean canSubscribe;
+  private int failures;
+  private int blockedRounds;
+  private String mode = "";
+  private long resyncNanos;
+  private long retryNanos;
+  private long nextRoundNanos;
+  private long nextPollNanos;
+
+  DelegationSync(
+      RouteOptions options,
+      Supplier<InterfaceSnapshot> interfaces,
+      DelegationReceiver receiver,
+      LongSupplier nanos) {
+    this.options = options;
+    this.interfaces = interfaces;
+    this.receiver = receiver;
+    this.nanos = nanos;
+    bulk = new BulkQueryRounds(options.servers(), options.client(), options.scope());
+    filter = new ScopeFilter(interfaces);
+    subscriptions =
+        new RelaySubscriptions(
+            options.servers(), options.client(), options.scope(), filter, receiver);
+    resyncNanos = nanos.getAsLong();
+    retryNanos = resyncNanos;
+    nextRoundNanos = resyncNanos;
+    nextPollNanos = resyncNanos;
+  }
+
+  /** Runs until it is closed. */
+  void run() throws InterruptedException {
+    try (subscriptions) {
+      do {
+        step();
+      } while (!closed.await(WAKE_MILLIS, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  /**
+   * Queries all subjects once, without subscribing.
+   *
+   * @return empty if there is no subject
+   */
+  Optional<Round> queryOnce() throws InterruptedException {
+    return updateSubjects() ? Optional.of(query(subjects.all(), false)) : Optional.empty();
+  }
+
+  private boolean updateSubjects() {
+    if (subjects.replace(options.scope().subjects(interfaces.get(), options.device()))) {
+      receiver.retain(subjects.all());
+    }
+    if (subjects.all().isEmpty()) {
+      receiver.onUnavailable(
+          "no interface of this host has an IPv6 address to query (expected one, or --link or"
+              + " --relay)");
+    }
+    return !subjects.all().isEmpty();
+  }
+
+  private void step() throws InterruptedException {
+    long now = nanos.getAsLong();
+    if (now - nextRoundNanos < 0) {
+      return;
+    }
+    nextRoundNanos = now + TICK_NANOS;
+    boolean hasSubjects = updateSubjects();
+    subscriptions.select(subjects.toSubscribe());
+    if (!hasSubjects) {
+      return;
+    }
+    findDue(now);
+    Set<QuerySubject> unsubscribed = subscriptions.unsubscribed();
+    if (unsubscribed.isEmpty()) {
+      nextPollNanos = now + options.pollInterval().toNanos();
+      logSubscribed();
+    }
+    boolean isPollDue = !unsubscribed.isEmpty() && now - nextPollNanos >= 0 && failures == 0;
+    if (isPollDue) {
+      logPolling(unsubscribed.size());
+    }
+    if (!subjects.due().isEmpty()) {
+      if (isPollDue) { // Links that keep appearing must not postpone the poll.
+        subjects.makeDue(unsubscribed);
+      }
+      queryAndSubscribe(subjects.due(), false, unsubscribed);
+    } else if (isPollDue) {
+      queryAndSubscribe(unsubscribed, true, unsubscribed);
+    }
+  }
+
+  private void findDue(long now) {
+    if (now - resyncNanos >= RESYNC_NANOS) {
+      resyncNanos = now;
+      subjects.makeDue(subjects.all());
+    }
+    if (now - retryNanos >= RETRY_NANOS) {
+      retryNanos = now;
+      subjects.retryUnanswered();
+    }
+    subjects.makeDue(subscriptions.takeIncomplete());
+    Set<QuerySubject> inconsistent = receiver.takeInconsistent();
+    // The shared subscription may have assigned the prefix to another subject than the server does.
+    subjects.makeDue(
+        subscriptions.isShared() && !inconsistent.isEmpty() ? subjects.known() : inconsistent);
+    if (canSubscribe) {
+      subjects.makeDue(subscriptions.startable());
+    }
+  }
+
+  private void queryAndSubscribe(
+      Set<QuerySubject> queried, boolean isPoll, Set<QuerySubject> unsubscribed)
+      throws InterruptedException {
+    long startNanos = nanos.getAsLong();
+    Round round = query(queried, isPoll);
+    long now = nanos.getAsLong();
+    long pause = PAUSE_FACTOR * (now - startNanos);
+    long intervalNanos = options.pollInterval().toNanos();
+    if (queried.containsAll(unsubscribed)) {
+      nextPollNanos = now + Math.max(intervalNanos - (now - startNanos), pause);
+    }
+    if (failures > 0) {
+      nextRoundNanos =
+          now
+              + Backoff.doubled(Duration.ofNanos(TICK_NANOS), failures - 1, options.pollInterval())
+                  .toNanos();
+    } else {
+      nextRoundNanos = now + Math.max(TICK_NANOS, Math.min(pause, intervalNanos));
+    }
+    subscriptions.select(subjects.toSubscribe());
+    if (round.answered.isEmpty()) {
+      // Without an answer no subscription can start; the next poll tries again.
+      canSubscribe = false;
+      freeConnections(round);
+      return;
+    }
+    blockedRounds = 0;
+    hasBaseTime = round.baseTime().isPresent();
+    canSubscribe = hasBaseTime;
+    if (hasBaseTime && round.isFull) {
+      subscriptions.start(queried, round.baseTime().getAsLong());
+    }
+  }
+
+  private Round query(Set<QuerySubject> queried, boolean isPoll) throws InterruptedException {
+    // The filter must accept a link's changes before its bulk query starts.
+    filter.select(subjects.inUse());
+    subscriptions.mark();
+    receiver.beginRound();
+    Round round =
+        isPoll ? bulk.poll(queried, this::onAnswer) : bulk.queryAll(queried, this::onAnswer);
+    Set<QuerySubject> unanswered = new HashSet<>(queried);
+    unanswered.removeAll(round.answered.keySet());
+    boolean isConsistent =
+        receiver.endRound(round.isFull ? round.answered.keySet() : Set.of(), unanswered);
+    round
+        .baseTime()
+        .ifPresent(time -> subscriptions.rewind(round.answered.keySet(), time, !isConsistent));
+    subjects.record(round);
+    filter.select(subjects.inUse());
+    if (closed.getCount() > 0) {
+      report(round, queried.containsAll(subjects.known()));
+    }
+    return round;
+  }
+
+  private void onAnswer(QuerySubject subject, ClientData data) {
+    filter.learn(subject, data);
+    receiver.onAnswer(subject, data);
+  }
+
+  private void report(Round round, boolean isFullScope) {
+    if (round.answered.isEmpty() && isFullScope) {
+      failures = Math.min(failures + 1, DOUBLINGS_MAX);
+      subjects.makeDue(subjects.all());
+      receiver.onUnavailable(round.failure().map(BulkQueryRounds::describe).orElse("no answer"));
+      return;
+    }
+    failures = 0;
+    if (!round.failed.isEmpty() && warningLimit.admits()) {
+      Map.Entry<QuerySubject, QueryResult> first = round.failed.entrySet().iterator().next();
+      LOG.warn(
+          "event=delegations_partly {} queries failed, and their routes stay until the leases"
+              + " expire; the first is for {}: {}",
+          round.failed.size(),
+          first.getKey(),
+          BulkQueryRounds.describe(first.getValue()));
+    }
+    if (round.isFull && !round.answered.isEmpty()) {
+      receiver.removeMissing(subjects.coverage(interfaces.get(), options.device()), isFullScope);
+    }
+  }
+
+  // Older nodes count subscriptions against the connections of bulk queries.
+  private void freeConnections(Round round) {
+    boolean isRefused =
+        round.failure().filter(result -> result.outcome() == Outcome.REFUSED).isPresent();
+    if (!isRefused
+        && subscriptions.subscribedCount() > 0
+        && ++blockedRounds >= BLOCKED_ROUNDS_MAX) {
+      LOG.warn(
+          "event=changes_given_up no server accepts a query beside the open subscriptions; polling"
+              + " for an hour instead (to have both, raise max-connections-per-requestor at the"
+              + " servers)");
+      subscriptions.suspend();
+      blockedRounds = 0;
+    }
+  }
+
+  private void logSubscribed() {
+    String next = subscriptions.isShared() ? "shared_subscription" : "subscriptions";
+    if (subscriptions.subscribedCount() > 0 && !next.equals(mode)) {
+      mode = next;
+      LOG.info(
+          "event=routes_mode mode={} the server sends each change of {} links or relay-IDs",
+          mode,
+          subscriptions.subscribedCount());
+    }
+  }
+
+  private void logPolling(int count) {
+    if (!mode.equals("polling")) {
+      mode = "polling";
+      LOG.warn(
+          "event=routes_polling mode=polling querying {} links or relay-IDs every {} s, because"
+              + " they have no subscription: {}",
+          count,
+          options.pollInterval().toSeconds(),
+          hasBaseTime ? subscriptions.lastError() : "the server sends no base-time");
+    }
+  }
+
+  int subscribedCount() {
+    return subscriptions.subscribedCount();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    bulk.close();
+  }
+}

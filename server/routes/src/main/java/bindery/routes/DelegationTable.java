@@ -1,0 +1,360 @@
+package bindery.routes;
+
+import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.wire.ClientData;
+import bindery.wire.LeaseOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the answers and changes of all subjects into one route for each prefix, and updates the
+ * {@link RoutePlan}. Not thread-safe.
+ *
+ * <p>Messages about different subjects arrive in any order. So each subject has its own claim on a
+ * prefix, and can withdraw only that claim. The latest claim determines the route. Once every
+ * subject is up to date, the remaining claims agree.
+ *
+ * <p>A bulk answer may be older than a change that arrives during its round. So the change wins;
+ * the subscription reports any later change too.
+ */
+final class DelegationTable {
+  /** The number of prefixes that are stored beyond the route limit. */
+  static final int SKIPPED_MAX = 10_000;
+
+  static final int CHANGES_MAX = 50_000;
+
+  private static final int REPORTED_MAX = 10;
+
+  private final RoutePlan plan;
+  private final RouteCalculator calculator;
+  private final List<Duid> relayIds;
+  private final IntSupplier seconds;
+
+  // The latest claim on each prefix, which links to earlier ones.
+  private final Map<Ipv6Prefix, Claim> claims = new HashMap<>();
+  private final Set<Ipv6Prefix> skipped = new HashSet<>();
+  private final Map<Ipv6Prefix, String> unreported = new LinkedHashMap<>();
+  private final Set<QuerySubject> unconfirmed = new HashSet<>();
+  private final Set<QuerySubject> inconsistent = new HashSet<>();
+
+  private Map<Target, Change> changes = new HashMap<>();
+  private boolean isInRound;
+  private boolean hasDroppedChanges;
+  private int round;
+
+  /** States that a subject contains a prefix. {@code holder} is a hash of the client's DUID. */
+  private record Claim(
+      QuerySubject subject,
+      long holder,
+      long expiry,
+      ClientLocation location,
+      int round,
+      @Nullable Claim earlier) {
+    Claim withEarlier(@Nullable Claim other) {
+      return new Claim(subject, holder, expiry, location, round, other);
+    }
+  }
+
+  /** A prefix in one subject, or in all subjects if that is null. */
+  private record Target(@Nullable QuerySubject subject, Ipv6Prefix prefix) {}
+
+  /** The last change of a prefix during a round; see {@link #isOutdated}. */
+  private record Change(long holder, boolean isDecisive) {}
+
+  /**
+   * Creates an empty table.
+   *
+   * @param relayIds the relay-IDs of this host
+   * @param seconds the clock of the plan
+   */
+  DelegationTable(
+      RoutePlan plan, RouteCalculator calculator, List<Duid> relayIds, IntSupplier seconds) {
+    this.plan = plan;
+    this.calculator = calculator;
+    this.relayIds = relayIds;
+    this.seconds = seconds;
+  }
+
+  // FNV-1a. Duid.hashCode collides for MAC addresses that are close together.
+  private static long holder(ClientData data) {
+    long hash = 0xcbf29ce484222325L;
+    for (byte b : data.client().octets().toArray()) {
+      hash = (hash ^ (b & 0xff)) * 0x100000001b3L;
+    }
+    return hash;
+  }
+
+  private static List<LeaseOption> prefixes(ClientData data) {
+    return data.leases().stream()
+        .filter(lease -> lease.key().kind() == LeaseKey.Kind.PREFIX)
+        .toList();
+  }
+
+  void retain(Set<QuerySubject> subjects) {
+    unconfirmed.retainAll(subjects);
+    removeAll(claim -> !subjects.contains(claim.subject())).forEach(plan::remove);
+  }
+
+  void beginRound() {
+    round++;
+    isInRound = true;
+    hasDroppedChanges = false;
+  }
+
+  void onAnswer(QuerySubject subject, ClientData data) {
+    for (LeaseOption lease : prefixes(data)) {
+      if (!isOutdated(subject, lease.key().prefix(), holder(data))) {
+        apply(subject, data, lease, claim -> claim.subject().equals(subject));
+      }
+    }
+  }
+
+  // That one client lost a prefix does not show whether another client holds it.
+  private boolean isOutdated(QuerySubject subject, Ipv6Prefix prefix, long holder) {
+    Change change = changes.get(new Target(null, prefix));
+    change = change == null ? changes.get(new Target(subject, prefix)) : change;
+    if (change == null) {
+      return false;
+    }
+    if (change.isDecisive() || change.holder() == holder) {
+      return true;
+    }
+    inconsistent.add(subject);
+    return false;
+  }
+
+  boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered) {
+    isInRound = false;
+    changes = new HashMap<>();
+    unconfirmed.removeAll(complete);
+    unconfirmed.addAll(unanswered);
+    if (!complete.isEmpty()) {
+      removeAll(claim -> claim.round() != round && complete.contains(claim.subject()))
+          .forEach(plan::markMissing);
+    }
+    return !hasDroppedChanges;
+  }
+
+  void onChange(QuerySubject subject, ClientData data) {
+    for (LeaseOption lease : prefixes(data)) {
+      recordChange(subject, data, lease, lease.validLifetime() > 0);
+      apply(subject, data, lease, claim -> claim.subject().equals(subject));
+    }
+  }
+
+  /** Returns whether the plan may have changed. */
+  boolean onSharedChange(Optional<QuerySubject> subject, ClientData data) {
+    boolean isRelevant = false;
+    for (LeaseOption lease : prefixes(data)) {
+      Ipv6Prefix prefix = lease.key().prefix();
+      Claim known = claims.get(prefix);
+      boolean isLive = lease.validLifetime() > 0;
+      boolean isRelayed = data.relayData().isPresent();
+      QuerySubject owner = subject.orElse(null);
+      if (owner == null
+          && known != null
+          && (!isLive || (!isRelayed && known.holder() == holder(data)))) {
+        owner = known.subject();
+      }
+      if (owner != null) {
+        recordChange(null, data, lease, isLive);
+        apply(owner, data, lease, claim -> true);
+        isRelevant = true;
+      } else if (!isLive || isRelayed || known != null) {
+        // For any other prefix, only a bulk answer can show which link it is on.
+        recordChange(null, data, lease, isLive);
+        if (known != null && !isRelayed) {
+          inconsistent.add(known.subject());
+        }
+        removeClaims(prefix);
+        isRelevant |= plan.remove(prefix);
+      }
+    }
+    return isRelevant;
+  }
+
+  private void recordChange(
+      @Nullable QuerySubject subject, ClientData data, LeaseOption lease, boolean isDecisive) {
+    if (!isInRound) {
+      return;
+    }
+    if (changes.size() >= CHANGES_MAX) {
+      hasDroppedChanges = true;
+      return;
+    }
+    changes.merge(
+        new Target(subject, lease.key().prefix()),
+        new Change(holder(data), isDecisive),
+        (earlier, later) -> earlier.isDecisive() ? earlier : later);
+  }
+
+  /** Applies one lease in place of the claims that it supersedes. */
+  private void apply(
+      QuerySubject subject, ClientData data, LeaseOption lease, Predicate<Claim> superseded) {
+    Ipv6Prefix prefix = lease.key().prefix();
+    long holder = holder(data);
+    Claim latest = claims.get(prefix);
+    if (lease.validLifetime() == 0) {
+      Claim rest = without(latest, superseded.and(claim -> claim.holder() == holder));
+      // A server may report only the last of several clients that held the prefix.
+      for (Claim claim = rest; claim != null; claim = claim.earlier()) {
+        if (superseded.test(claim)) {
+          inconsistent.add(claim.subject());
+        }
+      }
+      if (rest == null) {
+        removeClaims(prefix);
+        plan.remove(prefix);
+      } else {
+        store(prefix, rest);
+      }
+      return;
+    }
+    if (latest == null && claims.size() >= plan.capacity() + SKIPPED_MAX) {
+      report(prefix, routeLimitReason());
+      return;
+    }
+    int now = seconds.getAsInt();
+    ClientLocation location = ClientLocation.of(data, relayIds, now);
+    // A renewal by unicast has no relay data, and leaves the client where it was.
+    for (Claim claim = latest;
+        claim != null && location.hops().isEmpty();
+        claim = claim.earlier()) {
+      if (claim.subject().equals(subject)
+          && claim.holder() == holder
+          && !claim.location().hops().isEmpty()) {
+        location = claim.location();
+      }
+    }
+    if (latest != null && latest.holder() != holder) {
+      plan.invalidateAdopted(prefix);
+    }
+    // Otherwise the claim of a subject that no longer answers would outlive the lease.
+    Claim rest = without(latest, superseded.or(claim -> unconfirmed.contains(claim.subject())));
+    store(
+        prefix,
+        new Claim(subject, holder, Expiry.of(lease.validLifetime(), now), location, round, rest));
+  }
+
+  private static @Nullable Claim without(@Nullable Claim latest, Predicate<Claim> unwanted) {
+    if (latest == null) {
+      return null;
+    }
+    Claim rest = without(latest.earlier(), unwanted);
+    return unwanted.test(latest) ? rest : latest.withEarlier(rest);
+  }
+
+  private static boolean any(Claim latest, Predicate<Claim> wanted) {
+    Claim earlier = latest.earlier();
+    return wanted.test(latest) || (earlier != null && any(earlier, wanted));
+  }
+
+  /** Removes these claims, and returns the prefixes that have no claim left. */
+  private List<Ipv6Prefix> removeAll(Predicate<Claim> unwanted) {
+    List<Ipv6Prefix> unclaimed = new ArrayList<>();
+    for (Map.Entry<Ipv6Prefix, Claim> entry : claims.entrySet()) {
+      if (any(entry.getValue(), unwanted)) {
+        Claim rest = without(entry.getValue(), unwanted);
+        if (rest == null) {
+          unclaimed.add(entry.getKey());
+        } else {
+          entry.setValue(rest);
+          updatePlan(entry.getKey(), rest);
+        }
+      }
+    }
+    unclaimed.forEach(this::removeClaims);
+    return unclaimed;
+  }
+
+  private void store(Ipv6Prefix prefix, Claim latest) {
+    claims.put(prefix, latest);
+    updatePlan(prefix, latest);
+  }
+
+  private void removeClaims(Ipv6Prefix prefix) {
+    claims.remove(prefix);
+    clearSkipped(prefix);
+  }
+
+  private void clearSkipped(Ipv6Prefix prefix) {
+    skipped.remove(prefix);
+    unreported.remove(prefix);
+  }
+
+  private void updatePlan(Ipv6Prefix prefix, Claim claim) {
+    int now = seconds.getAsInt();
+    RouteCalculator.Result result =
+        calculator.compute(prefix, claim.expiry(), claim.location(), now);
+    if (result instanceof RouteCalculator.Routed routed) {
+      if (plan.put(routed.route(), Expiry.lifetime(routed.expiry(), now))) {
+        clearSkipped(prefix);
+      } else {
+        skip(prefix, routeLimitReason());
+      }
+    } else if (result instanceof RouteCalculator.Skipped skippedResult) {
+      if (skippedResult.isUnlocated()
+          && plan.keepAdopted(prefix, Expiry.lifetime(claim.expiry(), now))) {
+        clearSkipped(prefix);
+      } else {
+        plan.remove(prefix);
+        skip(prefix, skippedResult.reason());
+      }
+    }
+  }
+
+  private String routeLimitReason() {
+    return "there are " + plan.capacity() + " routes already, see --routes-max";
+  }
+
+  private void skip(Ipv6Prefix prefix, String reason) {
+    if (skipped.add(prefix)) {
+      report(prefix, reason);
+    }
+  }
+
+  private void report(Ipv6Prefix prefix, String reason) {
+    if (unreported.size() < REPORTED_MAX) {
+      unreported.put(prefix, reason);
+    }
+  }
+
+  /** Removes expired claims and recomputes all routes, for example after interfaces changed. */
+  void recompute() {
+    int now = seconds.getAsInt();
+    removeAll(claim -> claim.expiry() <= now).forEach(plan::remove);
+    claims.forEach(this::updatePlan);
+  }
+
+  Set<QuerySubject> takeInconsistent() {
+    Set<QuerySubject> taken = Set.copyOf(inconsistent);
+    inconsistent.clear();
+    return taken;
+  }
+
+  /** Returns how many delegated prefixes get no route. */
+  int skippedCount() {
+    return skipped.size();
+  }
+
+  /** Returns the first prefixes that were skipped since the last call, each with its reason. */
+  List<String> takeUnreported() {
+    List<String> lines =
+        unreported.entrySet().stream()
+            .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
+            .toList();
+    unreported.clear();
+    return lines;
+  }
+}

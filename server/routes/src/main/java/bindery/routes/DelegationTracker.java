@@ -1,0 +1,169 @@
+package bindery.routes;
+
+import bindery.wire.ClientData;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serializes access to the {@link DelegationTable}, logs prefixes without a route, and tracks
+ * whether a server answers. Thread-safe.
+ */
+final class DelegationTracker implements DelegationReceiver {
+  private static final Logger LOG = LoggerFactory.getLogger(DelegationTracker.class);
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RECOMPUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final RoutePlan plan;
+  private final Runnable onPlanChanged;
+  private final LongSupplier nanos;
+
+  @GuardedBy("this") private final DelegationTable table;
+
+  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
+
+  @GuardedBy("this") private int recoveries;
+
+  @GuardedBy("this") private int heldBack;
+
+  @GuardedBy("this") private long completedNanos;
+
+  @GuardedBy("this") private long reportedNanos;
+
+  @GuardedBy("this") private long recomputedNanos;
+
+  /**
+   * Creates a tracker that has received nothing yet.
+   *
+   * @param onPlanChanged runs when the plan may have changed
+   * @param nanos a monotonic clock
+   */
+  DelegationTracker(
+      RoutePlan plan, DelegationTable table, Runnable onPlanChanged, LongSupplier nanos) {
+    this.plan = plan;
+    this.table = table;
+    this.onPlanChanged = onPlanChanged;
+    this.nanos = nanos;
+    completedNanos = nanos.getAsLong();
+    recomputedNanos = completedNanos;
+    reportedNanos = completedNanos - REPORT_NANOS;
+  }
+
+  @Override
+  public synchronized void retain(Set<QuerySubject> subjects) {
+    table.retain(subjects);
+    onPlanChanged.run();
+  }
+
+  @Override
+  public synchronized void beginRound() {
+    table.beginRound();
+  }
+
+  @Override
+  public synchronized void onAnswer(QuerySubject subject, ClientData data) {
+    table.onAnswer(subject, data);
+    onPlanChanged.run();
+  }
+
+  @Override
+  public synchronized boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered) {
+    return table.endRound(complete, unanswered);
+  }
+
+  @Override
+  public synchronized void removeMissing(Predicate<String> isCovered, boolean isFullScope) {
+    int held = plan.removeMissing(isCovered);
+    if (held > 0 && held != heldBack) {
+      LOG.warn(
+          "event=routes_held_back {} of {} routes are not in the answer, which is more than"
+              + " --remove-limit allows; they stay until their leases expire. If the server is"
+              + " right, start once with --remove-limit 100%",
+          held, plan.stats().wanted());
+    }
+    heldBack = held;
+    logSkipped();
+    if (isFullScope) {
+      completedNanos = nanos.getAsLong();
+    }
+    if (!unavailableReason.isEmpty()) {
+      unavailableReason = "";
+      recoveries++;
+    }
+    onPlanChanged.run();
+  }
+
+  @Override
+  public synchronized void onChange(QuerySubject subject, ClientData data) {
+    table.onChange(subject, data);
+    onPlanChanged.run();
+  }
+
+  @Override
+  public synchronized void onSharedChange(Optional<QuerySubject> subject, ClientData data) {
+    if (table.onSharedChange(subject, data)) {
+      onPlanChanged.run();
+    }
+  }
+
+  @Override
+  public synchronized Set<QuerySubject> takeInconsistent() {
+    return table.takeInconsistent();
+  }
+
+  @Override
+  public synchronized void onUnavailable(String reason) {
+    if (!reason.equals(unavailableReason)) {
+      LOG.warn("event=delegations_unknown no server answers; keeping existing routes: {}", reason);
+    }
+    unavailableReason = reason;
+  }
+
+  /** Does the periodic work. Call it about once a second, and after the interfaces changed. */
+  synchronized void maintain(boolean haveInterfacesChanged) {
+    long now = nanos.getAsLong();
+    if (haveInterfacesChanged || now - recomputedNanos >= RECOMPUTE_NANOS) {
+      table.recompute();
+      recomputedNanos = now;
+    }
+    if (recoveries > 0 && now - reportedNanos >= REPORT_NANOS) {
+      logSkipped();
+    }
+  }
+
+  @GuardedBy("this") private void logSkipped() {
+    List<String> descriptions = table.takeUnreported();
+    if (!descriptions.isEmpty()) {
+      reportedNanos = nanos.getAsLong();
+      LOG.warn(
+          "event=prefixes_without_route {} delegated prefixes have no route: {}",
+          table.skippedCount(),
+          String.join("; ", descriptions));
+    }
+  }
+
+  synchronized int skippedCount() {
+    return table.skippedCount();
+  }
+
+  /** Returns why no server answers; empty if one does. */
+  synchronized String unavailableReason() {
+    return unavailableReason;
+  }
+
+  /** Returns how often a complete answer followed startup or an outage. */
+  synchronized int recoveries() {
+    return recoveries;
+  }
+
+  /** Returns the time since all subjects were last queried, or since the start. */
+  synchronized double ageSeconds() {
+    return (nanos.getAsLong() - completedNanos) / 1e9;
+  }
+}

@@ -1,0 +1,39 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.util.List;
+
+/**
+ * Describes one network interface of this host.
+ *
+ * @param index the kernel's interface index
+ * @param isUp whether it is administratively up; its routes survive a loss of carrier
+ * @param table the routing table of its VRF, else the main table
+ * @param addresses its IPv6 addresses, except link-local ones
+ */
+record HostInterface(
+    String name, int index, Kind kind, boolean isUp, long table, List<Address> addresses) {
+  enum Kind {
+    /** The loopback interface or a VRF device: it has addresses, but no clients. */
+    LOOPBACK,
+    /** A PPP session. The next session may get the same name. */
+    PPP,
+    PORT
+  }
+
+  record Address(Ipv6Address address, int length) {
+    Ipv6Prefix network() {
+      return new Ipv6Prefix(address.masked(length), length);
+    }
+  }
+
+  HostInterface {
+    addresses = List.copyOf(addresses);
+  }
+
+  /** Returns whether routes to clients can use this interface now. */
+  boolean canRoute() {
+    return isUp && kind != Kind.LOOPBACK;
+  }
+}

@@ -1,0 +1,133 @@
+package bindery.routes;
+
+import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Holds an immutable snapshot of this host's network interfaces, indexed by name, index and
+ * address.
+ */
+final class InterfaceSnapshot {
+  private final List<HostInterface> devices;
+  private final Map<String, HostInterface> byName = new HashMap<>();
+  private final Map<Integer, HostInterface> byIndex = new HashMap<>();
+  private final Map<Ipv6Address, List<HostInterface>> owners = new HashMap<>();
+  private final PrefixIndex<HostInterface> networks = new PrefixIndex<>();
+  private final Set<Ipv6Address> shared = new HashSet<>();
+  private final Map<Integer, Long> createdAfter = new HashMap<>();
+
+  InterfaceSnapshot(List<HostInterface> devices) {
+    this.devices = List.copyOf(devices);
+    for (HostInterface device : devices) {
+      byName.put(device.name(), device);
+      byIndex.put(device.index(), device);
+      for (HostInterface.Address address : device.addresses()) {
+        List<HostInterface> others =
+            owners.computeIfAbsent(address.address(), key -> new ArrayList<>(1));
+        if (device.canRoute()) {
+          others.add(device);
+          networks.add(address.network(), device);
+        }
+        if (others.size() > 1) {
+          shared.add(address.address());
+        }
+      }
+    }
+  }
+
+  /**
+   * Creates the snapshot that follows another.
+   *
+   * @param second when the previous snapshot was last known to be current
+   */
+  InterfaceSnapshot(List<HostInterface> devices, InterfaceSnapshot previous, long second) {
+    this(devices);
+    previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
+    for (HostInterface device : devices) {
+      createdAfter.put(
+          device.index(),
+          previous.byIndex.containsKey(device.index()) ? previous.createdAfter(device) : second);
+    }
+  }
+
+  List<HostInterface> devices() {
+    return devices;
+  }
+
+  boolean hasAddress(Ipv6Address address) {
+    return owners.containsKey(address);
+  }
+
+  /** Returns whether several interfaces have this address, or had it in an earlier snapshot. */
+  boolean isShared(Ipv6Address address) {
+    return shared.contains(address);
+  }
+
+  /** Returns a time at which the interface did not exist yet; {@code Long.MIN_VALUE} if unknown. */
+  long createdAfter(HostInterface device) {
+    return createdAfter.getOrDefault(device.index(), Long.MIN_VALUE);
+  }
+
+  /** Returns the interfaces that have this address, else those on the smallest network with it. */
+  List<HostInterface> onLink(Ipv6Address address) {
+    List<HostInterface> own = owners.get(address);
+    return own == null ? networks.find(address) : own;
+  }
+
+  /** Returns the smallest connected network that contains the address. */
+  Optional<Ipv6Prefix> network(Ipv6Address address) {
+    return networks.longest(address);
+  }
+
+  Optional<HostInterface> findByName(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** Returns the routing table of an interface; the main table if there is no such interface. */
+  long table(String name) {
+    return findByName(name).map(HostInterface::table).orElse(Route.MAIN_TABLE);
+  }
+
+  /** Returns the interface whose name is this Interface-ID. */
+  Optional<HostInterface> findByNameId(Bytes interfaceId) {
+    return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
+  }
+
+  /**
+   * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
+   * it.
+   */
+  Optional<HostInterface> findByIndexId(Bytes interfaceId) {
+    if (interfaceId.size() != Integer.BYTES) {
+      return Optional.empty();
+    }
+    int index = ByteBuffer.wrap(interfaceId.toArray()).order(ByteOrder.nativeOrder()).getInt();
+    return Optional.ofNullable(byIndex.get(index));
+  }
+
+  /**
+   * Returns one address of each connected network, by which its link can be queried.
+   *
+   * @param only restricts the result to this interface; empty for all interfaces
+   */
+  List<Ipv6Address> links(Optional<String> only) {
+    Set<Ipv6Prefix> seen = new HashSet<>();
+    return devices.stream()
+        .filter(device -> device.canRoute() && only.map(device.name()::equals).orElse(true))
+        .flatMap(device -> device.addresses().stream())
+        .filter(address -> seen.add(address.network()))
+        .map(HostInterface.Address::address)
+        .toList();
+  }
+}

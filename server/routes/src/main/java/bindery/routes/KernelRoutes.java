@@ -1,0 +1,35 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Prefix;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/** Reads and changes the kernel's IPv6 routes in all routing tables. Not thread-safe. */
+interface KernelRoutes {
+  record Refusal(Ipv6Prefix prefix, String reason) {}
+
+  /**
+   * Reads all routes, including foreign ones.
+   *
+   * @throws IOException if that fails; the receiver may already have received some
+   */
+  void read(Consumer<KernelRoute> receiver) throws IOException;
+
+  /**
+   * Applies changes in order.
+   *
+   * @param next supplies at most the given number of changes; an empty list after the last
+   * @return the refused changes, except removals of absent routes
+   * @throws IOException if the result of the changes is unknown
+   */
+  List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException;
+
+  /**
+   * Returns the number of routes, as a cheap way to detect additions and removals.
+   *
+   * @throws IOException if the system does not report it
+   */
+  long count() throws IOException;
+}

@@ -1,0 +1,56 @@
+package bindery.routes;
+
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
+import bindery.wire.ActiveQuery;
+import bindery.wire.LeaseQuery;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Defines which bindings a relay queries: those of its relay-IDs or its links.
+ *
+ * @param requestor the DUID that it queries with
+ * @param relays the relay-IDs that it sends; most relays on Linux send none
+ * @param links an address on each link to query; if this and the relay-IDs are empty, the current
+ *     links of this host are queried
+ */
+public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> links) {
+  private static final Set<Integer> OPTIONS =
+      Set.of(OptionCode.LQ_RELAY_DATA, OptionCode.LQ_BASE_TIME);
+
+  public RelayScope {
+    relays = List.copyOf(relays);
+    links = List.copyOf(links);
+  }
+
+  /**
+   * Returns the subjects to query, in order.
+   *
+   * @param device the interface of all clients; empty if there are several
+   */
+  Set<QuerySubject> subjects(InterfaceSnapshot host, Optional<String> device) {
+    Set<QuerySubject> subjects = new LinkedHashSet<>();
+    relays.forEach(relay -> subjects.add(QuerySubject.ofRelay(relay)));
+    (relays.isEmpty() && links.isEmpty() ? host.links(device) : links)
+        .forEach(link -> subjects.add(QuerySubject.ofLink(link)));
+    return subjects;
+  }
+
+  LeaseQuery query(QuerySubject subject) {
+    return (subject.isLink()
+            ? LeaseQuery.byLink(0, requestor, subject.link())
+            : LeaseQuery.of(0, requestor, subject.key()))
+        .requesting(OPTIONS);
+  }
+
+  /** Returns the subscription to one subject, or to all bindings if there is none. */
+  ActiveQuery subscription(Optional<QuerySubject> subject) {
+    return subject
+        .map(one -> ActiveQuery.of(query(one)))
+        .orElseGet(() -> ActiveQuery.ofAll(0, requestor).requesting(OPTIONS));
+  }
+}

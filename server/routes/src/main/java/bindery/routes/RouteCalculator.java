@@ -1,0 +1,262 @@
+package bindery.routes;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.routes.ClientLocation.Hop;
+import bindery.routes.ClientLocation.LeasedAddress;
+import bindery.wire.ClientData;
+import bindery.wire.LeaseOption;
+import bindery.wire.QueryKey;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Computes the route of a delegated prefix, or the reason why it has none. Thread-safe.
+ *
+ * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
+ * an address leased to the same client. The interface is the one on the link-address; if that is
+ * ambiguous or absent, the Interface-ID decides. If the interface is not certain, there is no
+ * route.
+ */
+public final class RouteCalculator {
+  // Allows for a DHCPv6 server whose clock is behind that of the leasequery server.
+  private static final long CLOCK_SLACK_SECONDS = 30;
+
+  private final RouteRules rules;
+  private final Optional<String> device;
+  private final OptionalLong table;
+  private final Supplier<InterfaceSnapshot> interfaces;
+
+  public interface Receiver {
+    /**
+     * Receives a route.
+     *
+     * @param validLifetime remaining seconds, 1..4294967295; the maximum means infinite
+     */
+    void route(Route route, long validLifetime);
+
+    void skipped(LeaseKey prefix, String reason);
+  }
+
+  sealed interface Result {}
+
+  record Routed(Route route, long expiry) implements Result {}
+
+  /**
+   * No route.
+   *
+   * @param isUnlocated whether the binding has no usable client location
+   */
+  record Skipped(String reason, boolean isUnlocated) implements Result {
+    Skipped(String reason) {
+      this(reason, false);
+    }
+  }
+
+  /**
+   * Creates a calculator.
+   *
+   * @param device the interface of all clients; empty to determine it for each client
+   * @param table the table of all routes; empty to use the table of each interface's VRF
+   */
+  RouteCalculator(
+      RouteRules rules,
+      Optional<String> device,
+      OptionalLong table,
+      Supplier<InterfaceSnapshot> interfaces) {
+    this.rules = rules;
+    this.device = device;
+    this.table = table;
+    this.interfaces = interfaces;
+  }
+
+  /** Returns a calculator for clients behind this interface. Reads this host's interfaces once. */
+  public static RouteCalculator forInterface(String device, RouteRules rules) {
+    InterfaceSnapshot host = new InterfaceSnapshot(devicesIfAny());
+    return new RouteCalculator(rules, Optional.of(device), OptionalLong.empty(), () -> host);
+  }
+
+  private static List<HostInterface> devicesIfAny() {
+    try {
+      return IpInterfaceReader.read(IpCommand.DEFAULT);
+    } catch (IOException e) {
+      return List.of(); // A host without iproute2 can only be writing routes for another host.
+    }
+  }
+
+  /** Computes the routes of all live prefixes of a binding that a query found. */
+  public void compute(QueryKey queryKey, ClientData data, Receiver receiver) {
+    List<Duid> relayIds =
+        queryKey instanceof QueryKey.ByRelayId by ? List.of(by.relay()) : List.of();
+    ClientLocation location = ClientLocation.of(data, relayIds, 0);
+    for (LeaseOption lease : data.leases()) {
+      if (lease.key().kind() == LeaseKey.Kind.PREFIX && lease.validLifetime() > 0) {
+        Result result =
+            compute(lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
+        if (result instanceof Routed routed) {
+          receiver.route(routed.route(), Expiry.lifetime(routed.expiry(), 0));
+        } else if (result instanceof Skipped skipped) {
+          receiver.skipped(lease.key(), skipped.reason());
+        }
+      }
+    }
+  }
+
+  /** Computes the route of one prefix whose lease ends at {@code expiry}. */
+  Result compute(Ipv6Prefix prefix, long expiry, ClientLocation location, long now) {
+    Optional<String> rejection = rules.rejectionReason(prefix);
+    if (rejection.isPresent()) {
+      return new Skipped(rejection.get());
+    }
+    Computation attempt = new Computation(interfaces.get(), prefix, expiry, location);
+    return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay();
+  }
+
+  /** Returns whether this service is responsible for the table that a kernel route is in. */
+  boolean isInManagedTable(Route route) {
+    return table.isPresent()
+        ? route.table() == table.getAsLong()
+        : route.table() == Route.MAIN_TABLE
+            || route.table() == interfaces.get().table(route.device());
+  }
+
+  /** Computes one route against one snapshot of the interfaces. */
+  private final class Computation {
+    private final InterfaceSnapshot host;
+    private final Ipv6Prefix prefix;
+    private final long expiry;
+    private final ClientLocation location;
+
+    Computation(InterfaceSnapshot host, Ipv6Prefix prefix, long expiry, ClientLocation location) {
+      this.host = host;
+      this.prefix = prefix;
+      this.expiry = expiry;
+      this.location = location;
+    }
+
+    private Routed routed(Ipv6Address nextHop, String name, long until) {
+      return new Routed(new Route(prefix, nextHop, name, table.orElse(host.table(name))), until);
+    }
+
+    // The route ends with the address: the server may then give that address to another client.
+    Result byAddress(long now) {
+      List<LeasedAddress> usable =
+          location.addresses().stream()
+              .filter(leased -> leased.expiry() > now && RouteRules.isNextHop(leased.address()))
+              .toList();
+      if (usable.isEmpty()) {
+        return new Skipped(
+            "no next hop: the server has neither relay data nor an address for its client", true);
+      }
+      for (LeasedAddress leased : usable) {
+        List<HostInterface> found = host.onLink(leased.address());
+        Optional<String> name =
+            device.isPresent()
+                ? device.filter(own -> found.stream().anyMatch(on -> on.name().equals(own)))
+                : found.stream()
+                    .findFirst()
+                    .filter(on -> found.size() == 1)
+                    .map(HostInterface::name);
+        if (name.isPresent()) {
+          return routed(leased.address(), name.get(), Math.min(expiry, leased.expiry()));
+        }
+      }
+      LeasedAddress first = usable.get(0);
+      return device.isPresent()
+          ? routed(first.address(), device.get(), Math.min(expiry, first.expiry()))
+          : new Skipped(
+              "the server has no relay data, and its client's address "
+                  + first.address()
+                  + " is not on exactly one interface's network",
+              true);
+    }
+
+    Result byRelay() {
+      Optional<Hop> own =
+          find(Hop::hasOwnRelayId)
+              .or(() -> find(hop -> host.hasAddress(hop.link())))
+              .or(
+                  () ->
+                      find(
+                          hop ->
+                              RouteRules.isNextHop(hop.sender()) && host.hasAddress(hop.sender())));
+      // Otherwise another relay on the same link forwarded the message.
+      Hop hop = own.orElseGet(location::nearest);
+      if (!RouteRules.isNextHop(hop.peer())) {
+        return new Skipped("its next hop would be " + hop.peer());
+      }
+      if (device.isPresent()) {
+        return routed(hop.peer(), device.get(), expiry);
+      }
+      List<HostInterface> candidates =
+          hop.link().isUnspecified() ? List.of() : host.onLink(hop.link());
+      if (candidates.isEmpty() && own.isPresent() && !RouteRules.isLinkLocal(hop.peer())) {
+        candidates = host.onLink(hop.peer());
+      }
+      if (candidates.size() == 1 && isCertain(candidates.get(0), hop)) {
+        return routed(hop.peer(), candidates.get(0).name(), expiry);
+      }
+      if (own.isEmpty()) { // The Interface-ID of another relay means nothing on this host.
+        return new Skipped(
+            (candidates.isEmpty() ? "no interface" : "no single interface")
+                + " of this host is on the link of "
+                + hop.link()
+                + "; see --interface");
+      }
+      return byInterfaceId(hop, candidates);
+    }
+
+    private Optional<Hop> find(Predicate<Hop> wanted) {
+      return location.hops().stream().filter(wanted).findFirst();
+    }
+
+    private Optional<HostInterface> findByInterfaceId(Bytes interfaceId) {
+      return host.findByNameId(interfaceId).or(() -> host.findByIndexId(interfaceId));
+    }
+
+    // The only interface with an address may just be the last one of several that is still up.
+    private boolean isCertain(HostInterface only, Hop hop) {
+      Bytes id = hop.interfaceId();
+      return id == null
+          || (only.kind() != HostInterface.Kind.PPP
+              && !host.isShared(hop.link())
+              && host.findByNameId(id).filter(named -> !named.isUp()).isEmpty());
+    }
+
+    private Result byInterfaceId(Hop hop, List<HostInterface> candidates) {
+      Bytes id = hop.interfaceId();
+      String problem =
+          "link-address "
+              + hop.link()
+              + (candidates.isEmpty() ? " identifies no interface" : " is ambiguous");
+      if (id == null) {
+        return new Skipped(problem + ", and the relay sent no Interface-ID");
+      }
+      HostInterface found = findByInterfaceId(id).filter(HostInterface::canRoute).orElse(null);
+      if (found == null || (!candidates.isEmpty() && !isOnLink(found, hop))) {
+        return new Skipped(
+            problem + ", and Interface-ID " + id + " matches no interface that is up on that link");
+      }
+      if (found.kind() == HostInterface.Kind.PPP
+          && host.findByNameId(id).isPresent()
+          && location.lastExchange() + CLOCK_SLACK_SECONDS < host.createdAfter(found)) {
+        return new Skipped("its lease is from an earlier PPP session on " + found.name());
+      }
+      return routed(hop.peer(), found.name(), expiry);
+    }
+
+    // Checks the interface's own addresses: the candidates may be thousands.
+    private boolean isOnLink(HostInterface found, Hop hop) {
+      return found.addresses().stream()
+          .map(HostInterface.Address::network)
+          .anyMatch(network -> network.contains(hop.link()) || network.contains(hop.peer()));
+    }
+  }
+}

@@ -1,0 +1,421 @@
+package bindery.routes;
+
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Prefix;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Compares the routes that the kernel should have with those that it has, and yields the changes.
+ *
+ * <ul>
+ *   <li>A route stays until its lease ends, even if no server answers.
+ *   <li>Routes from an earlier run are adopted, and removed once complete answers lack them.
+ *   <li>If answers lack too many routes, those stay until their leases expire.
+ *   <li>No route is installed beside a foreign route for the same prefix in the same table.
+ * </ul>
+ *
+ * <p>Thread-safe. Times are seconds on the clock given to the constructor.
+ */
+final class RoutePlan {
+  /** This many routes may always be removed, regardless of the remove limit. */
+  static final int REMOVALS_ALWAYS_ALLOWED = 20;
+
+  /** The maximum number of conflicting prefixes that are reported individually. */
+  static final int REPORTED_MAX = 10;
+
+  /** The expiry of a permanent route. */
+  private static final int NEVER = Integer.MAX_VALUE;
+
+  /**
+   * Expiries this close count as equal: servers report whole seconds from the time of the answer.
+   */
+  private static final int SLACK_SECONDS = 3;
+
+  // Linux caps the expiry that it reports at 2^31 hundredths of a second.
+  private static final int KERNEL_EXPIRY_MAX = 21_474_000;
+
+  // Row flags.
+  private static final int CLAIMED = 1; // a server reports the prefix
+  private static final int ENDED = 2;
+  private static final int INSTALLED = 4; // the kernel has the route
+  private static final int STALE = 8; // but with another next hop, interface or end
+  private static final int FOREIGN = 16; // a foreign route exists for the prefix
+  private static final int REFUSED = 32; // by the kernel, since its routes were last read
+  private static final int ADOPTED = 64; // its next hop comes from an earlier run
+
+  private final int protocol;
+  private final int routesMax;
+  private final int removeLimitPermille;
+  private final Predicate<Route> isManaged;
+  private final IntSupplier seconds;
+
+  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
+
+  // Routes of this program that are in the wrong routing table.
+  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
+
+  @GuardedBy("this") private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
+
+  @GuardedBy("this") private int conflictCount;
+
+  @GuardedBy("this") private ForeignRouteSet foreign = new ForeignRouteSet();
+
+  @GuardedBy("this") private ForeignRouteSet foreignBeingRead = foreign;
+
+  @GuardedBy("this") private boolean needsReread;
+
+  @GuardedBy("this") private int heldBack;
+
+  @GuardedBy("this") private long added;
+
+  @GuardedBy("this") private long replaced;
+
+  @GuardedBy("this") private long removed;
+
+  @GuardedBy("this") private long refused;
+
+  /**
+   * Statistics for metrics and the log. The last four are totals since startup.
+   *
+   * @param routes routes known to be in the kernel
+   * @param wanted routes that the kernel should have
+   * @param conflicts prefixes with a foreign route that points elsewhere
+   * @param failing routes that are missing because the kernel refused them
+   * @param heldBack routes that the last full answer lacked, kept because of the remove limit
+   * @param replaced routes whose next hop, interface or expiry was changed
+   * @param refused changes that the kernel refused
+   */
+  record Stats(
+      int routes,
+      int wanted,
+      int conflicts,
+      int failing,
+      int heldBack,
+      long added,
+      long replaced,
+      long removed,
+      long refused) {}
+
+  /**
+   * Creates an empty plan.
+   *
+   * @param protocol the routing protocol number of this program's routes
+   * @param routesMax the maximum number of routes; further prefixes are skipped
+   * @param removeLimitPermille the share of all routes that a full answer may remove
+   * @param isManaged whether a kernel route is in a table that this program manages
+   * @param seconds a monotonic clock that starts at 0
+   */
+  RoutePlan(
+      int protocol,
+      int routesMax,
+      int removeLimitPermille,
+      Predicate<Route> isManaged,
+      IntSupplier seconds) {
+    this.isManaged = isManaged;
+    this.protocol = protocol;
+    this.routesMax = routesMax;
+    this.removeLimitPermille = removeLimitPermille;
+    this.seconds = seconds;
+  }
+
+  private int expiryOf(long lifetime) {
+    return lifetime >= DhcpTime.INFINITY
+        ? NEVER
+        : (int) Math.min(seconds.getAsInt() + lifetime, NEVER - 1);
+  }
+
+  int capacity() {
+    return routesMax;
+  }
+
+  /** Adds or updates a route; returns false if the route limit is reached. */
+  synchronized boolean put(Route route, long validLifetime) {
+    int row = table.find(route.prefix());
+    if (row < 0) {
+      if (table.size() >= routesMax) {
+        return false;
+      }
+      row = table.add(route.prefix());
+      table.setTarget(row, route);
+      table.setExpiry(row, expiryOf(validLifetime));
+      checkForeign(row, route);
+    } else if (!table.hasSameTarget(row, route)) {
+      if (table.table(row) != route.table()) {
+        if (table.hasFlag(row, INSTALLED)) {
+          misplaced.add(table.route(row));
+        }
+        table.clearFlags(row, INSTALLED | FOREIGN);
+        checkForeign(row, route);
+      }
+      table.setTarget(row, route);
+      table.setFlags(row, STALE);
+      table.clearFlags(row, REFUSED);
+    }
+    table.clearFlags(row, ADOPTED);
+    claim(row, validLifetime);
+    return true;
+  }
+
+  @GuardedBy("this") private void checkForeign(int row, Route route) {
+    if (foreign.contains(route)) {
+      table.setFlags(row, FOREIGN);
+      needsReread = true;
+    }
+  }
+
+  @GuardedBy("this") private void claim(int row, long validLifetime) {
+    int expiry = expiryOf(validLifetime);
+    if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
+      table.setExpiry(row, expiry);
+      table.setFlags(row, STALE);
+    }
+    table.clearFlags(row, ENDED);
+    table.setFlags(row, CLAIMED);
+  }
+
+  /**
+   * Keeps the route from an earlier run for a prefix whose next hop the server does not know, and
+   * returns whether there is one. The next hop must be link-local: a leased address may belong to
+   * another client by now.
+   */
+  synchronized boolean keepAdopted(Ipv6Prefix prefix, long validLifetime) {
+    int row = table.find(prefix);
+    if (row < 0
+        || !table.hasFlag(row, ADOPTED)
+        || table.hasFlag(row, ENDED)
+        || !RouteRules.isLinkLocal(table.route(row).nextHop())) {
+      return false;
+    }
+    claim(row, validLifetime);
+    return true;
+  }
+
+  /** Notes that a prefix went to another client, so its route from an earlier run is wrong. */
+  synchronized void invalidateAdopted(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.clearFlags(row, ADOPTED);
+    }
+  }
+
+  /** Removes the route of a prefix, and returns whether there is one. */
+  @CanIgnoreReturnValue
+  synchronized boolean remove(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.setFlags(row, ENDED);
+    }
+    return row >= 0;
+  }
+
+  /**
+   * Notes that a complete answer lacks a prefix; {@link #removeMissing} decides about its route.
+   */
+  synchronized void markMissing(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.clearFlags(row, CLAIMED);
+    }
+  }
+
+  /**
+   * Removes the routes that complete answers lack, unless they are too many.
+   *
+   * @param isCovered whether the answers cover all clients behind an interface
+   * @return how many routes are held back; 0 if none is
+   */
+  synchronized int removeMissing(Predicate<String> isCovered) {
+    int now = seconds.getAsInt();
+    long live = 0;
+    int missing = 0;
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (!table.hasFlag(row, ENDED) && table.expiry(row) > now) {
+        live++;
+        missing += isMissing(row, isCovered) ? 1 : 0;
+      }
+    }
+    boolean exceedsLimit =
+        missing > REMOVALS_ALWAYS_ALLOWED && missing * 1_000L > live * removeLimitPermille;
+    heldBack = exceedsLimit ? missing : 0;
+    for (int row = exceedsLimit ? -1 : table.next(-1); row >= 0; row = table.next(row)) {
+      if (isMissing(row, isCovered)) {
+        table.setFlags(row, ENDED);
+      }
+    }
+    return heldBack;
+  }
+
+  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
+    return !table.hasFlag(row, CLAIMED)
+        && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
+  }
+
+  /**
+   * Returns true if a new conflict with a foreign route requires rereading the kernel to report it.
+   */
+  synchronized boolean needsReread() {
+    return needsReread;
+  }
+
+  /** Starts a read of the kernel's routes; pass each one to {@link #recordKernelRoute}. */
+  synchronized void beginReading() {
+    needsReread = false;
+    foreignBeingRead = new ForeignRouteSet();
+    table.clearFlagsInAllRows(INSTALLED | STALE | FOREIGN | REFUSED);
+    misplaced.clear();
+    conflicts.clear();
+    conflictCount = 0;
+  }
+
+  synchronized void recordKernelRoute(KernelRoute kernelRoute) {
+    Route route = kernelRoute.route();
+    int row = route.prefix().length() == 0 ? -1 : table.find(route.prefix());
+    if (kernelRoute.protocol() != protocol || kernelRoute.metric() != RouteChange.METRIC) {
+      foreignBeingRead.add(route);
+      if (row >= 0 && table.table(row) == route.table()) {
+        table.setFlags(row, FOREIGN);
+        if (!table.hasSameTarget(row, route)) {
+          conflictCount++;
+          if (conflicts.size() < REPORTED_MAX) {
+            conflicts.put(
+                route.prefix(),
+                kernelRoute.hasSingleNextHop() ? "via " + route.nextHop() : "elsewhere");
+          }
+        }
+      }
+      return;
+    }
+    if (row >= 0 && table.table(row) != route.table()) {
+      if (isManaged.test(route)) {
+        misplaced.add(route);
+      }
+      return;
+    }
+    int expiry =
+        kernelRoute.expires() == KernelRoute.NEVER
+            ? NEVER
+            : expiryOf(Math.max(0, kernelRoute.expires()));
+    if (row < 0) {
+      if (route.prefix().length() == 0 || table.size() >= routesMax || !isManaged.test(route)) {
+        return;
+      }
+      row = table.add(route.prefix());
+      table.setTarget(row, route);
+      table.setExpiry(row, expiry);
+      table.setFlags(row, ADOPTED);
+    } else if (!table.hasSameTarget(row, route) || expiryDiffers(expiry, table.expiry(row))) {
+      table.setFlags(row, STALE);
+    }
+    table.setFlags(row, INSTALLED);
+  }
+
+  synchronized void endReading() {
+    foreignBeingRead.sort();
+    foreign = foreignBeingRead;
+  }
+
+  private boolean expiryDiffers(int actual, int wanted) {
+    if (actual == NEVER || wanted == NEVER) {
+      return actual != wanted;
+    }
+    int now = seconds.getAsInt();
+    return Math.abs(
+            Math.min(actual - now, KERNEL_EXPIRY_MAX) - Math.min(wanted - now, KERNEL_EXPIRY_MAX))
+        > SLACK_SECONDS;
+  }
+
+  /**
+   * Takes pending changes. They count as applied unless {@link #markRefused} is called.
+   *
+   * @return at most {@code count} changes; empty if none is left
+   */
+  synchronized List<RouteChange> takeChanges(int count) {
+    int now = seconds.getAsInt();
+    List<RouteChange> changes = new ArrayList<>();
+    while (changes.size() < count && !misplaced.isEmpty()) {
+      changes.add(new RouteChange(RouteChange.Kind.REMOVE, misplaced.remove(), 0));
+      removed++;
+    }
+    for (int row = table.next(-1); row >= 0 && changes.size() < count; row = table.next(row)) {
+      if (table.hasFlag(row, ENDED) || table.expiry(row) <= now) {
+        if (table.hasFlag(row, INSTALLED)) {
+          changes.add(new RouteChange(RouteChange.Kind.REMOVE, table.route(row), 0));
+          removed++;
+        }
+        table.remove(row);
+      } else if (table.hasFlag(row, INSTALLED)
+          ? table.hasFlag(row, STALE)
+          : !table.hasFlag(row, FOREIGN | REFUSED)) {
+        changes.add(change(row, now));
+        table.setFlags(row, INSTALLED);
+        table.clearFlags(row, STALE);
+      }
+    }
+    return changes;
+  }
+
+  @GuardedBy("this") private RouteChange change(int row, int now) {
+    boolean isInstalled = table.hasFlag(row, INSTALLED);
+    if (isInstalled) {
+      replaced++;
+    } else {
+      added++;
+    }
+    return new RouteChange(
+        isInstalled ? RouteChange.Kind.REPLACE : RouteChange.Kind.ADD,
+        table.route(row),
+        table.expiry(row) == NEVER ? KernelRoute.NEVER : table.expiry(row) - now);
+  }
+
+  /**
+   * Records that the kernel refused the change for a prefix. It is retried after the next read of
+   * the kernel's routes, which reveals any conflict.
+   */
+  synchronized void markRefused(Ipv6Prefix prefix) {
+    refused++;
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.clearFlags(row, INSTALLED);
+      table.setFlags(row, REFUSED);
+    }
+  }
+
+  /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */
+  synchronized List<String> conflicts() {
+    return conflicts.entrySet().stream()
+        .map(entry -> entry.getKey() + " " + entry.getValue())
+        .toList();
+  }
+
+  synchronized long changeCount() {
+    return added + replaced + removed;
+  }
+
+  synchronized Stats stats() {
+    int installed = 0;
+    int failing = 0;
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      installed += table.hasFlag(row, INSTALLED) ? 1 : 0;
+      failing += table.hasFlag(row, REFUSED) ? 1 : 0;
+    }
+    return new Stats(
+        installed,
+        table.size(),
+        conflictCount,
+        failing,
+        heldBack,
+        added,
+        replaced,
+        removed,
+        refused);
+  }
+}

@@ -1,0 +1,220 @@
+package bindery.routes;
+
+import bindery.client.QueryResult;
+import bindery.http.PageResponse;
+import bindery.http.PageServer;
+import bindery.metric.PrometheusTextFormatter;
+import bindery.model.DaemonThreads;
+import bindery.model.LineLimit;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains a Linux relay's kernel routes to the prefixes that are delegated behind it. The routes
+ * stay in place however the service stops, and the next run adopts them.
+ *
+ * <p>One thread queries the servers, each subscription has a thread, and the calling thread watches
+ * the interfaces and updates the kernel.
+ */
+public final class RouteService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RouteService.class);
+
+  private final RouteOptions options;
+  private final InterfaceMonitor interfaces;
+  private final RoutePlan plan;
+  private final DelegationSync delegationSync;
+  private final DelegationTracker delegations;
+  private final KernelRoutes kernel;
+  private final Semaphore changed = new Semaphore(0);
+  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private volatile boolean isKernelFailing;
+
+  public RouteService(RouteOptions options) {
+    this.options = options;
+    long startNanos = System.nanoTime();
+    LongSupplier nanos = () -> System.nanoTime() - startNanos;
+    IntSupplier seconds = () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
+    interfaces = InterfaceMonitor.ofThisHost(IpCommand.DEFAULT, nanos);
+    kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol());
+    RouteCalculator calculator =
+        new RouteCalculator(options.rules(), options.device(), options.table(), interfaces);
+    plan =
+        new RoutePlan(
+            options.protocol(),
+            options.routesMax(),
+            options.removeLimitPermille(),
+            calculator::isInManagedTable,
+            seconds);
+    delegations =
+        new DelegationTracker(
+            plan,
+            new DelegationTable(plan, calculator, options.scope().relays(), seconds),
+            this::wake,
+            nanos);
+    delegationSync = new DelegationSync(options, interfaces, delegations, nanos);
+  }
+
+  private void wake() {
+    if (changed.availablePermits() == 0) {
+      changed.release();
+    }
+  }
+
+  /**
+   * Maintains the routes until the service is closed.
+   *
+   * @throws RoutesForbiddenException if this process may not change routes
+   * @throws IOException if the interfaces cannot be listed at startup, or the HTTP port is in use
+   */
+  public void run() throws IOException, InterruptedException {
+    var unused = interfaces.refresh();
+    Optional<PageServer> httpServer =
+        options.http().isEmpty() ? Optional.empty() : Optional.of(listen(options.http().get()));
+    try {
+      maintain(new KernelRouteSync(plan, kernel, System::nanoTime));
+    } catch (CompletionException e) {
+      throw new IllegalStateException("the thread that queries the servers failed", e.getCause());
+    } finally {
+      httpServer.ifPresent(PageServer::close);
+    }
+  }
+
+  private void maintain(KernelRouteSync kernelSync)
+      throws RoutesForbiddenException, InterruptedException {
+    // Adopt the kernel's routes before the first answer arrives.
+    var unused = kernelSync.sync();
+    LOG.info(
+        "event=routes_begun {} routes of protocol {} were there",
+        plan.stats().routes(),
+        options.protocol());
+    CompletableFuture<Void> running = startDelegationSync();
+    int recoveries = 0;
+    while (!running.isDone()) {
+      int seen = delegations.recoveries();
+      delegations.maintain(refreshInterfaces());
+      isKernelFailing = !kernelSync.sync();
+      if (!isKernelFailing && seen != recoveries) {
+        recoveries = seen;
+        RoutePlan.Stats stats = plan.stats();
+        LOG.info(
+            "event=routes_complete routes={} added={} replaced={} removed={} left_out={}",
+            stats.routes(),
+            stats.added(),
+            stats.replaced(),
+            stats.removed(),
+            delegations.skippedCount());
+      }
+      if (changed.tryAcquire(1, TimeUnit.SECONDS)) {
+        changed.drainPermits();
+      }
+    }
+    running.join();
+    LOG.info("event=routes_ended {} routes stay", plan.stats().routes());
+  }
+
+  private boolean refreshInterfaces() {
+    try {
+      return interfaces.refresh();
+    } catch (IOException e) {
+      if (warningLimit.admits()) {
+        LOG.warn("event=interfaces_unreadable using the last known interfaces: {}", e.getMessage());
+      }
+      return false;
+    }
+  }
+
+  private CompletableFuture<Void> startDelegationSync() {
+    CompletableFuture<Void> running = new CompletableFuture<>();
+    new DaemonThreads("delegations")
+        .newThread(
+            () -> {
+              try {
+                delegationSync.run();
+                running.complete(null);
+              } catch (InterruptedException | RuntimeException | Error e) {
+                running.completeExceptionally(e); // stops the service, which is then restarted
+              } finally {
+                wake();
+              }
+            })
+        .start();
+    return running;
+  }
+
+  private PageServer listen(InetSocketAddress address) throws IOException {
+    PrometheusRegistry registry = new PrometheusRegistry();
+    RouteMetrics.register(registry, plan, delegations, delegationSync::subscribedCount);
+    try {
+      return PageServer.start(
+          address,
+          (path, query) ->
+              switch (path) {
+                case "/readyz" -> readinessPage();
+                case "/metrics" ->
+                    new PageResponse(
+                        PageResponse.OK,
+                        PrometheusTextFormatter.CONTENT_TYPE,
+                        PrometheusTextFormatter.format(registry.scrape()));
+                default -> PageResponse.NOT_FOUND;
+              },
+          PageServer.REQUEST_TIMEOUT);
+    } catch (IOException e) {
+      throw new IOException("--http: cannot listen on " + address + ": " + e.getMessage(), e);
+    }
+  }
+
+  // Some prefixes without a route are normal, for example those of PPP sessions that are down.
+  private PageResponse readinessPage() {
+    String problem = delegations.unavailableReason();
+    if (problem.isEmpty() && isKernelFailing) {
+      problem = "the kernel's routes cannot be read or changed; see event=kernel_routes_failed";
+    }
+    RoutePlan.Stats stats = plan.stats();
+    int missing = delegations.skippedCount() + stats.failing();
+    String detail =
+        missing == 0 ? "" : missing + " delegated prefixes have no route; see the log\n";
+    return problem.isEmpty() && (missing == 0 || stats.routes() > 0)
+        ? PageResponse.text(PageResponse.OK, "ready\n" + detail)
+        : PageResponse.text(
+            PageResponse.UNAVAILABLE,
+            "not ready\n" + (problem.isEmpty() ? "" : problem + "\n") + detail);
+  }
+
+  /**
+   * Queries once and prints the input for {@code ip -6 -batch}, without changing any route.
+   *
+   * @return the first failure if no query was answered; otherwise empty
+   * @throws IOException if the kernel's routes cannot be read, or there is nothing to query
+   */
+  public Optional<QueryResult> print(PrintWriter out) throws IOException, InterruptedException {
+    var unused = interfaces.refresh();
+    plan.beginReading();
+    kernel.read(plan::recordKernelRoute);
+    plan.endReading();
+    BulkQueryRounds.Round round =
+        delegationSync
+            .queryOnce()
+            .orElseThrow(() -> new IOException(delegations.unavailableReason()));
+    var unusedRefusals =
+        new DryRunRoutes(kernel, out, options.protocol()).change(plan::takeChanges);
+    return round.answered.isEmpty() ? round.failure() : Optional.empty();
+  }
+
+  /** Requests a stop without waiting for it. Any thread may call this. */
+  @Override
+  public void close() {
+    delegationSync.close();
+  }
+}

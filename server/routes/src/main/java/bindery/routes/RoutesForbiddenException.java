@@ -1,0 +1,16 @@
+package bindery.routes;
+
+import java.io.IOException;
+
+/**
+ * Thrown when this process lacks the permission to change kernel routes. Retrying does not help.
+ */
+public final class RoutesForbiddenException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  RoutesForbiddenException() {
+    super(
+        "this process may not change routes (expected the capability CAP_NET_ADMIN: run it as root,"
+            + " or as the service of its package)");
+  }
+}

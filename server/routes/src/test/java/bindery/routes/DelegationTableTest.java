@@ -1,0 +1,217 @@
+package bindery.routes;
+
+import static bindery.routes.RouteSamples.direct;
+import static bindery.routes.RouteSamples.hop;
+import static bindery.routes.RouteSamples.lease;
+import static bindery.routes.RouteSamples.port;
+import static bindery.routes.RouteSamples.relayed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.wire.ClientData;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests by example how answers and changes of several subjects become routes. */
+final class DelegationTableTest {
+  private static final QuerySubject A = RouteSamples.link("2001:db8:a::1");
+  private static final QuerySubject B = RouteSamples.link("2001:db8:b::1");
+  private static final String P = "3fff:0:100::/56";
+  private static final String Q = "3fff:0:200::/56";
+  private static final String ON_A = P + " via fe80::1 dev eth1";
+  private static final String ON_B = P + " via fe80::1 dev eth2";
+
+  private final RoutePipelineFixture relay =
+      new RoutePipelineFixture(
+          2, port("eth1", 1, "2001:db8:a::1/64"), port("eth2", 2, "2001:db8:b::1/64"));
+  private final DelegationTable table = relay.table;
+
+  private static ClientData on(QuerySubject subject, int client, String prefix) {
+    return relayed(
+        client,
+        "2001:db8:ff::2",
+        hop(subject.link().toString(), "fe80::" + client),
+        lease(prefix, 7_200));
+  }
+
+  private static ClientData ended(int client) {
+    return direct(client, lease(P, 0));
+  }
+
+  private void round(QuerySubject subject, ClientData... bindings) {
+    table.beginRound();
+    for (ClientData data : bindings) {
+      table.onAnswer(subject, data);
+    }
+    endRound(subject);
+  }
+
+  private void endRound(QuerySubject subject) {
+    assertThat(table.endRound(Set.of(subject), Set.of())).isTrue();
+    assertThat(relay.plan.removeMissing(device -> true)).isZero();
+  }
+
+  @Test
+  void move_whoseEndArrivesLast_keepsTheNewRoute() {
+    table.onChange(A, on(A, 1, P));
+    table.onChange(B, on(B, 1, P));
+    table.onChange(A, on(A, 1, P)); // a renewal from before the move
+    table.onChange(A, ended(1));
+
+    assertThat(relay.routes()).containsExactly(ON_B);
+  }
+
+  @Test
+  void change_duringARound_winsOverTheAnswer() {
+    table.beginRound();
+    table.onChange(A, ended(1));
+    table.onChange(A, on(A, 2, Q));
+    table.onAnswer(A, on(A, 1, P));
+    endRound(A);
+
+    assertThat(relay.routes()).containsExactly(Q + " via fe80::2 dev eth1");
+  }
+
+  @Test
+  void round_withTooManyChanges_isInconsistent() {
+    table.beginRound();
+    for (int i = 0; i <= DelegationTable.CHANGES_MAX; i++) {
+      table.onSharedChange(Optional.empty(), direct(1, lease("3fff:%x::/48".formatted(i), 0)));
+    }
+    assertThat(table.endRound(Set.of(A), Set.of())).isFalse();
+  }
+
+  @Test
+  void prefix_reassigned_isNotEndedByPreviousClient() {
+    round(A, on(A, 1, P));
+    table.onChange(A, on(A, 9, P));
+    table.onChange(A, ended(1));
+
+    assertThat(relay.routes()).containsExactly(P + " via fe80::9 dev eth1");
+    assertThat(table.takeInconsistent()).containsExactly(A);
+    table.onChange(A, ended(9));
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void prefix_renewedWithoutRelayData_keepsItsRoute() {
+    round(A, on(A, 1, P));
+    assertThat(relay.routes()).containsExactly(ON_A);
+    relay.now = 3_600;
+
+    round(A, direct(1, lease(P, 7_200), lease(Q, 7_200)));
+
+    assertThat(relay.routes()).containsExactly(ON_A);
+    assertThat(relay.kernel.lines)
+        .endsWith("route replace " + ON_A + " proto 154 metric 2048 expires 7200");
+    assertThat(table.takeUnreported()).singleElement().asString().startsWith(Q + " (no next hop");
+    table.onChange(A, on(A, 1, Q));
+    assertThat(table.skippedCount()).isZero();
+  }
+
+  @Test
+  void prefix_reassignedWithoutRelayData_losesItsRoute() {
+    round(A, on(A, 0x120, P));
+    assertThat(relay.routes()).hasSize(1);
+
+    table.onChange(A, direct(0x201, lease(P, 7_200))); // Its DUID has the same hashCode.
+
+    assertThat(relay.routes()).isEmpty();
+    assertThat(table.skippedCount()).isEqualTo(1);
+    table.onChange(A, ended(0x201));
+    assertThat(table.skippedCount()).isZero();
+  }
+
+  @Test
+  void adoptedRoute_withoutANextHopFromTheServer_staysOnlyIfLinkLocal() throws IOException {
+    relay.kernel.put(ON_A, FakeKernelRoutes.PROTOCOL, RouteChange.METRIC, 500);
+    relay.kernel.put(
+        Q + " via 2001:db8:a::7 dev eth1", FakeKernelRoutes.PROTOCOL, RouteChange.METRIC, 500);
+    relay.read();
+
+    round(A, direct(1, lease(P, 7_200)), direct(2, lease(Q, 7_200)));
+    assertThat(relay.routes()).containsExactly(ON_A);
+
+    table.onChange(A, direct(3, lease(P, 7_200)));
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void prefix_rejectedByRules_losesItsAdoptedRoute() throws IOException {
+    relay.kernel.put(
+        "3fff::/24 via fe80::1 dev eth1", FakeKernelRoutes.PROTOCOL, RouteChange.METRIC, 500);
+    relay.read();
+
+    table.onChange(A, on(A, 1, "3fff::/24"));
+
+    assertThat(relay.routes()).isEmpty();
+    assertThat(table.takeUnreported())
+        .containsExactly("3fff::/24 (shorter than /32, see --shortest)");
+  }
+
+  @Test
+  void route_viaALeasedAddress_endsWithThatAddress() {
+    table.onChange(A, direct(1, lease("2001:db8:a::10", 60), lease(P, 7_200)));
+    assertThat(relay.routes()).containsExactly(P + " via 2001:db8:a::10 dev eth1");
+    assertThat(relay.kernel.lines).singleElement().asString().endsWith(" expires 60");
+
+    table.onChange(A, direct(1, lease(P, 7_200), lease("2001:db8:a::10", 0)));
+
+    assertThat(relay.routes()).isEmpty();
+    assertThat(table.skippedCount()).isEqualTo(1);
+  }
+
+  @Test
+  void routes_beyondLimit_areSkippedAndReported() {
+    round(A, on(A, 1, P), on(A, 2, Q), on(A, 3, "3fff:0:300::/56"));
+
+    assertThat(relay.routes()).hasSize(2);
+    assertThat(table.takeUnreported())
+        .singleElement()
+        .asString()
+        .startsWith("3fff:0:300::/56 (")
+        .contains("--routes-max");
+  }
+
+  @Test
+  void interfaces_thatChange_changeRoutesWithoutAQuery() {
+    relay.host = RouteSamples.host();
+    round(A, on(A, 1, P));
+    assertThat(relay.routes()).isEmpty();
+
+    relay.host = RouteSamples.host(port("eth1", 1, "2001:db8:a::1/64"));
+    table.recompute();
+    assertThat(relay.routes()).containsExactly(ON_A);
+
+    relay.host =
+        RouteSamples.host(
+            RouteSamples.device("eth1", 1, HostInterface.Kind.PORT, 10, "2001:db8:a::1/64"));
+    table.recompute();
+    assertThat(relay.routes()).containsExactly(ON_A + " table 10");
+  }
+
+  @Test
+  void claim_ofASubjectThatNoLongerAnswers_doesNotBringARouteBack() {
+    round(A, on(A, 1, P));
+    table.beginRound();
+    assertThat(table.endRound(Set.of(), Set.of(A))).isTrue();
+    assertThat(relay.routes()).containsExactly(ON_A);
+
+    table.onChange(B, on(B, 1, P));
+    table.onChange(B, ended(1));
+
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void prefix_thatExpiresWithoutARoute_isNoLongerCounted() {
+    round(A, direct(1, lease(P, 60)));
+    assertThat(table.skippedCount()).isEqualTo(1);
+
+    relay.now = 60;
+    table.recompute();
+
+    assertThat(table.skippedCount()).isZero();
+  }
+}

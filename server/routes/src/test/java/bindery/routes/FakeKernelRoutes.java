@@ -1,0 +1,101 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * Simulates the kernel's routing tables with a map keyed, as in Linux, by prefix, metric and table.
+ */
+final class FakeKernelRoutes implements KernelRoutes {
+  /** The protocol number of manual routes. */
+  static final int BOOT = 3;
+
+  static final int PROTOCOL = 154;
+
+  private record Key(Ipv6Prefix prefix, long metric, long table) {}
+
+  private final Map<Key, KernelRoute> routes = new HashMap<>();
+
+  /** All submitted changes, in iproute2 syntax. */
+  final List<String> lines = new ArrayList<>();
+
+  /** The prefixes whose changes are refused, with the error message. */
+  final Map<Ipv6Prefix, String> errorsByPrefix = new HashMap<>();
+
+  int readCount;
+  boolean isBroken;
+
+  static Route route(String text) {
+    String[] words = text.split(" ", -1);
+    long table = words.length > 6 ? Long.parseLong(words[6]) : Route.MAIN_TABLE;
+    return new Route(Ipv6Prefix.parse(words[0]), Ipv6Address.parse(words[2]), words[4], table);
+  }
+
+  /** Installs a route directly. */
+  void put(String route, int protocol, long metric, long expires) {
+    KernelRoute kernelRoute = new KernelRoute(route(route), protocol, metric, expires);
+    routes.put(
+        new Key(kernelRoute.route().prefix(), metric, kernelRoute.route().table()), kernelRoute);
+  }
+
+  /** Removes all routes, as a reboot does. */
+  void clear() {
+    routes.clear();
+  }
+
+  List<String> routesOf(int protocol) {
+    TreeMap<String, String> found = new TreeMap<>();
+    routes.values().stream()
+        .filter(kernelRoute -> kernelRoute.protocol() == protocol)
+        .forEach(kernelRoute -> found.put(kernelRoute.route().toString(), ""));
+    return List.copyOf(found.keySet());
+  }
+
+  @Override
+  public void read(Consumer<KernelRoute> receiver) throws IOException {
+    readCount++;
+    if (isBroken) {
+      throw new IOException("broken");
+    }
+    List.copyOf(routes.values()).forEach(receiver);
+  }
+
+  @Override
+  public List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException {
+    List<Refusal> refusals = new ArrayList<>();
+    for (List<RouteChange> changes = next.apply(2); !changes.isEmpty(); changes = next.apply(2)) {
+      for (RouteChange change : changes) {
+        lines.add(change.toBatchLine(PROTOCOL));
+        Ipv6Prefix prefix = change.route().prefix();
+        Key key = new Key(prefix, RouteChange.METRIC, change.route().table());
+        if (errorsByPrefix.containsKey(prefix)) {
+          refusals.add(new Refusal(prefix, errorsByPrefix.get(prefix)));
+        } else if (change.kind() == RouteChange.Kind.REMOVE) {
+          routes.remove(key);
+        } else if (change.kind() == RouteChange.Kind.ADD && routes.containsKey(key)) {
+          refusals.add(new Refusal(prefix, "File exists"));
+        } else {
+          routes.put(
+              key, new KernelRoute(change.route(), PROTOCOL, RouteChange.METRIC, change.expires()));
+        }
+      }
+    }
+    if (isBroken) {
+      throw new IOException("broken");
+    }
+    return refusals;
+  }
+
+  @Override
+  public long count() {
+    return routes.size();
+  }
+}

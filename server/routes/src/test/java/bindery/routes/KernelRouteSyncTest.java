@@ -1,0 +1,135 @@
+package bindery.routes;
+
+import static bindery.routes.FakeKernelRoutes.route;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** Tests when the kernel's routes are read, and how failures are retried. */
+final class KernelRouteSyncTest {
+  private static final String ONE = "3fff:0:100::/56 via fe80::1 dev eth1";
+  private static final String TWO = "3fff:0:200::/56 via fe80::2 dev eth1";
+
+  private final FakeKernelRoutes kernel = new FakeKernelRoutes();
+  private long nanos;
+  private final RoutePlan plan =
+      new RoutePlan(
+          FakeKernelRoutes.PROTOCOL,
+          100,
+          100,
+          route -> true,
+          () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos));
+  private final KernelRouteSync kernelSync = new KernelRouteSync(plan, kernel, () -> nanos);
+
+  private boolean syncAfter(long seconds) throws IOException {
+    nanos += TimeUnit.SECONDS.toNanos(seconds);
+    return kernelSync.sync();
+  }
+
+  @Test
+  void sync_whenIdle_readsKernelEveryMinute() throws IOException {
+    for (int second = 0; second <= 120; second++) {
+      assertThat(syncAfter(second == 0 ? 0 : 1)).isTrue();
+    }
+    assertThat(kernel.readCount).isEqualTo(3);
+  }
+
+  @Test
+  void sync_afterOwnChanges_doesNotReread() throws IOException {
+    kernelSync.sync();
+    plan.put(route(ONE), 7_200);
+    syncAfter(10);
+    syncAfter(10);
+
+    assertThat(kernel.readCount).isEqualTo(1);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+  }
+
+  @Test
+  void routes_lostByKernel_areRestoredWithinSeconds() throws IOException {
+    plan.put(route(ONE), 7_200);
+    kernelSync.sync();
+    kernel.clear();
+
+    kernelSync.sync();
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).isEmpty();
+    syncAfter(1);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+  }
+
+  @Test
+  void foreignRoute_isReportedWithinSeconds() throws IOException {
+    kernel.put(
+        "3fff:0:100::/56 via fe80::7 dev eth9", FakeKernelRoutes.BOOT, 1_024, KernelRoute.NEVER);
+    kernelSync.sync();
+    plan.put(route(ONE), 7_200);
+    kernelSync.sync();
+    assertThat(plan.stats().conflicts()).isZero();
+
+    syncAfter(1);
+
+    assertThat(plan.stats().conflicts()).isEqualTo(1);
+    assertThat(kernel.lines).isEmpty();
+  }
+
+  @Test
+  void change_refused_isRetriedAfterTenSeconds() throws IOException {
+    kernel.errorsByPrefix.put(route(ONE).prefix(), "Nexthop device is not up.");
+    plan.put(route(ONE), 7_200);
+    kernelSync.sync();
+    syncAfter(9);
+    assertThat(kernel.lines).hasSize(1);
+
+    kernel.errorsByPrefix.clear();
+    syncAfter(1);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+  }
+
+  @Test
+  void kernel_unreadable_isNotChangedUntilReadable() throws IOException {
+    kernel.put(ONE, FakeKernelRoutes.PROTOCOL, RouteChange.METRIC, 7_190);
+    kernel.isBroken = true;
+    plan.put(route(ONE), 7_200);
+    plan.put(route(TWO), 7_200);
+    assertThat(kernelSync.sync()).isFalse();
+    kernel.isBroken = false;
+    assertThat(syncAfter(9)).isFalse();
+    assertThat(kernel.lines).isEmpty();
+
+    assertThat(syncAfter(1)).isTrue();
+    assertThat(kernel.lines).singleElement().asString().startsWith("route add " + TWO);
+  }
+
+  @Test
+  void sync_withoutPermission_throws() {
+    KernelRouteSync forbidden = new KernelRouteSync(plan, new ForbiddenKernel(kernel), () -> nanos);
+    plan.put(route(ONE), 7_200);
+
+    assertThatThrownBy(forbidden::sync)
+        .isInstanceOf(RoutesForbiddenException.class)
+        .hasMessageContaining("CAP_NET_ADMIN");
+  }
+
+  private record ForbiddenKernel(FakeKernelRoutes kernel) implements KernelRoutes {
+    @Override
+    public void read(Consumer<KernelRoute> receiver) throws IOException {
+      kernel.read(receiver);
+    }
+
+    @Override
+    public List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException {
+      throw new RoutesForbiddenException();
+    }
+
+    @Override
+    public long count() {
+      return kernel.count();
+    }
+  }
+}

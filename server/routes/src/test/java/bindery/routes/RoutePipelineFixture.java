@@ -1,0 +1,43 @@
+package bindery.routes;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Connects a real delegation table, route calculator and plan to a {@link FakeKernelRoutes}. */
+final class RoutePipelineFixture {
+  final FakeKernelRoutes kernel = new FakeKernelRoutes();
+  final RoutePlan plan;
+  final DelegationTable table;
+  InterfaceSnapshot host;
+  int now;
+
+  RoutePipelineFixture(int routesMax, HostInterface... devices) {
+    host = RouteSamples.host(devices);
+    RouteCalculator calculator =
+        new RouteCalculator(RouteSamples.RULES, Optional.empty(), OptionalLong.empty(), () -> host);
+    plan =
+        new RoutePlan(
+            FakeKernelRoutes.PROTOCOL, routesMax, 1_000, calculator::isInManagedTable, () -> now);
+    table = new DelegationTable(plan, calculator, List.of(), () -> now);
+  }
+
+  /** Reads the kernel's routes, as the service does at startup. */
+  void read() throws IOException {
+    plan.beginReading();
+    kernel.read(plan::recordKernelRoute);
+    plan.endReading();
+  }
+
+  /** Applies the plan, and returns the kernel's routes. */
+  List<String> routes() {
+    try {
+      kernel.change(plan::takeChanges).forEach(refusal -> plan.markRefused(refusal.prefix()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return kernel.routesOf(FakeKernelRoutes.PROTOCOL);
+  }
+}

@@ -1,0 +1,104 @@
+package bindery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Enforces the repository's conventions for class names, package comments, tests, open-work markers
+ * and documentation links.
+ */
+final class SourceConventionsTest {
+  private static final Path ROOT = Checkout.file();
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)\\)");
+  // Split, so that this file does not match itself.
+  private static final Pattern OPEN_WORK_MARKER =
+      Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
+
+  private static List<Path> files(String suffix) {
+    List<Path> found = new ArrayList<>();
+    for (String module : List.of("proto", "store", "server", "deploy")) {
+      try (Stream<Path> walk = Files.walk(ROOT.resolve(module))) {
+        walk.filter(path -> path.toString().endsWith(suffix))
+            .filter(path -> !path.toString().contains("/target/"))
+            .forEach(found::add);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return found;
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void sources_haveNoOpenWorkMarkers() {
+    for (String suffix : List.of(".java", ".proto", ".md", ".py", ".sh")) {
+      assertThat(files(suffix).stream().filter(f -> OPEN_WORK_MARKER.matcher(read(f)).find()))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void classNames_haveNoVagueSuffix() {
+    Pattern vague = Pattern.compile(".*(Util|Utils|Helper|Manager|Impl|Common)\\.java");
+    assertThat(files(".java").stream().filter(f -> vague.matcher(f.toString()).matches()))
+        .isEmpty();
+  }
+
+  @Test
+  void mainPackages_havePackageInfo() {
+    assertThat(
+            files(".java").stream()
+                .filter(f -> f.toString().contains("/src/main/"))
+                .filter(f -> f.toString().contains("/java/bindery/"))
+                .map(f -> f.resolveSibling("package-info.java"))
+                .distinct()
+                .filter(f -> !Files.exists(f)))
+        .isEmpty();
+  }
+
+  @Test
+  void tests_neitherSleepNorAreDisabled() {
+    Pattern banned = Pattern.compile("Thread\\.sl" + "eep\\(|@Dis" + "abled");
+    assertThat(
+            files(".java").stream()
+                .filter(f -> f.toString().contains("/src/test/"))
+                .filter(f -> banned.matcher(read(f)).find()))
+        .isEmpty();
+  }
+
+  @Test
+  void documentationLinks_resolve() {
+    List<Path> pages = new ArrayList<>(files(".md"));
+    for (String page : List.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md")) {
+      pages.add(ROOT.resolve(page));
+    }
+    List<String> dead = new ArrayList<>();
+    for (Path page : pages) {
+      Matcher matcher = LINK.matcher(read(page));
+      while (matcher.find()) {
+        if (!Files.exists(page.resolveSibling(matcher.group(1)))) {
+          dead.add(page + " -> " + matcher.group(1));
+        }
+      }
+    }
+    assertThat(dead).isEmpty();
+  }
+}

@@ -1,5 +1,0 @@
-/** Tests of the feed. */
-@NullMarked
-package bindery.grpc;
-
-import org.jspecify.annotations.NullMarked;

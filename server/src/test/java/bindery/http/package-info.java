@@ -1,4 +1,0 @@
-@NullMarked
-package bindery.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,134 @@
+package bindery.routes.command;
+
+import static bindery.cli.query.QueryOutputTest.answer;
+import static bindery.cli.query.QueryOutputTest.binding;
+import static bindery.cli.query.QueryOutputTest.hop;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.cli.CommandRun;
+import bindery.cli.OneShotLeasequeryServer;
+import bindery.cli.StubLeasequeryServer;
+import bindery.model.Duid;
+import bindery.wire.LeaseQuery;
+import bindery.wire.MessageBuilder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the options and the dry run of {@code bindery routes}. */
+final class RoutesCommandTest {
+  private static final Duid RELAY = Duid.parse("0003000102005e1000aa");
+
+  private static CommandRun run(String... arguments) {
+    List<String> all = new ArrayList<>(List.of("routes", "--duid", "000300010a0b", "--dry-run"));
+    all.addAll(List.of(arguments));
+    return CommandRun.of(all.toArray(new String[0]));
+  }
+
+  private static CommandRun runAgainst(
+      Function<LeaseQuery, List<MessageBuilder>> answer, String... arguments) throws IOException {
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(answer)) {
+      List<String> all = new ArrayList<>(List.of(arguments));
+      all.addAll(List.of("--server", server.address()));
+      return run(all.toArray(new String[0]));
+    }
+  }
+
+  private static List<MessageBuilder> onePrefix(LeaseQuery query) {
+    return answer(query, binding("3fff:0:100::", 7_200, hop("2001:db8:a::1", "fe80::1", RELAY)));
+  }
+
+  @Test
+  void dryRun_onePrefix_printsIpBatchInput() throws IOException {
+    CommandRun run =
+        runAgainst(
+            RoutesCommandTest::onePrefix,
+            "--relay",
+            RELAY.toString(),
+            "--interface",
+            "eth1",
+            "--proto",
+            "77");
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(run.lines())
+        .containsExactly(
+            "route add 3fff:0:100::/56 via fe80::1 dev eth1 proto 77 metric 2048 expires 7200");
+  }
+
+  @Test
+  void dryRun_refusedOrUnreachable_usesQueryExitCodes() throws IOException {
+    assertThat(
+            runAgainst(
+                query ->
+                    List.of(
+                        OneShotLeasequeryServer.reply(query)
+                            .option(13, MessageBuilder.options().uint16(10))),
+                "--relay",
+                RELAY.toString()))
+        .satisfies(
+            run -> {
+              assertThat(run.exit()).isEqualTo(5);
+              assertThat(run.err()).contains("refused: NotAllowed");
+            });
+    String closedAddress;
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(RoutesCommandTest::onePrefix)) {
+      closedAddress = server.address();
+    }
+    assertThat(run("--relay", RELAY.toString(), "--server", closedAddress).exit()).isEqualTo(7);
+  }
+
+  // An empty plan would wrongly suggest that no route is missing.
+  @Test
+  void dryRun_noLinkOrRelay_fails() {
+    CommandRun run = run("--interface", "none0", "--server", "127.0.0.1:1");
+    assertThat(run.exit()).isEqualTo(1);
+    assertThat(run.err()).contains("expected one, or --link or --relay");
+  }
+
+  @Test
+  void server_fromEnvironment_usesQueryServerVariable() throws IOException {
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(RoutesCommandTest::onePrefix)) {
+      CommandRun run =
+          CommandRun.with(
+              Map.of("BINDERY_QUERY_SERVER", server.address(), "BINDERY_INTERFACE", "eth1"),
+              "",
+              "routes",
+              "--duid",
+              "000300010a0b",
+              "--dry-run",
+              "--link",
+              "2001:db8:a::1");
+
+      assertThat(run.exit()).as(run.err()).isZero();
+      assertThat(run.lines()).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--proto, 4, expected 5..255",
+    "--proto, 256, expected 5..255",
+    "--table, 0, expected 1..4294967295",
+    "--table, 255, local table",
+    "--every, 500ms, --every",
+    "--routes-max, 0, expected 1..1000000",
+    "--remove-limit, 101%, --remove-limit",
+    "--shortest, 0, expected 1..128",
+    "--interface, eth1;reboot, --interface",
+    "--http, nowhere, --http",
+    "--connect-timeout, 2d, --connect-timeout",
+    "--link, eth1, not an IPv6 address"
+  })
+  void option_outOfRange_reportsExpectedValues(String option, String value, String expected) {
+    CommandRun run = run(option, value);
+
+    assertThat(run.exit()).as(run.err()).isEqualTo(2);
+    assertThat(run.err()).contains(expected);
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package bindery.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,265 @@
+package bindery.raft;
+
+import bindery.raft.member.LeaderStepDown;
+import bindery.raft.model.FatalErrorReporter;
+import bindery.raft.model.PeriodicTask;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.ratis.RatisServer;
+import bindery.raft.task.ClockSkewMonitor;
+import bindery.raft.task.ClusterBootstrap;
+import bindery.raft.task.DiskHealthTask;
+import bindery.raft.task.JobDriver;
+import bindery.raft.task.PartitionTask;
+import bindery.raft.task.PeriodicBarrierTask;
+import bindery.raft.task.ReplicationStallDetector;
+import bindery.raft.task.SnapshotTask;
+import bindery.store.BindingStore;
+import bindery.store.model.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The beat by which a replica does its duties: once a second, and more often until it has settled.
+ * One thread, which nothing here blocks for long.
+ */
+final class Housekeeping {
+  private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
+  private static final long INTERVAL_MILLIS = 1_000;
+  private static final long SHORT_INTERVAL_MILLIS = 250;
+  // allows for timer jitter
+  private static final long SECOND_NANOS = Duration.ofMillis(900).toNanos();
+
+  private final ReplicaAssembly parts;
+  private final RatisServer ratis;
+  private final FatalErrorReporter fatal;
+  private final LocalMembership membership;
+  private final LeaderStepDown stepDown;
+  private final ReplicationStallDetector stallDetector;
+  private final PeriodicBarrierTask barrier;
+  private final ClusterBootstrap bootstrap;
+  private final List<PeriodicTask> everySecond;
+  private final List<PeriodicTask> tasks;
+  private @Nullable Long lastNanos; // when eachSecond last ran; only the timer's thread uses it
+  private volatile boolean isStarted;
+  private @Nullable Long stoppedNanos; // since when Ratis is stopped; timer thread only
+
+  /** Lists the periodic tasks of an open replica, in the order in which they run. */
+  Housekeeping(ReplicaAssembly parts) {
+    this.parts = parts;
+    ratis = parts.ratis;
+    fatal = parts.fatal;
+    ReplicaOptions options = parts.options;
+    BindingStore store = parts.store;
+    PeerHeartbeats heartbeats = parts.heartbeats;
+    Path data = parts.directory.path();
+    membership = new LocalMembership(parts);
+    stepDown = new LeaderStepDown(parts.leadershipTransfer, ratis);
+    stallDetector =
+        new ReplicationStallDetector(heartbeats::lastReply, options.timing().election());
+    barrier = new PeriodicBarrierTask(ratis, store, parts.barriers);
+    bootstrap =
+        new ClusterBootstrap(
+            store,
+            parts.proposer,
+            options.identity().cluster(),
+            options.initialSettings(),
+            () ->
+                LevelUpgrade.initialLevel(
+                    store.levelSupported(), parts.peers.others(), heartbeats::lastReply));
+    ClockSkewMonitor clock = new ClockSkewMonitor();
+    JobDriver jobs = new JobDriver(store, parts.proposer, ratis::isLeaderReady, parts.executor);
+    everySecond =
+        List.of(
+            heartbeats::sendRegular,
+            // Before any task that could block on the disk.
+            new DiskHealthTask(data, parts.disk, ratis, parts.peers, stepDown, fatal),
+            parts.files.metadataRepair(),
+            membership::markJoined,
+            this::clearCheckpointMarker,
+            membership::stopIfRemoved,
+            parts.checkpoints::deleteExpired,
+            this::installOverdueCheckpoint,
+            () -> parts.checkpointFetcher.deleteIfUnused(store.applied().index()),
+            barrier,
+            () -> clock.check(parts.clocks, ratis.isLeaderReady()),
+            this::exitIfStalled,
+            this::stepDownIfMembersStall,
+            new PartitionTask(ratis, parts.peers, parts.connectivity, heartbeats, stepDown));
+    tasks =
+        List.of(
+            membership::refresh,
+            heartbeats::sendUntilAdmitted,
+            this::runEachSecond,
+            this::bootstrapIfLeader,
+            new SnapshotTask(options, data, store, parts.checkpoints, parts.stateMachine, ratis),
+            jobs::tick);
+  }
+
+  void start() {
+    isStarted = true;
+    schedule(this::runAndReschedule, 0);
+  }
+
+  private void runAndReschedule() {
+    try {
+      runSafely();
+    } finally {
+      boolean isSteady = barrier.hasSucceeded() && stoppedNanos == null;
+      schedule(this::runAndReschedule, isSteady ? INTERVAL_MILLIS : SHORT_INTERVAL_MILLIS);
+    }
+  }
+
+  private void schedule(Runnable work, long millis) {
+    try {
+      var unused = parts.timer.schedule(work, millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("event=housekeeping-over {}", e.toString());
+    }
+  }
+
+  /**
+   * Runs the tasks as soon as possible. Thread-safe. Does nothing before {@link #start}, when Ratis
+   * may already lead but not yet count as running.
+   */
+  void runNow() {
+    if (isStarted) {
+      schedule(this::runSafely, 0);
+    }
+  }
+
+  private void runSafely() {
+    try {
+      runTasks();
+    } catch (IOException e) {
+      fatal.report("cannot write to the data folder " + parts.directory.path(), e);
+    } catch (StoreException e) {
+      fatal.report("cannot read the rows in " + parts.directory.store(), e);
+    } catch (RuntimeException e) {
+      LOG.warn("event=housekeeping-failed {}", e.toString(), e);
+    }
+  }
+
+  private void runTasks() throws IOException {
+    if (!ratis.isRunning()) {
+      diagnoseStop();
+      return;
+    }
+    stoppedNanos = null;
+    for (PeriodicTask task : tasks) {
+      task.run();
+    }
+  }
+
+  // The leader shuts down a removed member's Ratis server before any heartbeat reports the removal.
+  private void diagnoseStop() {
+    Long since = stoppedNanos;
+    long now = System.nanoTime();
+    if (since == null) {
+      stoppedNanos = now;
+    } else if (now - since > LocalMembership.REMOVAL_DELAY.toNanos()) {
+      fatal.report("the Raft engine has stopped by itself; its log says why");
+    }
+    membership.checkRemovalNow();
+  }
+
+  private void runEachSecond() throws IOException {
+    long now = System.nanoTime();
+    Long last = lastNanos;
+    if (last != null && now - last < SECOND_NANOS) {
+      return;
+    }
+    lastNanos = now;
+    for (PeriodicTask task : everySecond) {
+      task.run();
+    }
+  }
+
+  private void bootstrapIfLeader() {
+    if (ratis.isLeaderReady()) {
+      bootstrap.proposeIfNeeded();
+    }
+  }
+
+  /**
+   * Clears the marker that says the store came from a checkpoint, once the log holds a committed
+   * entry after it. From then on the log contains entries that this node acknowledged, so an empty
+   * log at startup means that it was lost.
+   */
+  private void clearCheckpointMarker() throws IOException {
+    long checkpointIndex = parts.directory.marker().checkpoint();
+    TermIndex last = ratis.log().getLastEntryTermIndex();
+    long committed = ratis.log().getLastCommittedIndex();
+    if (checkpointIndex >= 0
+        && committed > checkpointIndex
+        && last != null
+        && last.getIndex() >= committed) {
+      parts.directory.updateMarker(
+          marker -> marker.checkpoint() == checkpointIndex ? marker.withCheckpoint(-1) : marker);
+    }
+  }
+
+  /**
+   * Makes Ratis install a fetched checkpoint when the leader does not ask for it.
+   *
+   * <p>Ratis installs a checkpoint at the leader's next notification, and rejects all log entries
+   * until then. If leadership moves during the download to a node that has a longer log, no usable
+   * notification follows. This task repeats the notification locally.
+   */
+  private void installOverdueCheckpoint() {
+    OptionalLong index = parts.checkpointFetcher.overdueIndex();
+    if (index.isEmpty()) {
+      return;
+    }
+    try {
+      ratis.installFetchedCheckpoint(index.getAsLong());
+    } catch (IOException e) {
+      // Not an error of the data directory, which would stop the node. The next run retries.
+      LOG.debug("event=checkpoint_install_deferred {}", e.toString());
+    }
+  }
+
+  /**
+   * Reports a fatal error if this node applies nothing while others advance, so that it is
+   * restarted.
+   */
+  private void exitIfStalled() {
+    long applied = parts.store.applied().index();
+    // A node that is waiting to join makes no progress either.
+    if (membership.isMember()
+        && stallDetector.isLocalStalled(
+            parts.peers.others(),
+            applied,
+            parts.checkpointFetcher.isInProgress(),
+            System.nanoTime())) {
+      fatal.report(
+          "this node has stood at entry "
+              + applied
+              + " for two minutes while others went on: it is to be started anew");
+    }
+  }
+
+  /** Transfers leadership if replication to some members has stalled under this leader. */
+  private void stepDownIfMembersStall() {
+    if (!ratis.isLeaderReady()) {
+      stallDetector.reset();
+      return;
+    }
+    Set<String> stalled =
+        stallDetector.findStalled(
+            parts.peers.otherVoters(), ratis.log().getLastCommittedIndex(), System.nanoTime());
+    if (!stalled.isEmpty()) {
+      stepDown.forStalledFollowers(stalled);
+    }
+  }
+}

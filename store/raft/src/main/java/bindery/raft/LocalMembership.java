@@ -1,0 +1,102 @@
+package bindery.raft;
+
+import bindery.model.Member;
+import bindery.raft.model.FatalErrorReporter;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.Peers;
+import bindery.raft.ratis.RatisServer;
+import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.DirectoryMarker;
+import bindery.store.BindingStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks whether this node is a cluster member, and stops it once it has been removed. Also keeps
+ * the peer connections and the directory marker in line with the Raft configuration. Confined to
+ * the housekeeping thread.
+ */
+final class LocalMembership {
+  /** Longer than a configuration change takes to reach all members. */
+  static final Duration REMOVAL_DELAY = Duration.ofSeconds(3);
+
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
+
+  private final String node;
+  private final DataDirectory directory;
+  private final Peers peers;
+  private final MemberAdmission admission;
+  private final PeerHeartbeats exchange;
+  private final BindingStore store;
+  private final RatisServer ratis;
+  private final FatalErrorReporter fatal;
+  private boolean isMember;
+
+  LocalMembership(ReplicaAssembly parts) {
+    node = parts.options.identity().node();
+    directory = parts.directory;
+    peers = parts.peers;
+    admission = parts.admission;
+    exchange = parts.heartbeats;
+    store = parts.store;
+    ratis = parts.ratis;
+    fatal = parts.fatal;
+  }
+
+  /** Returns whether this node was in the Raft configuration at the last {@link #refresh}. */
+  boolean isMember() {
+    return isMember;
+  }
+
+  /** Reads the Raft configuration and updates the peer connections. */
+  void refresh() {
+    List<Member> configured = ratis.members();
+    boolean wasMember = isMember;
+    isMember = configured.stream().anyMatch(member -> member.name().equals(node));
+    if (isMember && !wasMember) {
+      exchange.onJoined();
+    }
+    if (!configured.isEmpty() && !configured.equals(peers.members())) {
+      peers.update(configured);
+    }
+  }
+
+  /**
+   * Marks the data directory as joined once this node is an admitted member and has applied an
+   * entry.
+   */
+  void markJoined() throws IOException {
+    // A joining node receives entries before it is a member.
+    if (store.applied().index() >= 0 && admission.isAdmitted() && isMember) {
+      directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.JOINED));
+    }
+  }
+
+  /** Stops this node if the other voters have reported its removal for {@link #REMOVAL_DELAY}. */
+  void stopIfRemoved() {
+    stopIfRemoved(exchange.isRemovedByMajority(REMOVAL_DELAY));
+  }
+
+  /** Sends heartbeats now, and stops this node if all responsive voters report its removal. */
+  void checkRemovalNow() {
+    exchange.sendToAll(Duration.ZERO);
+    stopIfRemoved(exchange.isRemovedByAllResponsive());
+  }
+
+  // Permanent, and only for a node that has been a member.
+  private void stopIfRemoved(boolean isRemoved) {
+    if (!isRemoved || directory.marker().state() != DirectoryMarker.State.JOINED) {
+      return;
+    }
+    try {
+      directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.REMOVED));
+    } catch (IOException e) {
+      LOG.warn("event=member-mark-failed {}", e.toString());
+    }
+    fatal.report(DataDirectory.removedMessage(directory.path(), directory.marker().node()));
+  }
+}

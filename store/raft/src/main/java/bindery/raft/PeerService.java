@@ -1,0 +1,358 @@
+package bindery.raft;
+
+import bindery.log.v1.Command;
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.Chunk;
+import bindery.peer.v1.FetchChunk;
+import bindery.peer.v1.HelloReply;
+import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.Identity;
+import bindery.peer.v1.InviteReply;
+import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.OpenCheckpoint;
+import bindery.peer.v1.Progress;
+import bindery.peer.v1.ProposeReply;
+import bindery.peer.v1.ProposeReply.Outcome;
+import bindery.peer.v1.ProposeRequest;
+import bindery.peer.v1.ReadIndexReply;
+import bindery.peer.v1.ReadIndexRequest;
+import bindery.peer.v1.ReconfigureReply;
+import bindery.peer.v1.ReconfigureRequest;
+import bindery.peer.v1.ReleaseCheckpoint;
+import bindery.peer.v1.Released;
+import bindery.raft.member.MemberChangeExecutor;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.MemberClocks;
+import bindery.raft.peer.PeerConnectivity;
+import bindery.raft.peer.PeerMethods;
+import bindery.raft.peer.PeerSecurity;
+import bindery.raft.propose.CommandLimits;
+import bindery.raft.propose.ProposalDispatcher;
+import bindery.raft.storage.CheckpointProvider;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the peer RPCs on the Raft port: heartbeats, forwarded proposals, read index, checkpoints
+ * and membership changes. Runs on the port's threads, which may block.
+ */
+final class PeerService implements GrpcServices.Customizer {
+  // The extra slots are for the sender's barriers.
+  private static final int FORWARDED_MAX = ProposalDispatcher.IN_FLIGHT_MAX + 16;
+
+  private final MemberAdmission admission;
+  private final CheckpointProvider checkpoints;
+  private final Supplier<Progress> progress;
+  private final MemberClocks clocks;
+  private final PeerSecurity security;
+  private final boolean isJoining;
+  private volatile @Nullable ProposalDispatcher proposer;
+  private volatile @Nullable MemberChangeExecutor changeExecutor;
+  private volatile @Nullable Supplier<Optional<ReadIndexReply>> readIndexResponder;
+  private volatile @Nullable PeerConnectivity connectivity;
+
+  PeerService(
+      MemberAdmission admission,
+      CheckpointProvider checkpoints,
+      Supplier<Progress> progress,
+      MemberClocks clocks,
+      PeerSecurity security,
+      boolean isJoining) {
+    this.admission = admission;
+    this.checkpoints = checkpoints;
+    this.progress = progress;
+    this.clocks = clocks;
+    this.security = security;
+    this.isJoining = isJoining;
+  }
+
+  void serve(
+      ProposalDispatcher newProposer,
+      MemberChangeExecutor newChangeExecutor,
+      Supplier<Optional<ReadIndexReply>> newReadIndexResponder,
+      PeerConnectivity newConnectivity) {
+    proposer = newProposer;
+    changeExecutor = newChangeExecutor;
+    readIndexResponder = newReadIndexResponder;
+    connectivity = newConnectivity;
+  }
+
+  @Override
+  public NettyServerBuilder customize(NettyServerBuilder server, EnumSet<GrpcServices.Type> types) {
+    if (!types.contains(GrpcServices.Type.SERVER)) {
+      return server;
+    }
+    // Members ping while they wait for a reply. By default gRPC closes the connection at the third
+    // ping within five minutes, and later versions may ping more often.
+    server.permitKeepAliveTime(0, TimeUnit.NANOSECONDS).permitKeepAliveWithoutCalls(true);
+    // The interceptor added last runs first: the identity check, then admission.
+    server.addService(definition()).intercept(admission);
+    return security.secure(server);
+  }
+
+  private ServerServiceDefinition definition() {
+    return ServerServiceDefinition.builder(PeerMethods.SERVICE)
+        .addMethod(PeerMethods.HELLO, ServerCalls.asyncUnaryCall(this::heartbeat))
+        .addMethod(PeerMethods.PROPOSE, ServerCalls.asyncBidiStreamingCall(this::propose))
+        .addMethod(PeerMethods.READ_INDEX, ServerCalls.asyncUnaryCall(this::readIndex))
+        .addMethod(PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(this::openCheckpoint))
+        .addMethod(PeerMethods.FETCH_CHUNK, ServerCalls.asyncUnaryCall(this::fetchChunk))
+        .addMethod(PeerMethods.RELEASE_CHECKPOINT, ServerCalls.asyncUnaryCall(this::release))
+        .addMethod(PeerMethods.INVITE, ServerCalls.asyncUnaryCall(this::invite))
+        .addMethod(PeerMethods.RECONFIGURE, ServerCalls.asyncUnaryCall(this::reconfigure))
+        .build();
+  }
+
+  private void heartbeat(HelloRequest request, StreamObserver<HelloReply> reply) {
+    try {
+      HelloReply.Verdict verdict = admission.verify(request.getIdentity());
+      PeerConnectivity current = connectivity;
+      if (current != null && verdict == HelloReply.Verdict.WELCOME) {
+        current.requestReceived(request.getIdentity().getNode());
+      }
+      reply.onNext(
+          HelloReply.newBuilder()
+              .setVerdict(verdict)
+              .setIdentity(admission.identity())
+              .setProgress(progress.get())
+              .setWallMillis(clocks.localMillis())
+              .build());
+      reply.onCompleted();
+    } catch (IOException e) {
+      reply.onError(failure(Status.INTERNAL, e));
+    }
+  }
+
+  private StreamObserver<ProposeRequest> propose(StreamObserver<ProposeReply> replies) {
+    return new ForwardedProposals(replies);
+  }
+
+  /** Receives one member's forwarded proposals and appends them to this node's log. */
+  private final class ForwardedProposals implements StreamObserver<ProposeRequest> {
+    private final StreamObserver<ProposeReply> replies;
+    private final AtomicInteger inFlight = new AtomicInteger();
+
+    @GuardedBy("this") private boolean halfClosed;
+
+    @GuardedBy("this") private boolean isClosed;
+
+    ForwardedProposals(StreamObserver<ProposeReply> replies) {
+      this.replies = replies;
+      // Otherwise a reply to a cancelled call would throw on Ratis's threads.
+      ((ServerCallStreamObserver<ProposeReply>) replies).setOnCancelHandler(() -> {});
+    }
+
+    @Override
+    public void onNext(ProposeRequest request) {
+      ProposalDispatcher current = proposer;
+      if (current == null) {
+        reject(request, Outcome.NOT_TAKEN, "this member is starting");
+        return;
+      }
+      if (request.getCommand().size() > CommandLimits.COMMAND_BYTES_MAX) {
+        reject(
+            request,
+            Outcome.REFUSED,
+            "a command of "
+                + request.getCommand().size()
+                + " octets (expected at most "
+                + CommandLimits.COMMAND_BYTES_MAX
+                + ")");
+        return;
+      }
+      if (request.getClient().size() != 16) {
+        reject(
+            request,
+            Outcome.REFUSED,
+            "a client of " + request.getClient().size() + " octets (expected 16)");
+        return;
+      }
+      if (inFlight.incrementAndGet() > FORWARDED_MAX) {
+        inFlight.decrementAndGet();
+        reject(request, Outcome.OVERLOADED, "more than " + FORWARDED_MAX + " in flight");
+        return;
+      }
+      try {
+        current.appendForwarded(request, Command.parseFrom(request.getCommand()), this::sendResult);
+      } catch (InvalidProtocolBufferException e) {
+        inFlight.decrementAndGet();
+        reject(request, Outcome.REFUSED, "no command of this program's grammar: " + e.getMessage());
+      }
+    }
+
+    private void reject(ProposeRequest request, Outcome outcome, String message) {
+      send(
+          ProposeReply.newBuilder()
+              .setCall(request.getCall())
+              .setOutcome(outcome)
+              .setMessage(message)
+              .build());
+    }
+
+    // Replies come from several threads, and a stream observer is not thread-safe.
+    private synchronized void send(ProposeReply reply) {
+      if (!isClosed) {
+        replies.onNext(reply);
+      }
+    }
+
+    private synchronized void sendResult(ProposeReply reply) {
+      send(reply);
+      if (inFlight.decrementAndGet() == 0 && halfClosed) {
+        complete();
+      }
+    }
+
+    @GuardedBy("this") private void complete() {
+      if (!isClosed) {
+        isClosed = true;
+        replies.onCompleted();
+      }
+    }
+
+    @Override
+    public synchronized void onError(Throwable error) {
+      isClosed = true;
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+      halfClosed = true;
+      if (inFlight.get() == 0) {
+        complete();
+      }
+    }
+  }
+
+  private void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexReply> reply) {
+    Identity self = admission.identity();
+    if (!request.getCluster().equals(self.getCluster())
+        || !request.getNode().equals(self.getNode())) {
+      reply.onError(
+          Status.FAILED_PRECONDITION
+              .withDescription(
+                  "this is "
+                      + self.getNode()
+                      + " of cluster "
+                      + self.getCluster()
+                      + " (expected "
+                      + request.getNode()
+                      + " of "
+                      + request.getCluster()
+                      + ")")
+              .asRuntimeException());
+      return;
+    }
+    Supplier<Optional<ReadIndexReply>> current = readIndexResponder;
+    Optional<ReadIndexReply> response = current == null ? Optional.empty() : current.get();
+    if (response.isEmpty()) {
+      reply.onError(
+          Status.UNAVAILABLE.withDescription("this member is starting").asRuntimeException());
+      return;
+    }
+    reply.onNext(response.get());
+    reply.onCompleted();
+  }
+
+  private void openCheckpoint(OpenCheckpoint request, StreamObserver<Checkpoint> reply) {
+    try {
+      String node = request.getIdentity().getNode();
+      if (node.equals(admission.identity().getNode())
+          || admission.verify(request.getIdentity()) != HelloReply.Verdict.WELCOME) {
+        reply.onError(
+            Status.PERMISSION_DENIED
+                .withDescription("no copy for " + node + ": not another member as known here")
+                .asRuntimeException());
+        return;
+      }
+      Checkpoint checkpoint = checkpoints.open(request);
+      if (((ServerCallStreamObserver<Checkpoint>) reply).isCancelled()) {
+        checkpoints.release(checkpoint.getId()); // the caller has gone or is retrying
+        return;
+      }
+      reply.onNext(checkpoint);
+      reply.onCompleted();
+    } catch (CheckpointProvider.RefusedException e) {
+      reply.onError(failure(Status.FAILED_PRECONDITION, e));
+    } catch (IOException | RuntimeException e) {
+      reply.onError(failure(Status.INTERNAL, e));
+    }
+  }
+
+  private void fetchChunk(FetchChunk request, StreamObserver<Chunk> reply) {
+    try {
+      reply.onNext(checkpoints.fetch(request));
+      reply.onCompleted();
+    } catch (CheckpointProvider.RefusedException e) {
+      reply.onError(failure(Status.NOT_FOUND, e));
+    } catch (IOException e) {
+      reply.onError(failure(Status.INTERNAL, e));
+    }
+  }
+
+  private void release(ReleaseCheckpoint request, StreamObserver<Released> reply) {
+    checkpoints.release(request.getId());
+    reply.onNext(Released.getDefaultInstance());
+    reply.onCompleted();
+  }
+
+  private void invite(InviteRequest request, StreamObserver<InviteReply> reply) {
+    InviteReply.Builder response = InviteReply.newBuilder().setIdentity(admission.identity());
+    try {
+      admission.invite(request, isJoining).ifPresent(response::setRefusal);
+      reply.onNext(response.build());
+      reply.onCompleted();
+    } catch (IOException e) {
+      reply.onError(failure(Status.INTERNAL, e));
+    }
+  }
+
+  private void reconfigure(ReconfigureRequest request, StreamObserver<ReconfigureReply> reply) {
+    try {
+      MemberChangeExecutor current = changeExecutor;
+      if (current == null
+          || admission.verify(request.getIdentity()) != HelloReply.Verdict.WELCOME) {
+        reply.onError(
+            Status.PERMISSION_DENIED
+                .withDescription(
+                    "no change for "
+                        + request.getIdentity().getNode()
+                        + ": not another member as known here, or this one is starting")
+                .asRuntimeException());
+        return;
+      }
+      // The future never fails.
+      var unused =
+          current
+              .execute(request)
+              .whenComplete(
+                  (response, failure) -> {
+                    reply.onNext(response);
+                    reply.onCompleted();
+                  });
+    } catch (IOException e) {
+      reply.onError(failure(Status.INTERNAL, e));
+    }
+  }
+
+  private static RuntimeException failure(Status status, Exception cause) {
+    return status
+        .withDescription(cause.getMessage() == null ? cause.toString() : cause.getMessage())
+        .withCause(cause)
+        .asRuntimeException();
+  }
+}

@@ -1,0 +1,333 @@
+package bindery.raft;
+
+import bindery.base.ResourceCloser;
+import bindery.model.DaemonThreads;
+import bindery.raft.checkpoint.CheckpointFetcher;
+import bindery.raft.checkpoint.StartupRecovery;
+import bindery.raft.member.FastElectionTrigger;
+import bindery.raft.member.LeadershipTransfer;
+import bindery.raft.member.LocalProgress;
+import bindery.raft.member.MemberChangeExecutor;
+import bindery.raft.member.MemberChangeRouter;
+import bindery.raft.model.FatalErrorReporter;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.MemberClocks;
+import bindery.raft.peer.PeerConnectivity;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.PeerReconnector;
+import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.Peers;
+import bindery.raft.propose.ApplyLagTracker;
+import bindery.raft.propose.ClockGatedLeadership;
+import bindery.raft.propose.CommandLimits;
+import bindery.raft.propose.FlowControl;
+import bindery.raft.propose.ProposalDispatcher;
+import bindery.raft.propose.ReadBarriers;
+import bindery.raft.propose.ReadIndex;
+import bindery.raft.propose.ReadIndexResponder;
+import bindery.raft.ratis.AppliedIndexWaiters;
+import bindery.raft.ratis.BindingStateMachine;
+import bindery.raft.ratis.CommitIndexNotifier;
+import bindery.raft.ratis.HashSnapshotCache;
+import bindery.raft.ratis.LeaderClock;
+import bindery.raft.ratis.LocalLogAppender;
+import bindery.raft.ratis.LogFiles;
+import bindery.raft.ratis.RatisServer;
+import bindery.raft.storage.CheckpointProvider;
+import bindery.raft.storage.CommitWatermarkFile;
+import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.DirectoryMarker;
+import bindery.raft.storage.DiskReserve;
+import bindery.raft.storage.KnownMembers;
+import bindery.raft.storage.LogRetention;
+import bindery.raft.task.DiskMonitor;
+import bindery.raft.task.DiskProbe;
+import bindery.store.BindingStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens and connects the components of a replica, and closes them in the reverse order.
+ *
+ * <p>Only {@link Replica} and the classes that work for it read these fields. Every other component
+ * receives what it needs as constructor arguments.
+ */
+public final class ReplicaAssembly {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssembly.class);
+
+  /** The longest time that {@link #close} takes. */
+  static final Duration CLOSE_MAX = Duration.ofSeconds(15);
+
+  final ReplicaOptions options;
+  final FatalErrorReporter fatal;
+  final DataDirectory directory;
+  final DiskMonitor disk;
+
+  /** Completes the futures that callers wait for. */
+  final ExecutorService executor;
+
+  /** Has a single thread, so no task may block it for long. */
+  final ScheduledThreadPoolExecutor timer;
+
+  public final Peers peers;
+  final MemberAdmission admission;
+  final PeerConnectivity connectivity;
+  final MemberClocks clocks;
+  public final PeerHeartbeats heartbeats;
+  public final CheckpointFetcher checkpointFetcher;
+  final BindingStore store;
+  public final CheckpointProvider checkpoints;
+  public final AppliedIndexWaiters waiters;
+  final HashSnapshotCache hashSnapshots;
+  final RatisEventDispatcher events;
+  final LogFiles files;
+  final BindingStateMachine stateMachine;
+  public final RatisServer ratis;
+  final ProposalDispatcher proposer;
+  final ReadBarriers barriers;
+  final ApplyLagTracker applyLag;
+  public final LeadershipTransfer leadershipTransfer;
+  final MemberChangeRouter changes;
+
+  private final LocalProgress progress;
+  private final PeerReconnector reconnector;
+  private final ResourceCloser closer;
+
+  static ReplicaAssembly start(
+      ReplicaOptions options,
+      FatalErrorReporter fatal,
+      Duration proposalTimeout,
+      Function<Path, DiskProbe> probe,
+      InstantSource clock)
+      throws IOException {
+    ResourceCloser closer =
+        new ResourceCloser(
+            (resource, e) -> LOG.warn("event=replica-close-failed {}", e.toString(), e));
+    try {
+      ReplicaAssembly parts =
+          new ReplicaAssembly(options, fatal, proposalTimeout, probe, clock, closer);
+      parts.startServices();
+      return parts;
+    } catch (IOException | RuntimeException e) {
+      close(options.identity().node(), fatal, closer);
+      throw e;
+    }
+  }
+
+  private ReplicaAssembly(
+      ReplicaOptions options,
+      FatalErrorReporter fatal,
+      Duration proposalTimeout,
+      Function<Path, DiskProbe> probe,
+      InstantSource clock,
+      ResourceCloser closer)
+      throws IOException {
+    this.options = options;
+    this.fatal = fatal;
+    this.closer = closer;
+    ReplicaOptions.MemberIdentity identity = options.identity();
+    String node = identity.node();
+
+    // The data directory, its disk and the shared threads.
+    directory = closer.add(DataDirectory.open(identity.dataDirectory(), identity.cluster(), node));
+    checkRestoredStartsAlone(directory, identity);
+    DiskReserve reserve = new DiskReserve(directory.path());
+    reserve.allocate();
+    fatal.runBeforeReport(reserve::release);
+    executor = Executors.newSingleThreadExecutor(new DaemonThreads("raft-answer-" + node));
+    closer.add(executor::shutdown);
+    timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads("raft-timer-" + node));
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    Duration election = options.timing().election();
+    disk =
+        closer.add(
+            new DiskMonitor(
+                probe.apply(directory.tmp()),
+                node,
+                election,
+                options.freeBytesMin(),
+                System::nanoTime));
+    disk.start();
+
+    // The connections to the other members, which must admit a new data directory.
+    peers = closer.add(new Peers(node, identity.members(), options.tls()));
+    KnownMembers knownMembers = KnownMembers.open(directory.path());
+    admission = new MemberAdmission(directory, knownMembers, peers::isMember);
+    connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
+    progress = new LocalProgress(options.store().levelSupported(), disk::isUnhealthy, connectivity);
+    clocks = new MemberClocks(clock, System::nanoTime, peers::otherVoters);
+    reconnector = closer.add(new PeerReconnector(node));
+    heartbeats =
+        new PeerHeartbeats(
+            peers, admission, directory, progress, clocks, reconnector, connectivity, fatal);
+    if (!admission.isAdmitted()) {
+      heartbeats.sendAtStartup();
+    }
+
+    // The store. If it is missing or older than the log, a checkpoint is fetched first.
+    checkpointFetcher =
+        closer.add(new CheckpointFetcher(directory, peers, admission, System::nanoTime));
+    LogRetention retention = LogRetention.atStart(options.snapshots().keptEntries());
+    StartupRecovery recovery =
+        StartupRecovery.open(directory, options.store(), retention, checkpointFetcher);
+    store = closer.add(recovery.store());
+    progress.setStore(store, checkpointFetcher);
+    checkpoints = new CheckpointProvider(store, directory.tmp());
+    closer.add(checkpoints::close);
+    waiters = new AppliedIndexWaiters(store.applied().index());
+    hashSnapshots =
+        closer.add(new HashSnapshotCache(store, waiters, timer, HashSnapshotCache.RETENTION));
+
+    // The Ratis server and its state machine.
+    CommitIndexNotifier commitNotifier = new CommitIndexNotifier();
+    events = new RatisEventDispatcher(store, checkpointFetcher, knownMembers, fatal);
+    LeaderClock leaderClock = new LeaderClock(clocks);
+    files = LogFiles.open(directory, options.snapshots());
+    stateMachine =
+        new BindingStateMachine(
+            recovery, waiters, hashSnapshots, files, leaderClock, commitNotifier, fatal, events);
+    PeerSecurity security = peers.security();
+    PeerService service =
+        new PeerService(admission, checkpoints, progress, clocks, security, identity.isJoining());
+    ratis = RatisServer.create(options, directory, stateMachine, service, security, commitNotifier);
+    closer.add(files.metadataRepair()::run);
+    closer.add(ratis::close);
+    closer.add(files.metadataRepair()::run); // also before the close, which can hang
+
+    // Proposals and read barriers.
+    proposer = closer.add(newProposals(proposalTimeout));
+    closer.add(timer::shutdownNow); // stops retries before the proposer closes
+    ReadIndexResponder readIndexResponder =
+        new ReadIndexResponder(ratis, clocks, leaderClock, commitNotifier);
+    Duration timeout = options.timing().barrier();
+    ReadIndex readIndex =
+        new ReadIndex(admission.identity(), readIndexResponder, ratis, peers, timeout.dividedBy(2));
+    barriers = new ReadBarriers(proposer, readIndex, waiters, timeout, orCallerRuns(executor));
+    applyLag = new ApplyLagTracker(this::knownCommitIndex, this::appliedIndex, System::nanoTime);
+    long interval = ApplyLagTracker.SAMPLE_INTERVAL.toMillis();
+    var unused =
+        timer.scheduleWithFixedDelay(applyLag::lag, interval, interval, TimeUnit.MILLISECONDS);
+
+    // Membership changes and leadership transfers.
+    leadershipTransfer = new LeadershipTransfer(ratis, heartbeats, node, election);
+    MemberChangeExecutor membership =
+        closer.add(
+            new MemberChangeExecutor(
+                ratis, admission, heartbeats, leadershipTransfer, security, node));
+    changes = new MemberChangeRouter(ratis, peers, admission, membership);
+    service.serve(proposer, membership, readIndexResponder, connectivity);
+  }
+
+  private ProposalDispatcher newProposals(Duration proposalTimeout) {
+    ClockGatedLeadership leadership = new ClockGatedLeadership(ratis, clocks);
+    // The leader gives up first, so that the proposer learns that overload is the cause.
+    Duration waitMax = proposalTimeout.multipliedBy(4).dividedBy(5);
+    LocalLogAppender log = new LocalLogAppender(ratis.server(), ratis.group());
+    return new ProposalDispatcher(
+        new FlowControl(log, leadership, peers, heartbeats, this::appliedIndex, waitMax, timer),
+        leadership,
+        peers,
+        timer,
+        executor,
+        proposalTimeout,
+        new CommandLimits(store.levelSupported()));
+  }
+
+  private void startServices() throws IOException {
+    String node = options.identity().node();
+    Housekeeping housekeeping = new Housekeeping(this);
+    events.attach(proposer, housekeeping);
+    ratis.start();
+    progress.setRatis(ratis);
+    disk.watchLog(ratis::oldestUnsyncedIndex);
+    closer
+        .add(
+            new CommitWatermarkFile(
+                directory.path(), node, () -> ratis.log().getLastCommittedIndex()))
+        .start();
+    housekeeping.start();
+    reconnector.start(ratis::reconnect);
+    closer.add(new FastElectionTrigger(peers, heartbeats, ratis, progress, node)).start();
+  }
+
+  // Other, empty members could elect one of themselves and start a separate history.
+  private static void checkRestoredStartsAlone(
+      DataDirectory directory, ReplicaOptions.MemberIdentity identity) throws IOException {
+    DirectoryMarker marker = directory.marker();
+    boolean isRestored = marker.state() == DirectoryMarker.State.NEW && marker.checkpoint() >= 0;
+    if (isRestored && (identity.members().size() != 1 || identity.isJoining())) {
+      throw new IOException(
+          "the data folder "
+              + directory.path()
+              + " was restored from a snapshot and begins a new cluster, alone: start it with "
+              + identity.node()
+              + " as its only member and without join (given: "
+              + identity.members().size()
+              + " members, join: "
+              + identity.isJoining()
+              + "), then add each further node with an empty folder (bindery member add)");
+    }
+  }
+
+  private long appliedIndex() {
+    return store.applied().index();
+  }
+
+  private long knownCommitIndex() {
+    long own = ratis.isRunning() ? ratis.log().getLastCommittedIndex() : -1;
+    return ApplyLagTracker.commitIndex(
+        Math.max(own, barriers.confirmedIndex()),
+        peers.others().stream()
+            .flatMap(name -> heartbeats.lastReply(name).stream())
+            .map(PeerHeartbeats.Reply::progress)
+            .toList());
+  }
+
+  // Callers must be completed even after the executor has shut down.
+  private static Executor orCallerRuns(Executor executor) {
+    return task -> {
+      try {
+        executor.execute(task);
+      } catch (RejectedExecutionException e) {
+        task.run();
+      }
+    };
+  }
+
+  void close() {
+    close(options.identity().node(), fatal, closer);
+  }
+
+  // Ratis can hang while it closes, so another thread does the closing. Whatever is still open
+  // after
+  // the timeout is left as after a crash, which the next start recovers from.
+  private static void close(String node, FatalErrorReporter fatal, ResourceCloser closing) {
+    fatal.disarm();
+    Thread closer = new DaemonThreads("raft-close-" + node).newThread(closing::closeAll);
+    closer.start();
+    try {
+      closer.join(CLOSE_MAX.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (closer.isAlive()) {
+      LOG.warn(
+          "event=replica-close-late {} is not closed after {} s; left as it is",
+          node,
+          CLOSE_MAX.toSeconds());
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package bindery.raft.checkpoint;
+
+import bindery.base.DurableFiles;
+import bindery.base.Sha256;
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.CheckpointFile;
+import bindery.peer.v1.Chunk;
+import bindery.peer.v1.FetchChunk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+
+/**
+ * Downloads the files of a checkpoint from another member, chunk by chunk. Retries a failed chunk,
+ * and fsyncs each file and verifies its SHA-256. Blocks the calling thread.
+ */
+final class CheckpointDownload {
+  private static final int FAILURES_MAX = 20;
+  private static final long BACKOFF_MILLIS_MAX = 2_000;
+
+  private final ChunkSource source;
+  private final Checkpoint checkpoint;
+  private final BooleanSupplier cancelled;
+
+  interface ChunkSource {
+    /**
+     * Returns the bytes of a checkpoint file from an offset.
+     *
+     * @throws StatusRuntimeException on failure; {@code NOT_FOUND} is permanent
+     */
+    Chunk fetch(FetchChunk request);
+  }
+
+  CheckpointDownload(ChunkSource source, Checkpoint checkpoint, BooleanSupplier cancelled) {
+    this.source = source;
+    this.checkpoint = checkpoint;
+    this.cancelled = cancelled;
+  }
+
+  /**
+   * Downloads all files into {@code directory}, which must exist and be empty.
+   *
+   * @throws IOException if the source fails, a hash does not match, or less than 1.2 times the
+   *     checkpoint's size is free
+   */
+  void downloadTo(Path directory) throws IOException {
+    long size = checkpoint.getFilesList().stream().mapToLong(CheckpointFile::getSize).sum();
+    long free = Files.getFileStore(directory).getUsableSpace();
+    if (free / 12 < size / 10) {
+      throw new IOException(
+          "a copy of "
+              + size
+              + " octets, but "
+              + free
+              + " free at "
+              + directory
+              + " (expected 1.2 times)");
+    }
+    for (CheckpointFile file : checkpoint.getFilesList()) {
+      downloadFile(file, resolveTarget(directory, file.getPath()));
+    }
+    DurableFiles.syncDirectories(directory);
+  }
+
+  private static Path resolveTarget(Path directory, String path) throws IOException {
+    Path target = directory.resolve(path).normalize();
+    if (path.isEmpty() || !target.startsWith(directory) || target.equals(directory)) {
+      throw new IOException("a copy with a file outside its folder: \"" + path + "\"");
+    }
+    DurableFiles.createDirectories(Objects.requireNonNull(target.getParent()));
+    return target;
+  }
+
+  private void downloadFile(CheckpointFile file, Path target) throws IOException {
+    MessageDigest digest = Sha256.newDigest();
+    try (FileChannel channel =
+        FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      long offset = 0;
+      while (offset < file.getSize()) {
+        Chunk chunk = fetchChunk(file, offset);
+        ByteBuffer bytes = chunk.getOctets().asReadOnlyByteBuffer();
+        if (!bytes.hasRemaining() || bytes.remaining() > file.getSize() - offset) {
+          throw new IOException(
+              file.getPath()
+                  + " is not of the announced "
+                  + file.getSize()
+                  + " octets: "
+                  + bytes.remaining()
+                  + " came at "
+                  + offset);
+        }
+        digest.update(bytes.duplicate());
+        offset += bytes.remaining();
+        while (bytes.hasRemaining()) {
+          channel.write(bytes);
+        }
+      }
+      channel.force(true);
+    }
+    if (!Arrays.equals(digest.digest(), file.getSha256().toByteArray())) {
+      throw new IOException(file.getPath() + " came with another SHA-256 than announced");
+    }
+  }
+
+  private Chunk fetchChunk(CheckpointFile file, long offset) throws IOException {
+    FetchChunk request =
+        FetchChunk.newBuilder()
+            .setId(checkpoint.getId())
+            .setPath(file.getPath())
+            .setOffset(offset)
+            .build();
+    for (int failures = 1; ; failures++) {
+      if (cancelled.getAsBoolean()) {
+        throw new IOException("the node is stopping");
+      }
+      try {
+        return source.fetch(request);
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() == Status.Code.NOT_FOUND || failures >= FAILURES_MAX) {
+          throw new IOException(
+              "cannot fetch " + file.getPath() + " at " + offset + ": " + e.getMessage(), e);
+        }
+        LockSupport.parkNanos(
+            TimeUnit.MILLISECONDS.toNanos(Math.min(BACKOFF_MILLIS_MAX, 50L * failures)));
+      }
+    }
+  }
+}

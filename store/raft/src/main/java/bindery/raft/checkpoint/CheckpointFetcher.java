@@ -1,0 +1,298 @@
+package bindery.raft.checkpoint;
+
+import bindery.base.DurableFiles;
+import bindery.model.Backoff;
+import bindery.model.DaemonThreads;
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.OpenCheckpoint;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.PeerClient;
+import bindery.raft.peer.Peers;
+import bindery.raft.storage.DataDirectory;
+import bindery.store.BindingStore;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches and installs a checkpoint of another member's store when the log alone cannot bring this
+ * node up to date. That happens at startup if the store is missing or too old, and at runtime if
+ * the leader has purged the entries that this node needs.
+ *
+ * <p>A complete, verified and fsynced checkpoint becomes the directory {@code candidate}. It
+ * contains only committed data, so it may replace the store whenever it is newer. An installation
+ * that a crash interrupts is finished at the next start.
+ */
+public final class CheckpointFetcher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetcher.class);
+  private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
+  private static final int ROUNDS_MAX = 40;
+  // A leader that expects the installation requests it well within this time.
+  private static final Duration INSTALL_DUE = Duration.ofSeconds(1);
+  // A node whose checkpoint is still not installed after this time counts as stalled.
+  private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(1);
+
+  private final DataDirectory directory;
+  private final Peers peers;
+  private final MemberAdmission admission;
+  private final ExecutorService worker;
+  private final LongSupplier nanoTime;
+  private volatile boolean isFetching;
+  private volatile @Nullable Long fetchedNanos; // when the pending checkpoint was fetched
+  private volatile long fetchedIndex; // its last entry
+  private volatile boolean closed;
+  // Confined to the worker thread.
+  private Duration backoff = BACKOFF_MIN;
+
+  public CheckpointFetcher(
+      DataDirectory directory, Peers peers, MemberAdmission admission, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.directory = directory;
+    this.peers = peers;
+    this.admission = admission;
+    this.worker =
+        Executors.newSingleThreadExecutor(
+            new DaemonThreads("raft-catch-up-" + directory.marker().node()));
+  }
+
+  /**
+   * Returns whether a checkpoint is being fetched, or has awaited installation for at most a
+   * minute. Thread-safe.
+   */
+  public boolean isInProgress() {
+    Long fetched = fetchedNanos;
+    return isFetching
+        || (fetched != null && nanoTime.getAsLong() - fetched <= INSTALL_TIMEOUT.toNanos());
+  }
+
+  /**
+   * Returns the last index of a fetched checkpoint that should have been installed by now, if there
+   * is one. Thread-safe.
+   */
+  public OptionalLong overdueIndex() {
+    Long fetched = fetchedNanos;
+    return !isFetching && fetched != null && nanoTime.getAsLong() - fetched > INSTALL_DUE.toNanos()
+        ? OptionalLong.of(fetchedIndex)
+        : OptionalLong.empty();
+  }
+
+  /** Returns the complete checkpoint, if there is one. An unreadable one is deleted. */
+  synchronized Optional<Path> candidate() throws IOException {
+    Path candidate = directory.candidate();
+    if (!Files.isDirectory(candidate)) {
+      return Optional.empty();
+    }
+    try {
+      var unused = BindingStore.readAppliedIndex(candidate);
+      return Optional.of(candidate);
+    } catch (StoreException e) {
+      LOG.warn(
+          "event=checkpoint_unreadable deleted, and fetched anew if needed: {}",
+          e.messageWithoutRemedy());
+      discard();
+      return Optional.empty();
+    }
+  }
+
+  // Renames first, so that a crash cannot leave a partly deleted checkpoint in place.
+  private synchronized void discard() throws IOException {
+    if (Files.exists(directory.candidate())) {
+      Path trash = directory.tmp().resolve("old-candidate");
+      DurableFiles.delete(trash);
+      DurableFiles.move(directory.candidate(), trash);
+      DurableFiles.delete(trash);
+    }
+  }
+
+  /**
+   * Deletes a checkpoint that Ratis has not installed within a minute, once the store has caught up
+   * from the log instead. Thread-safe.
+   *
+   * @param applied the store's applied index
+   */
+  public synchronized void deleteIfUnused(long applied) throws IOException {
+    if (fetchedNanos != null && !isInProgress() && applied >= fetchedIndex) {
+      LOG.info("event=checkpoint_unused entry {}: deleted", fetchedIndex);
+      discard();
+      fetchedNanos = null;
+    }
+  }
+
+  /**
+   * Fetches a checkpoint during startup. Blocks for up to {@link #ROUNDS_MAX} rounds of attempts.
+   *
+   * @param minIndex the checkpoint must contain at least this entry
+   * @throws IOException if no member provided one
+   */
+  AppliedIndex fetchAtStartup(long minIndex) throws IOException {
+    if (peers.others().isEmpty()) {
+      throw new IOException(
+          "rows are missing from "
+              + directory.store()
+              + ", and there is no other member to fetch them from: restore the whole data folder");
+    }
+    Duration delay = BACKOFF_MIN;
+    for (int round = 1; ; round++) {
+      try {
+        return fetch(peers.others(), minIndex);
+      } catch (IOException e) {
+        if (round >= ROUNDS_MAX || closed) {
+          throw e;
+        }
+        LOG.warn(
+            "event=checkpoint-missing round {} of {}: {}; again in {} ms",
+            round,
+            ROUNDS_MAX,
+            e.getMessage(),
+            delay.toMillis());
+        LockSupport.parkNanos(delay.toNanos());
+        delay = Backoff.longer(delay, BACKOFF_MAX);
+      }
+    }
+  }
+
+  /**
+   * Fetches a checkpoint in the background, from the leader or else from any member.
+   *
+   * @return fails if no member provided one, after a backoff because Ratis retries immediately
+   */
+  public CompletableFuture<AppliedIndex> fetchAsync(String leader, long minIndex) {
+    CompletableFuture<AppliedIndex> done = new CompletableFuture<>();
+    isFetching = true;
+    List<String> sources = new ArrayList<>(peers.others());
+    if (sources.remove(leader)) {
+      sources.add(0, leader);
+    }
+    try {
+      worker.execute(() -> fetchOrBackOff(sources, minIndex, done));
+    } catch (RejectedExecutionException e) {
+      done.completeExceptionally(new IOException("the node is stopping", e));
+    }
+    return done;
+  }
+
+  private void fetchOrBackOff(
+      List<String> sources, long minIndex, CompletableFuture<AppliedIndex> done) {
+    try {
+      AppliedIndex position = fetch(sources, minIndex);
+      backoff = BACKOFF_MIN;
+      fetchedIndex = position.index();
+      fetchedNanos = nanoTime.getAsLong();
+      isFetching = false;
+      done.complete(position);
+    } catch (IOException | RuntimeException | Error e) {
+      LOG.warn("event=checkpoint-missing {}; again in {} ms", e.getMessage(), backoff.toMillis());
+      if (!closed) {
+        LockSupport.parkNanos(backoff.toNanos());
+      }
+      backoff = Backoff.longer(backoff, BACKOFF_MAX);
+      isFetching = false;
+      done.completeExceptionally(e);
+    }
+  }
+
+  private AppliedIndex fetch(List<String> sources, long minIndex) throws IOException {
+    IOException failure = new IOException("no other member to fetch a copy of the store from");
+    for (String source : sources) {
+      Optional<PeerClient> client = peers.client(source);
+      if (client.isEmpty()) {
+        continue;
+      }
+      try {
+        return fetch(source, client.get(), minIndex);
+      } catch (StatusRuntimeException | StoreException e) {
+        failure = new IOException("no copy of the store from " + source + ": " + e.getMessage(), e);
+      } catch (IOException e) {
+        failure = new IOException("no copy of the store from " + source + ": " + e.getMessage(), e);
+      }
+    }
+    throw failure;
+  }
+
+  private AppliedIndex fetch(String source, PeerClient client, long minIndex) throws IOException {
+    long startNanos = System.nanoTime();
+    Checkpoint checkpoint =
+        client.openCheckpoint(
+            OpenCheckpoint.newBuilder()
+                .setIdentity(admission.identity())
+                .setIndexMin(minIndex)
+                .build());
+    Path downloadDirectory =
+        directory.tmp().resolve("fetch-" + Long.toHexString(checkpoint.getId()));
+    try {
+      DurableFiles.createDirectories(downloadDirectory);
+      new CheckpointDownload(client::fetch, checkpoint, () -> closed).downloadTo(downloadDirectory);
+      AppliedIndex position = BindingStore.readAppliedIndex(downloadDirectory);
+      if (position.index() != checkpoint.getIndex() || position.index() < minIndex) {
+        throw new IOException(
+            "it holds entry "
+                + position.index()
+                + " (announced "
+                + checkpoint.getIndex()
+                + ", expected at least "
+                + minIndex
+                + ")");
+      }
+      synchronized (this) {
+        discard();
+        // Mark first: a store that is ahead of the log must always be explained by the marker.
+        directory.updateMarker(marker -> marker.withCheckpoint(position.index()));
+        DurableFiles.move(downloadDirectory, directory.candidate());
+      }
+      LOG.info(
+          "event=checkpoint-fetched entry {} from {} in {} ms",
+          position.index(),
+          source,
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+      return position;
+    } finally {
+      client.release(checkpoint.getId());
+      DurableFiles.delete(downloadDirectory);
+    }
+  }
+
+  /**
+   * Replaces the store with the fetched checkpoint, if that is newer. No entry may be applied
+   * meanwhile.
+   *
+   * @throws StoreException if the checkpoint cannot be opened
+   */
+  public synchronized void install(BindingStore store) throws IOException {
+    Optional<Path> candidate = candidate();
+    if (candidate.isPresent()) {
+      if (BindingStore.readAppliedIndex(candidate.get()).index() > store.applied().index()) {
+        store.install(candidate.get());
+        LOG.info("event=checkpoint-installed entry {}", store.applied().index());
+      } else {
+        discard();
+      }
+    }
+    isFetching = false;
+    fetchedNanos = null;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    worker.shutdownNow();
+  }
+}

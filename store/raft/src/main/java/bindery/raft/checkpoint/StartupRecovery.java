@@ -1,0 +1,162 @@
+package bindery.raft.checkpoint;
+
+import bindery.raft.storage.CommitWatermarkFile;
+import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.DirectoryMarker;
+import bindery.raft.storage.LogRetention;
+import bindery.raft.storage.RaftLogFiles;
+import bindery.store.BindingStore;
+import bindery.store.model.AppliedIndex;
+import bindery.store.rocks.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the store at startup and makes it consistent with the Raft log, before Ratis starts. Ratis
+ * would hang if there were a gap between the store and the log.
+ *
+ * <p>With {@code applied} the store's last entry and {@code first..last} the log's entries:
+ *
+ * <ul>
+ *   <li>{@code applied} within {@code first - 1 .. last}: the log is replayed. If the store came
+ *       from a checkpoint and the log has that entry with another term, the log's tail was never
+ *       committed and the log is dropped.
+ *   <li>{@code applied < first - 1}, or no store: a checkpoint is fetched.
+ *   <li>{@code applied > last}: after a checkpoint the log is obsolete and is dropped, keeping term
+ *       and vote. Otherwise the log has been truncated, and the node refuses to start.
+ *   <li>The log ends before the recorded commit watermark: the node refuses to start.
+ *   <li>No log, but term and vote exist and a checkpoint was pending: Ratis deletes the log before
+ *       the installation, so the checkpoint is fetched again if necessary.
+ *   <li>No log otherwise, although the node has applied entries: acknowledged entries are lost, and
+ *       the node refuses to start.
+ * </ul>
+ *
+ * @param logContainsApplied whether the log still contains the last applied entry
+ */
+public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
+  private static final Logger LOG = LoggerFactory.getLogger(StartupRecovery.class);
+
+  /**
+   * Opens the store, fetching a checkpoint first if needed. Deletes the old log segments that the
+   * store covers and {@code retention} does not keep.
+   *
+   * @throws IOException if the log is lost, no member provides a needed checkpoint, or the disk
+   *     fails
+   * @throws bindery.store.StoreException if the store cannot be read
+   */
+  public static StartupRecovery open(
+      DataDirectory directory,
+      StoreOptions options,
+      LogRetention retention,
+      CheckpointFetcher checkpointFetcher)
+      throws IOException {
+    RaftLogFiles log = RaftLogFiles.scan(directory.log());
+    try {
+      log.repairTail();
+    } catch (IOException e) {
+      throw new IOException(e.getMessage() + ". " + lostLogAdvice(directory.marker()), e);
+    }
+    Optional<Path> candidate = checkpointFetcher.candidate();
+    long storedIndex = BindingStore.readAppliedIndex(directory.store()).index();
+    if (candidate.isPresent()) {
+      storedIndex = Math.max(storedIndex, BindingStore.readAppliedIndex(candidate.get()).index());
+    }
+    checkLogExists(directory, log, storedIndex);
+    checkWatermark(directory, log, storedIndex);
+    long needed = log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
+    if (storedIndex < needed) {
+      LOG.warn(
+          "event=rows-missing rows up to entry {}, but what follows begins behind {}: fetching a"
+              + " copy of another member's",
+          storedIndex,
+          needed);
+      var unused = checkpointFetcher.fetchAtStartup(needed);
+    }
+    BindingStore store = BindingStore.open(directory.store(), options);
+    try {
+      checkpointFetcher.install(store);
+      long applied = store.applied().index();
+      boolean isDropped = !log.isEmpty() && isLogObsolete(directory, log, store.applied());
+      if (isDropped) {
+        LOG.info(
+            "event=log-dropped rows up to entry {} of another member, the log ended at {}",
+            applied,
+            log.last());
+        log.drop();
+      } else {
+        log.deleteOldSegments(retention, store.flushed().index());
+      }
+      return new StartupRecovery(store, !isDropped && !log.isEmpty() && log.first() <= applied);
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private static boolean isLogObsolete(
+      DataDirectory directory, RaftLogFiles log, AppliedIndex applied) throws IOException {
+    if (applied.index() > log.last()) {
+      if (applied.index() > directory.marker().checkpoint()) {
+        throw new IOException(
+            "the rows hold entry "
+                + applied.index()
+                + ", but the Raft log in "
+                + directory.log()
+                + " ends at "
+                + log.last()
+                + ": it has lost its end. "
+                + lostLogAdvice(directory.marker()));
+      }
+      return true;
+    }
+    if (applied.index() != directory.marker().checkpoint()) {
+      return false; // applied from this log
+    }
+    OptionalLong logTerm = log.term(applied.index());
+    return logTerm.isPresent() && logTerm.getAsLong() != applied.term();
+  }
+
+  private static void checkLogExists(DataDirectory directory, RaftLogFiles log, long storedIndex)
+      throws IOException {
+    DirectoryMarker marker = directory.marker();
+    boolean isCheckpointPending = log.hasVote() && marker.checkpoint() >= Math.max(0, storedIndex);
+    if (marker.state() == DirectoryMarker.State.JOINED && log.isEmpty() && !isCheckpointPending) {
+      throw new IOException(
+          "the Raft log in "
+              + directory.log()
+              + " is gone, and with it what this node acknowledged. "
+              + lostLogAdvice(marker));
+    }
+  }
+
+  // The log need not contain entries that the store or a checkpoint covers.
+  private static void checkWatermark(DataDirectory directory, RaftLogFiles log, long storedIndex)
+      throws IOException {
+    DirectoryMarker marker = directory.marker();
+    long watermark = CommitWatermarkFile.read(directory.path());
+    if (marker.state() == DirectoryMarker.State.JOINED
+        && watermark > Math.max(log.last(), Math.max(storedIndex, marker.checkpoint()))) {
+      throw new IOException(
+          "the Raft log in "
+              + directory.log()
+              + " ends at entry "
+              + log.last()
+              + ", but entry "
+              + watermark
+              + " was in it: it has lost its end, with what this node acknowledged. "
+              + lostLogAdvice(marker));
+    }
+  }
+
+  private static String lostLogAdvice(DirectoryMarker marker) {
+    return "A voter that lost its log must not vote again under its old name. Bring back the whole"
+        + " data folder of "
+        + marker.node()
+        + " from its own disk, never a backup; or replace the member by one with a new name"
+        + " (bindery member replace); the other members go on meanwhile";
+  }
+}

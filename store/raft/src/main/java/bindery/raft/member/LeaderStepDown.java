@@ -1,0 +1,78 @@
+package bindery.raft.member;
+
+import bindery.model.FutureFailure;
+import bindery.raft.model.MemberChangeRefusedException;
+import bindery.raft.ratis.RatisServer;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers leadership away from this node because of a disk problem, a stalled follower or a
+ * partition, and logs the outcome.
+ */
+public final class LeaderStepDown {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderStepDown.class);
+  private static final Duration DISK_RETRY_INTERVAL = Duration.ofMinutes(1);
+
+  private final LeadershipTransfer leadershipTransfer;
+  private final RatisServer ratis;
+  // The last attempt for a disk problem. Also written by the transfer's callback.
+  private volatile @Nullable Long lastDiskAttemptNanos;
+
+  public LeaderStepDown(LeadershipTransfer leadershipTransfer, RatisServer ratis) {
+    this.leadershipTransfer = leadershipTransfer;
+    this.ratis = ratis;
+  }
+
+  /**
+   * Transfers leadership because of a disk problem, at most once a minute.
+   *
+   * @param fitMin how many other voters must be fit to lead
+   */
+  public void forDisk(int fitMin, String problem) {
+    long now = System.nanoTime();
+    Long last = lastDiskAttemptNanos;
+    if (last == null || now - last > DISK_RETRY_INTERVAL.toNanos()) {
+      lastDiskAttemptNanos = now;
+      transfer(Set.of(), fitMin, problem);
+    }
+  }
+
+  public void forStalledFollowers(Set<String> stalled) {
+    transfer(stalled, 1, "of " + stalled);
+  }
+
+  public void forPartition(Set<String> excluded) {
+    transfer(excluded, 1, "this node is connected to fewer voters");
+  }
+
+  private void transfer(Set<String> excluded, int fitMin, String reason) {
+    var unused =
+        leadershipTransfer
+            .transferToBest(excluded, fitMin)
+            .whenComplete(
+                (successor, failure) -> {
+                  if (failure == null) {
+                    LOG.warn(
+                        "event=leader-leaves {} leads instead of this node: {}", successor, reason);
+                  } else if (FutureFailure.cause(failure)
+                      instanceof MemberChangeRefusedException e) {
+                    lastDiskAttemptNanos = null; // a voter may be fit a second later
+                    LOG.debug("event=leader-alone {}: {}", e.getMessage(), reason);
+                  } else if (!ratis.isLeader()) {
+                    // A successor that cannot connect to this node cannot announce itself either.
+                    LOG.warn(
+                        "event=leader-leaves this node no longer leads, and no new leader has contacted it yet: {}",
+                        reason);
+                  } else {
+                    LOG.warn(
+                        "event=leader-stays {}, though another node should lead: {}",
+                        FutureFailure.cause(failure).getMessage(),
+                        reason);
+                  }
+                });
+  }
+}

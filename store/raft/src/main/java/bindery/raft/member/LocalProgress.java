@@ -1,0 +1,82 @@
+package bindery.raft.member;
+
+import bindery.peer.v1.Progress;
+import bindery.raft.checkpoint.CheckpointFetcher;
+import bindery.raft.peer.PeerConnectivity;
+import bindery.raft.ratis.RatisServer;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import bindery.store.model.AppliedIndex;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds this node's progress report (applied index, log range, health) for peer heartbeats. Works
+ * from the start, before the store and the log are open. Thread-safe.
+ */
+public final class LocalProgress implements Supplier<Progress> {
+  private final int levelSupported;
+  private final BooleanSupplier isUnfitToLead;
+  private final PeerConnectivity connectivity;
+  private volatile @Nullable BindingStore store;
+  private volatile @Nullable RatisServer ratis;
+  private volatile @Nullable CheckpointFetcher checkpointFetcher;
+
+  public LocalProgress(
+      int levelSupported, BooleanSupplier isUnfitToLead, PeerConnectivity connectivity) {
+    this.levelSupported = levelSupported;
+    this.isUnfitToLead = isUnfitToLead;
+    this.connectivity = connectivity;
+  }
+
+  public void setStore(BindingStore openStore, CheckpointFetcher fetcher) {
+    store = openStore;
+    checkpointFetcher = fetcher;
+  }
+
+  public void setRatis(RatisServer running) {
+    ratis = running;
+  }
+
+  private static List<Long> skipped(BindingStore openStore) {
+    try (StoreView view = openStore.view()) {
+      return view.skippedEntries();
+    } catch (IllegalStateException e) {
+      return List.of(); // closed meanwhile: the node is stopping
+    }
+  }
+
+  @Override
+  public Progress get() {
+    BindingStore openStore = store;
+    RatisServer running = ratis;
+    CheckpointFetcher fetcher = checkpointFetcher;
+    AppliedIndex applied = openStore == null ? AppliedIndex.NONE : openStore.applied();
+    Progress.Builder progress =
+        Progress.newBuilder()
+            .setAppliedTerm(applied.term())
+            .setAppliedIndex(applied.index())
+            .setCommittedIndex(-1)
+            .setLogStartIndex(-1)
+            .setLevelSupported(levelSupported)
+            .setUnfitToLead(isUnfitToLead.getAsBoolean())
+            .addAllConnectedVoters(connectivity.connectedVoters())
+            .setCatchingUp(fetcher == null || fetcher.isInProgress());
+    if (openStore != null) {
+      progress.addAllSkipped(skipped(openStore));
+    }
+    if (running != null && running.isRunning()) {
+      progress
+          .setCommittedIndex(running.log().getLastCommittedIndex())
+          .setLogStartIndex(running.log().getStartIndex());
+      TermIndex last = running.log().getLastEntryTermIndex();
+      if (last != null) { // null while there is no entry
+        progress.setLastTerm(last.getTerm()).setLastIndex(last.getIndex());
+      }
+    }
+    return progress.build();
+  }
+}

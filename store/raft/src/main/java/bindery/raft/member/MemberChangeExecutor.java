@@ -1,0 +1,388 @@
+package bindery.raft.member;
+
+import bindery.model.DaemonThreads;
+import bindery.model.Member;
+import bindery.peer.v1.Newcomer;
+import bindery.peer.v1.ReconfigureReply;
+import bindery.peer.v1.ReconfigureReply.Outcome;
+import bindery.peer.v1.ReconfigureRequest;
+import bindery.peer.v1.Replacement;
+import bindery.raft.model.MemberChangeRefusedException;
+import bindery.raft.peer.JoinInvitation;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.PeerSecurity;
+import bindery.raft.ratis.RatisServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes membership changes and leadership transfers on the leader, one at a time, and refuses
+ * those that would cost the quorum.
+ *
+ * <p>A new member starts as a learner and is promoted once it has caught up, so that a majority
+ * never depends on a lagging node. A replacement promotes the new voter and removes the old one in
+ * one step, so there is never a configuration of four that needs three.
+ *
+ * <p>A change runs on a dedicated thread for at most {@value #CHANGE_MINUTES_MAX} min. Thread-safe.
+ */
+public final class MemberChangeExecutor implements AutoCloseable {
+  static final long CHANGE_MINUTES_MAX = 60;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberChangeExecutor.class);
+  private static final Duration HEARTBEAT_AGE_MAX = Duration.ofSeconds(5);
+  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(CHANGE_MINUTES_MAX);
+  private static final long POLL_INTERVAL_MILLIS = 200;
+
+  private final RatisServer ratis;
+  private final MemberAdmission admission;
+  private final PeerHeartbeats heartbeats;
+  private final String node;
+  private final LeadershipTransfer leadershipTransfer;
+  private final PeerSecurity security;
+  private final AtomicBoolean isInProgress = new AtomicBoolean();
+  private final ExecutorService worker;
+
+  public MemberChangeExecutor(
+      RatisServer ratis,
+      MemberAdmission admission,
+      PeerHeartbeats heartbeats,
+      LeadershipTransfer leadershipTransfer,
+      PeerSecurity security,
+      String node) {
+    this.ratis = ratis;
+    this.admission = admission;
+    this.heartbeats = heartbeats;
+    this.node = node;
+    this.leadershipTransfer = leadershipTransfer;
+    this.security = security;
+    this.worker = Executors.newSingleThreadExecutor(new DaemonThreads("raft-members-" + node));
+  }
+
+  public CompletableFuture<ReconfigureReply> execute(ReconfigureRequest request) {
+    if (!ratis.isLeaderReady()) {
+      return CompletableFuture.completedFuture(
+          reply(Outcome.NOT_LEADER, node + " does not lead, or not yet"));
+    }
+    if (!isInProgress.compareAndSet(false, true)) {
+      return CompletableFuture.completedFuture(
+          reply(
+              Outcome.REFUSED,
+              "another change of members is under way (expected one at a time): ask again when it"
+                  + " is done"));
+    }
+    CompletableFuture<ReconfigureReply> done = new CompletableFuture<>();
+    try {
+      worker.execute(
+          () -> {
+            ReconfigureReply reply = reply(Outcome.UNKNOWN, "the change failed");
+            try {
+              reply = attempt(request);
+            } finally {
+              isInProgress.set(false);
+              done.complete(reply);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      done.complete(reply(Outcome.NOT_LEADER, node + " is stopping"));
+    }
+    return done;
+  }
+
+  private ReconfigureReply attempt(ReconfigureRequest request) {
+    try {
+      change(request);
+      LOG.info("event=members_changed {}", ratis.members());
+      return reply(Outcome.DONE, "");
+    } catch (MemberChangeRefusedException e) {
+      return reply(Outcome.REFUSED, String.valueOf(e.getMessage()));
+    } catch (ExecutionException e) {
+      LOG.warn("event=members_unchanged {}", e.toString());
+      return reply(Outcome.UNKNOWN, "the change failed: " + e.getCause());
+    } catch (TimeoutException | IOException | RuntimeException e) {
+      LOG.warn("event=members_unchanged {}", e.toString());
+      return reply(Outcome.UNKNOWN, "the change failed: " + e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return reply(Outcome.UNKNOWN, "this node is stopping");
+    }
+  }
+
+  static ReconfigureReply reply(Outcome outcome, String message) {
+    return ReconfigureReply.newBuilder().setOutcome(outcome).setMessage(message).build();
+  }
+
+  private void change(ReconfigureRequest request)
+      throws MemberChangeRefusedException,
+          IOException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    switch (request.getChangeCase()) {
+      case ADD -> add(request.getAdd());
+      case PROMOTE -> promote(request.getPromote(), Optional.empty());
+      case REMOVE -> remove(request.getRemove());
+      case REPLACE -> replace(request.getReplace());
+      case MOVE_LEADER -> moveLeader(request.getMoveLeader());
+      case CHANGE_NOT_SET ->
+          throw new MemberChangeRefusedException("a change that this node's program does not know");
+    }
+  }
+
+  private Member find(String name) throws MemberChangeRefusedException {
+    List<Member> members = ratis.members();
+    return members.stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new MemberChangeRefusedException(
+                    "no member " + name + " (expected one of " + names(members) + ")"));
+  }
+
+  private static List<String> names(List<Member> members) {
+    return members.stream().map(Member::name).toList();
+  }
+
+  private void add(Newcomer joining)
+      throws MemberChangeRefusedException,
+          IOException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    List<Member> before = ratis.members();
+    for (Member member : before) {
+      if (member.name().equals(joining.getName())
+          || member.address().equals(joining.getAddress())) {
+        throw new MemberChangeRefusedException(
+            joining.getName()
+                + " at "
+                + joining.getAddress()
+                + ": "
+                + member.name()
+                + " at "
+                + member.address()
+                + " is a member already (expected a new name and an address of its own)");
+      }
+    }
+    admission.beginJoin(joining.getName());
+    try {
+      new JoinInvitation(admission, security, joining).send();
+      List<Member> after = new ArrayList<>(before);
+      after.add(new Member(joining.getName(), joining.getAddress(), true));
+      setMembers(before, after);
+    } finally {
+      admission.endJoin(joining.getName(), Set.copyOf(names(ratis.members())));
+    }
+  }
+
+  private void setMembers(List<Member> before, List<Member> after)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    var unused = ratis.setMembers(before, after).get(CHANGE_MINUTES_MAX, TimeUnit.MINUTES);
+  }
+
+  private void promote(String name, Optional<String> replaced)
+      throws MemberChangeRefusedException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    Member learner = find(name);
+    if (!learner.isLearner()) {
+      throw new MemberChangeRefusedException(name + " votes already (expected a learner)");
+    }
+    if (!isCaughtUp(name)) {
+      throw new MemberChangeRefusedException(
+          name
+              + " is not near the end of the log, or was not heard of for "
+              + HEARTBEAT_AGE_MAX.toSeconds()
+              + " s: wait until bindery member list shows it there");
+    }
+    List<Member> before = ratis.members();
+    List<Member> after = new ArrayList<>(before);
+    after.remove(learner);
+    after.removeIf(member -> replaced.filter(member.name()::equals).isPresent());
+    after.add(new Member(name, learner.address()));
+    checkMajority(after);
+    setMembers(before, after);
+  }
+
+  private boolean isCaughtUp(String name) {
+    long committed = ratis.log().getLastCommittedIndex();
+    return hasRepliedSince(name, System.nanoTime() - HEARTBEAT_AGE_MAX.toNanos())
+        && heartbeats.lastReply(name).filter(reply -> reply.isCaughtUp(committed)).isPresent();
+  }
+
+  // An old reply proves nothing, so wait for a fresh one from each voter.
+  private void checkMajority(List<Member> after)
+      throws MemberChangeRefusedException, InterruptedException {
+    List<String> voters = names(after.stream().filter(member -> !member.isLearner()).toList());
+    long startNanos = System.nanoTime();
+    List<String> silent = voters;
+    while (!silent.isEmpty() && System.nanoTime() - startNanos < HEARTBEAT_AGE_MAX.toNanos()) {
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+      silent = voters.stream().filter(voter -> !hasRepliedSince(voter, startNanos)).toList();
+    }
+    if (voters.size() - silent.size() < voters.size() / 2 + 1) {
+      throw new MemberChangeRefusedException(
+          "of the voters "
+              + voters
+              + " that would be left, "
+              + silent
+              + " say nothing: the cluster would stand still (expected a majority of them up)");
+    }
+  }
+
+  private boolean hasRepliedSince(String name, long nanos) {
+    return name.equals(node) || heartbeats.hasRepliedSince(name, nanos);
+  }
+
+  private void remove(String name)
+      throws MemberChangeRefusedException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    Member member = find(name);
+    checkNotLeader(name);
+    List<Member> before = ratis.members();
+    List<Member> after = new ArrayList<>(before);
+    after.remove(member);
+    checkMajority(after);
+    setMembers(before, after);
+  }
+
+  private void checkNotLeader(String name) throws MemberChangeRefusedException {
+    if (name.equals(node)) {
+      throw new MemberChangeRefusedException(
+          name + " leads: have another one lead first (bindery move-leader)");
+    }
+  }
+
+  private void replace(Replacement replacement)
+      throws MemberChangeRefusedException,
+          IOException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    String oldName = replacement.getName();
+    Newcomer joining = replacement.getNewcomer();
+    List<Member> members = ratis.members();
+    boolean isLearnerAdded = // added by an earlier attempt
+        members.contains(new Member(joining.getName(), joining.getAddress(), true));
+    if (members.stream().noneMatch(member -> member.name().equals(oldName))) {
+      if (!members.contains(new Member(joining.getName(), joining.getAddress()))) {
+        resumeReplacement(oldName, joining.getName(), members, isLearnerAdded);
+      }
+      return;
+    }
+    Member oldMember = find(oldName);
+    if (oldMember.isLearner()) {
+      throw new MemberChangeRefusedException(
+          oldName + " does not vote (expected a voter; remove a learner, and add another)");
+    }
+    checkNotLeader(oldName);
+    if (oldMember.address().equals(joining.getAddress())) {
+      replaceAtSameAddress(oldName, joining);
+      return;
+    }
+    if (!isLearnerAdded) {
+      add(joining);
+    }
+    awaitCaughtUp(joining.getName());
+    promote(joining.getName(), Optional.of(oldName));
+  }
+
+  // The old member was removed by an earlier attempt or never existed. In the latter case a
+  // promotion would add a voter.
+  private void resumeReplacement(
+      String oldName, String joining, List<Member> members, boolean isLearnerAdded)
+      throws MemberChangeRefusedException,
+          IOException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    boolean isVoterMissing =
+        members.stream().filter(member -> !member.isLearner()).count() % 2 == 0;
+    if (!isLearnerAdded || !isVoterMissing) {
+      throw new MemberChangeRefusedException(
+          "no member "
+              + oldName
+              + " (expected one of "
+              + names(members)
+              + (isLearnerAdded
+                  ? "; to have it vote beside them: bindery member promote " + joining
+                  : "; if it was removed by an earlier try: bindery member add, then promote")
+              + ")");
+    }
+    awaitCaughtUp(joining);
+    promote(joining, Optional.empty());
+  }
+
+  // For a machine with a new disk. Traffic for the old member reaches the new one, so the old one
+  // is removed first. It is down anyway, so the quorum needs no more live members than before.
+  private void replaceAtSameAddress(String oldName, Newcomer joining)
+      throws MemberChangeRefusedException,
+          IOException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    new JoinInvitation(admission, security, joining).checkReachable();
+    remove(oldName);
+    try {
+      add(joining);
+      awaitCaughtUp(joining.getName());
+      promote(joining.getName(), Optional.empty());
+    } catch (MemberChangeRefusedException e) {
+      throw new MemberChangeRefusedException(
+          oldName + " is removed, and " + e.getMessage() + " (bindery member add, then promote)");
+    }
+  }
+
+  private void awaitCaughtUp(String name)
+      throws MemberChangeRefusedException, InterruptedException {
+    long startNanos = System.nanoTime();
+    while (!isCaughtUp(name)) {
+      long nowNanos = System.nanoTime();
+      if (!ratis.isLeaderReady() || nowNanos - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
+        throw new MemberChangeRefusedException(
+            name + " is a learner now and not near the end of the log yet: ask again later");
+      }
+      if (nowNanos - startNanos > SILENCE_TIMEOUT.toNanos()
+          && !hasRepliedSince(name, nowNanos - SILENCE_TIMEOUT.toNanos())) {
+        throw new MemberChangeRefusedException(
+            name
+                + " is a learner now and has said nothing for "
+                + SILENCE_TIMEOUT.toSeconds()
+                + " s: see to it that it runs, and ask again");
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+    }
+  }
+
+  private void moveLeader(String target)
+      throws MemberChangeRefusedException,
+          ExecutionException,
+          TimeoutException,
+          InterruptedException {
+    leadershipTransfer.transferTo(target.isEmpty() ? target : find(target).name());
+  }
+
+  @Override
+  public void close() {
+    worker.shutdownNow();
+  }
+}

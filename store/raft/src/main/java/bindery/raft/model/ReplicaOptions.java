@@ -1,0 +1,67 @@
+package bindery.raft.model;
+
+import bindery.model.Member;
+import bindery.store.rocks.StoreOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Holds the configuration of a replica. Defaults are defined with the node's settings, not here.
+ *
+ * @param freeBytesMin below this free space the node warns and avoids leadership; 0 disables the
+ *     check
+ * @param initialSettings the cluster settings at bootstrap
+ * @param tls TLS between members; empty for plaintext
+ */
+public record ReplicaOptions(
+    MemberIdentity identity,
+    Timing timing,
+    Snapshots snapshots,
+    long freeBytesMin,
+    StoreOptions store,
+    bindery.log.v1.Settings initialSettings,
+    Optional<PeerTls> tls) {
+  /**
+   * Identifies a replica: its cluster, name, data directory and address.
+   *
+   * @param cluster the same on all members; another cluster's directory is refused
+   * @param node this node's name, one of {@code members}
+   * @param dataDirectory the data directory; created if missing
+   * @param listen host and port to bind for Raft
+   * @param members used at the first start; afterwards the Raft configuration applies
+   * @param isJoining whether a node with an empty directory waits to be added to a running cluster
+   *     instead of bootstrapping one; {@code members} then lists this node and some existing
+   *     members
+   */
+  public record MemberIdentity(
+      String cluster,
+      String node,
+      Path dataDirectory,
+      String listen,
+      List<Member> members,
+      boolean isJoining) {
+    public MemberIdentity {
+      members = List.copyOf(members);
+    }
+  }
+
+  /**
+   * The Raft timeouts.
+   *
+   * @param election the minimum election timeout; the maximum is twice that
+   * @param barrier the read barrier timeout
+   */
+  public record Timing(Duration election, Duration barrier) {}
+
+  /**
+   * When a Raft snapshot is taken, and how much of the log it keeps.
+   *
+   * @param logBytes take one when the log has grown by this many bytes
+   * @param interval take one at least this often, if there are new entries
+   * @param keptEntries how many of the newest entries the log keeps for lagging members; {@code
+   *     LogRetention} derives the limits in bytes from it
+   */
+  public record Snapshots(long logBytes, Duration interval, int keptEntries) {}
+}

@@ -1,0 +1,94 @@
+package bindery.raft.peer;
+
+import bindery.model.FutureFailure;
+import bindery.peer.v1.HelloReply;
+import bindery.peer.v1.HelloReply.Verdict;
+import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.InviteReply;
+import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.Newcomer;
+import bindery.raft.model.MemberChangeRefusedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Invites a node that is waiting to join the cluster, on behalf of the leader. Each call blocks for
+ * at most 10 s. Not thread-safe.
+ */
+public final class JoinInvitation {
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+  private final MemberAdmission admission;
+  private final PeerSecurity security;
+  private final Newcomer joiningMember;
+
+  public JoinInvitation(MemberAdmission admission, PeerSecurity security, Newcomer joiningMember) {
+    this.admission = admission;
+    this.security = security.alsoExpecting(joiningMember.getName());
+    this.joiningMember = joiningMember;
+  }
+
+  /**
+   * Checks that the expected node answers at its address, without changing it.
+   *
+   * @throws MemberChangeRefusedException if it does not answer, or another node does
+   */
+  public void checkReachable() throws MemberChangeRefusedException, InterruptedException {
+    HelloRequest request = HelloRequest.newBuilder().setIdentity(admission.identity()).build();
+    HelloReply reply = invoke(client -> client.heartbeat(request, REPLY_TIMEOUT));
+    String found = reply.getIdentity().getNode();
+    if (!found.equals(joiningMember.getName())) {
+      throw new MemberChangeRefusedException(
+          "the node at "
+              + joiningMember.getAddress()
+              + " is "
+              + found
+              + " (expected "
+              + joiningMember.getName()
+              + ", with an empty data folder and join: true)");
+    }
+  }
+
+  /**
+   * Sends the invitation, after which the node accepts log entries.
+   *
+   * @throws MemberChangeRefusedException if it does not answer, declines, or has an unexpected data
+   *     directory
+   * @throws IOException if its directory id cannot be recorded
+   */
+  public void send() throws MemberChangeRefusedException, IOException, InterruptedException {
+    InviteRequest request =
+        InviteRequest.newBuilder()
+            .setIdentity(admission.identity())
+            .setNode(joiningMember.getName())
+            .build();
+    InviteReply reply = invoke(client -> client.invite(request, REPLY_TIMEOUT));
+    if (!reply.getRefusal().isEmpty()) {
+      throw new MemberChangeRefusedException(reply.getRefusal());
+    }
+    if (admission.verify(reply.getIdentity()) != Verdict.WELCOME) {
+      throw new MemberChangeRefusedException(
+          joiningMember.getName()
+              + " has another data folder than the member of that name had: give it a new name");
+    }
+  }
+
+  private <T> T invoke(Function<PeerClient, CompletableFuture<T>> call)
+      throws MemberChangeRefusedException, InterruptedException {
+    try (PeerClient client = new PeerClient(joiningMember.getAddress(), security)) {
+      return call.apply(client).get(2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new MemberChangeRefusedException(
+          joiningMember.getName()
+              + " does not answer at "
+              + joiningMember.getAddress()
+              + " (expected it to run there, with an empty data folder and join: true): "
+              + FutureFailure.rootText(e));
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package bindery.raft.peer;
+
+import bindery.model.Bytes;
+import bindery.peer.v1.HelloReply.Verdict;
+import bindery.peer.v1.Identity;
+import bindery.peer.v1.InviteRequest;
+import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.DirectoryMarker;
+import bindery.raft.storage.KnownMembers;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Blocks Raft traffic until a majority recognizes this node's data directory, so that a member that
+ * lost its disk cannot vote again under the same name.
+ *
+ * <p>A voter that forgets its votes and acknowledgments can lose a committed entry, and Ratis
+ * treats an empty directory as a first start. So each data directory has a random id, sent with
+ * every peer heartbeat. Each member durably records the first id that it sees for a name, and
+ * rejects any other.
+ *
+ * <p>A node with a new directory answers only heartbeats until a majority, itself included, has
+ * accepted it. A majority suffices so that a first start works with a member down; that member can
+ * start later. The port opens without waiting for replies, so nodes can start in any order. A
+ * joining node is blocked until the leader invites it: nobody can have voted under its name.
+ *
+ * <p>Ratis has a similar rule: the vote of a member with an empty log elects nobody. A cluster that
+ * loses its leader before every member has the first entry (a second or two after bootstrap) waits
+ * for that leader to return.
+ *
+ * <p>Limits: a replaced directory is admitted if no reachable member ever saw the original, which
+ * requires a member that has been down since bootstrap as well as a lost disk. Members forget an id
+ * when they see its node leave the Raft configuration. One that was down then keeps rejecting the
+ * name, so a new machine should get a new name.
+ */
+public final class MemberAdmission implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);
+  // The services that members call. Ratis also offers client and admin services on this port, which
+  // would bypass the checks of membership changes.
+  private static final Set<String> SERVICES =
+      Set.of(PeerMethods.SERVICE, RaftServerProtocolServiceGrpc.SERVICE_NAME);
+  // The methods that are allowed before admission.
+  private static final Set<String> ALLOWED_BEFORE_ADMISSION =
+      Set.of(PeerMethods.HELLO.getFullMethodName(), PeerMethods.INVITE.getFullMethodName());
+
+  private final DataDirectory directory;
+  private final KnownMembers knownMembers;
+  private final Predicate<String> isMember;
+
+  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
+
+  private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
+  private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();
+  private volatile boolean admitted;
+
+  public MemberAdmission(
+      DataDirectory directory, KnownMembers knownMembers, Predicate<String> isMember) {
+    this.directory = directory;
+    this.knownMembers = knownMembers;
+    this.isMember = isMember;
+    admitted = directory.marker().state() != DirectoryMarker.State.NEW;
+  }
+
+  public Identity identity() {
+    DirectoryMarker marker = directory.marker();
+    return Identity.newBuilder()
+        .setCluster(marker.cluster())
+        .setNode(marker.node())
+        .setFolder(ByteString.copyFrom(marker.directoryId().toArray()))
+        .build();
+  }
+
+  /**
+   * Checks another node's identity, and records its directory id on first contact.
+   *
+   * @throws IOException if the id cannot be recorded
+   */
+  public Verdict verify(Identity other) throws IOException {
+    if (!other.getCluster().equals(directory.marker().cluster())) {
+      return Verdict.OTHER_CLUSTER;
+    }
+    String name = other.getNode();
+    if (!isMember.test(name) && !joiningNames.contains(name)) {
+      return Verdict.NOT_A_MEMBER;
+    }
+    Bytes directoryId = Bytes.of(other.getFolder().toByteArray());
+    if (knownMembers.recognize(name, directoryId)) {
+      return Verdict.WELCOME;
+    }
+    if (!directoryId.equals(rejectedIds.put(name, directoryId))) {
+      LOG.error(
+          "event=member-folder-unknown {} came with another data folder than it had: refused",
+          name);
+    }
+    return Verdict.OTHER_FOLDER;
+  }
+
+  /** Treats the name as a member's while this node, as leader, adds it. */
+  public void beginJoin(String name) {
+    joiningNames.add(name);
+  }
+
+  /**
+   * Ends {@link #beginJoin}, whether or not the node was added.
+   *
+   * @param members the current members; the ids of all others are forgotten
+   */
+  public void endJoin(String name, Set<String> members) throws IOException {
+    joiningNames.remove(name);
+    knownMembers.retain(members);
+  }
+
+  /**
+   * Admits this node on the invitation of a leader that adds it.
+   *
+   * @param isJoining whether this node was started with {@code join: true}
+   * @return the reason for a refusal, or empty if admitted
+   */
+  public synchronized Optional<String> invite(InviteRequest request, boolean isJoining)
+      throws IOException {
+    DirectoryMarker own = directory.marker();
+    if (!request.getIdentity().getCluster().equals(own.cluster())) {
+      return Optional.of(
+          own.node()
+              + " is to join cluster "
+              + own.cluster()
+              + " (expected "
+              + request.getIdentity().getCluster()
+              + ")");
+    }
+    if (!request.getNode().equals(own.node())) {
+      return Optional.of(
+          "the node at that address is " + own.node() + " (expected " + request.getNode() + ")");
+    }
+    if (!isJoining) {
+      return Optional.of(
+          own.node() + " was not started to be added (expected join: true in its configuration)");
+    }
+    admit();
+    return Optional.empty();
+  }
+
+  /** Returns whether a majority has accepted this directory or the leader has invited it. */
+  public boolean isAdmitted() {
+    return admitted;
+  }
+
+  public synchronized void admitIfSoleVoter(int majority) throws IOException {
+    if (majority == 1) {
+      admit();
+    }
+  }
+
+  synchronized void recordAcceptance(String member, int majority) throws IOException {
+    if (!admitted && acceptedBy.add(member) && acceptedBy.size() + 1 >= majority) {
+      admit();
+    }
+  }
+
+  private void admit() throws IOException {
+    if (!admitted) {
+      directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.ADMITTED));
+      admitted = true;
+      LOG.info(
+          "event=member-admitted the cluster knows the data folder of {}",
+          directory.marker().node());
+    }
+  }
+
+  /** Returns the fatal error that a verdict means for this node, or null if there is none. */
+  static @Nullable String errorFor(Verdict verdict, String member, DirectoryMarker own) {
+    return switch (verdict) {
+      // A lagging member may not know of a joining member yet.
+      case WELCOME, NOT_A_MEMBER, VERDICT_UNSPECIFIED, UNRECOGNIZED -> null;
+      case OTHER_FOLDER ->
+          "member "
+              + member
+              + " knows "
+              + own.node()
+              + " with another data folder than this one, which is new or was put here: a voter"
+              + " that lost its disk must not vote again under its old name. Bring back the very"
+              + " data folder of "
+              + own.node()
+              + " from its own disk, never a backup, which has forgotten what it voted for; or"
+              + " replace the member by one with a new name (bindery member replace); the other"
+              + " members go on meanwhile";
+      case OTHER_CLUSTER ->
+          "the node at the address of member "
+              + member
+              + " belongs to another cluster than "
+              + own.cluster()
+              + ": check `members`";
+    };
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+    if (!SERVICES.contains(service)) {
+      return rejectCall(
+          call, Status.PERMISSION_DENIED.withDescription(service + " is not offered"));
+    }
+    if (!admitted
+        && !ALLOWED_BEFORE_ADMISSION.contains(call.getMethodDescriptor().getFullMethodName())) {
+      return rejectCall(
+          call, Status.UNAVAILABLE.withDescription("not admitted to the cluster yet"));
+    }
+    return next.startCall(call, headers);
+  }
+
+  private static <Q, R> ServerCall.Listener<Q> rejectCall(ServerCall<Q, R> call, Status status) {
+    call.close(status, new Metadata());
+    return new ServerCall.Listener<>() {};
+  }
+}

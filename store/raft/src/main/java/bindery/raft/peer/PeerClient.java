@@ -1,0 +1,247 @@
+package bindery.raft.peer;
+
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.Chunk;
+import bindery.peer.v1.FetchChunk;
+import bindery.peer.v1.HelloReply;
+import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.InviteReply;
+import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.OpenCheckpoint;
+import bindery.peer.v1.ProposeReply;
+import bindery.peer.v1.ProposeRequest;
+import bindery.peer.v1.ReadIndexReply;
+import bindery.peer.v1.ReadIndexRequest;
+import bindery.peer.v1.ReconfigureReply;
+import bindery.peer.v1.ReconfigureRequest;
+import bindery.peer.v1.ReleaseCheckpoint;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ListenableFuture;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientResponseObserver;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the peer RPCs (heartbeats, proposals, read index, checkpoints) to one other member. The
+ * host name is resolved again for each connection. Futures fail with a gRPC status. Thread-safe.
+ */
+public final class PeerClient implements AutoCloseable {
+  // Creating and hashing a checkpoint reads gigabytes. Heartbeats detect a dead member sooner.
+  private static final Duration OPEN_CHECKPOINT_TIMEOUT = Duration.ofHours(1);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+  // Per address: a host may have several, and the first ones may drop packets.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MESSAGE_BYTES_MAX = 16 << 20;
+  private static final int CONNECTED_TIMEOUTS_MAX =
+      3; // consecutive heartbeat timeouts while connected
+  private static final int CONNECTING_TIMEOUTS_MAX =
+      30; // consecutive heartbeat timeouts while connecting
+
+  private final ManagedChannel channel;
+  private final Duration heartbeatInterval;
+  private final AtomicInteger connectedTimeouts = new AtomicInteger();
+  private final AtomicInteger connectingTimeouts = new AtomicInteger();
+  // Overlapping heartbeats share a round and count as one.
+  private final AtomicInteger round = new AtomicInteger();
+
+  public PeerClient(String address, PeerSecurity security) {
+    this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT);
+  }
+
+  /**
+   * Creates a client with custom timing.
+   *
+   * @param heartbeatInterval the heartbeat interval while the member creates a checkpoint
+   * @param connectTimeout the connect timeout per address
+   */
+  PeerClient(
+      String address, PeerSecurity security, Duration heartbeatInterval, Duration connectTimeout) {
+    this.heartbeatInterval = heartbeatInterval;
+    channel =
+        security
+            .secure(NettyChannelBuilder.forTarget(address))
+            .disableRetry()
+            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .keepAliveTime(30, TimeUnit.SECONDS)
+            // Members connect directly, as Ratis does, regardless of the JVM's proxy settings.
+            .proxyDetector(target -> null)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
+            .build();
+  }
+
+  public boolean isConnected() {
+    return channel.getState(false) == ConnectivityState.READY;
+  }
+
+  /** Runs the action once when the current connection is lost, or immediately if there is none. */
+  public void whenDisconnected(Runnable action) {
+    channel.notifyWhenStateChanged(ConnectivityState.READY, action);
+  }
+
+  public CompletableFuture<HelloReply> heartbeat(HelloRequest request, Duration timeout) {
+    // gRPC's backoff grows to minutes, but a returning member must be seen immediately.
+    channel.resetConnectBackoff();
+    boolean wasConnected = isConnected();
+    int sentInRound = round.get();
+    return unary(PeerMethods.HELLO, request, timeout)
+        .whenComplete(
+            (reply, failure) -> reconnectIfUnresponsive(wasConnected, sentInRound, failure));
+  }
+
+  // A connection to a member's former address stays open until something resets it. Entering idle
+  // lets running calls continue and makes the next call resolve the name again. That restarts at
+  // the first address, so the limit is higher while connecting; it then catches a host that accepts
+  // and never responds, for which gRPC would wait forever.
+  private void reconnectIfUnresponsive(
+      boolean wasConnected, int sentInRound, @Nullable Throwable failure) {
+    if (failure == null
+        || Status.fromThrowable(failure).getCode() != Status.Code.DEADLINE_EXCEEDED) {
+      connectedTimeouts.set(0);
+      connectingTimeouts.set(0);
+    } else if (round.compareAndSet(sentInRound, sentInRound + 1)
+        && (wasConnected
+            ? connectedTimeouts.incrementAndGet() % CONNECTED_TIMEOUTS_MAX == 0
+            : connectingTimeouts.incrementAndGet() % CONNECTING_TIMEOUTS_MAX == 0)) {
+      channel.enterIdle();
+    }
+  }
+
+  public void propose(ClientResponseObserver<ProposeRequest, ProposeReply> observer) {
+    channel.resetConnectBackoff();
+    var unused =
+        ClientCalls.asyncBidiStreamingCall(
+            channel.newCall(PeerMethods.PROPOSE, CallOptions.DEFAULT), observer);
+  }
+
+  public CompletableFuture<ReadIndexReply> readIndex(ReadIndexRequest request, Duration timeout) {
+    return unary(PeerMethods.READ_INDEX, request, timeout);
+  }
+
+  /**
+   * Asks the member to create a checkpoint. Blocks for at most an hour.
+   *
+   * @throws org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException on failure
+   */
+  public Checkpoint openCheckpoint(OpenCheckpoint request) {
+    channel.resetConnectBackoff();
+    ListenableFuture<Checkpoint> checkpoint =
+        ClientCalls.futureUnaryCall(
+            channel.newCall(PeerMethods.OPEN_CHECKPOINT, withDeadline(OPEN_CHECKPOINT_TIMEOUT)),
+            request);
+    HelloRequest heartbeat = HelloRequest.newBuilder().setIdentity(request.getIdentity()).build();
+    try {
+      return awaitCheckpoint(checkpoint, heartbeat);
+    } catch (ExecutionException e) {
+      throw Status.fromThrowable(e).asRuntimeException();
+    } catch (InterruptedException e) {
+      checkpoint.cancel(true);
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withDescription("interrupted").withCause(e).asRuntimeException();
+    }
+  }
+
+  // During startup this connection has no other traffic, and older versions close a connection that
+  // carries only pings for 90 s.
+  private Checkpoint awaitCheckpoint(
+      ListenableFuture<Checkpoint> checkpoint, HelloRequest heartbeat)
+      throws ExecutionException, InterruptedException {
+    for (; ; ) {
+      try {
+        return checkpoint.get(heartbeatInterval.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        var unused = heartbeat(heartbeat, HEARTBEAT_TIMEOUT);
+      }
+    }
+  }
+
+  /**
+   * Fetches at most 1 MiB of a checkpoint file. Blocks.
+   *
+   * @throws org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException on failure
+   */
+  public Chunk fetch(FetchChunk request) {
+    return ClientCalls.blockingUnaryCall(
+        channel, PeerMethods.FETCH_CHUNK, withDeadline(CHUNK_TIMEOUT), request);
+  }
+
+  /** Lets the member delete the checkpoint. Does not wait for the reply. */
+  public void release(long checkpoint) {
+    var unused =
+        unary(
+            PeerMethods.RELEASE_CHECKPOINT,
+            ReleaseCheckpoint.newBuilder().setId(checkpoint).build(),
+            RELEASE_TIMEOUT);
+  }
+
+  CompletableFuture<InviteReply> invite(InviteRequest request, Duration timeout) {
+    return unary(PeerMethods.INVITE, request, timeout);
+  }
+
+  public CompletableFuture<ReconfigureReply> reconfigure(
+      ReconfigureRequest request, Duration timeout) {
+    channel.resetConnectBackoff();
+    return unary(PeerMethods.RECONFIGURE, request, timeout);
+  }
+
+  private <Q, R> CompletableFuture<R> unary(
+      MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    CompletableFuture<R> reply = new CompletableFuture<>();
+    ClientCalls.asyncUnaryCall(
+        channel.newCall(method, withDeadline(timeout)), request, new UnaryObserver<>(reply));
+    return reply;
+  }
+
+  private static CallOptions withDeadline(Duration timeout) {
+    return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+
+  private static final class UnaryObserver<T> implements StreamObserver<T> {
+    private final CompletableFuture<T> reply;
+    private @Nullable T value;
+
+    UnaryObserver(CompletableFuture<T> reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void onNext(T next) {
+      value = next;
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      reply.completeExceptionally(error);
+    }
+
+    @Override
+    public void onCompleted() {
+      T received = value;
+      if (received == null) {
+        reply.completeExceptionally(new IllegalStateException("a call ended without a reply"));
+      } else {
+        reply.complete(received);
+      }
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package bindery.raft.propose;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Group;
+import bindery.log.v1.Item;
+import bindery.store.model.EntryLimits;
+import java.util.Optional;
+
+/**
+ * Checks a command's size and level before it is proposed.
+ *
+ * @param levelSupported the highest cluster level that this version supports
+ */
+public record CommandLimits(int levelSupported) {
+  /** The most octets of one encoded command. */
+  public static final int COMMAND_BYTES_MAX = 256 << 10;
+
+  /**
+   * Limits an exchange's size times its number of relay-IDs. This version's feed stays below it.
+   */
+  private static final long AMPLIFIED_BYTES_MAX = (long) EntryLimits.IDS_MAX * COMMAND_BYTES_MAX;
+
+  Optional<String> check(Command command, int size) {
+    if (command.getProposedAtMillis() != 0) {
+      return Optional.of(
+          "a command with a stamp of " + command.getProposedAtMillis() + " (expected 0)");
+    }
+    if (size > COMMAND_BYTES_MAX) {
+      return Optional.of(
+          "a command of " + size + " octets (expected at most " + COMMAND_BYTES_MAX + ")");
+    }
+    return checkRules(command);
+  }
+
+  /**
+   * Returns why a command is refused for its level or its write amplification, or empty if it is
+   * valid. Also used for forwarded commands, since older versions do not check the amplification.
+   */
+  Optional<String> checkRules(Command command) {
+    if (command.getLevel() > levelSupported) {
+      return Optional.of("level " + command.getLevel() + " (expected <= " + levelSupported + ")");
+    }
+    for (Group group : command.getApply().getGroupsList()) {
+      for (Item item : group.getItemsList()) {
+        Exchange exchange = item.getExchange();
+        long bytes = (long) exchange.getRelayIdsCount() * exchange.getSerializedSize();
+        if (bytes > AMPLIFIED_BYTES_MAX) {
+          return Optional.of(
+              "an exchange of source "
+                  + group.getSource()
+                  + " that would take "
+                  + bytes
+                  + " octets in rows, once for each of its relay-IDs (expected <= "
+                  + AMPLIFIED_BYTES_MAX
+                  + ")");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

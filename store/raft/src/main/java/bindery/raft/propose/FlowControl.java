@@ -1,0 +1,268 @@
+package bindery.raft.propose;
+
+import bindery.log.v1.Command;
+import bindery.model.DaemonThreads;
+import bindery.model.Timings;
+import bindery.peer.v1.ProposeReply;
+import bindery.peer.v1.ProposeReply.Outcome;
+import bindery.raft.model.FlowControlStatus;
+import bindery.raft.model.Leadership;
+import bindery.raft.model.ProposalPriority;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.Peers;
+import bindery.raft.ratis.CommandMessage;
+import bindery.raft.ratis.LocalLogAppender;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.apache.ratis.protocol.ClientId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends proposals to the leader's log, and delays those of the feed and of jobs while the {@link
+ * ProposalQuota} is exhausted. Read barriers and other small commands are never delayed.
+ *
+ * <p>At most {@value #WAITING_MAX} proposals wait. Owns the one thread that appends; all methods
+ * but {@link #thread}, {@link #status} and {@link #close} must be called on it.
+ */
+public final class FlowControl implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FlowControl.class);
+
+  /** More than the members of the largest cluster have in flight together. */
+  static final int WAITING_MAX = 8 * ProposalDispatcher.IN_FLIGHT_MAX;
+
+  // A step of a job is a few bytes long, but writes about as many rows as a full feed entry.
+  private static final int JOB_STEP_BYTES = 96 << 10;
+
+  /**
+   * A proposal that is to be appended.
+   *
+   * @param client together with {@code call} identifies the proposal, see {@link
+   *     LocalLogAppender#append}
+   * @param isWanted false once the proposer has received a timeout
+   */
+  record Request(
+      ClientId client,
+      long call,
+      CommandMessage message,
+      ProposalPriority priority,
+      BooleanSupplier isWanted) {}
+
+  private record Waiting(
+      Request request, long bytes, long sinceNanos, CompletableFuture<ProposeReply> reply) {}
+
+  private final LocalLogAppender log;
+  private final Leadership leadership;
+  private final LongSupplier appliedIndex;
+  private final Duration waitMax;
+  private final ScheduledExecutorService timer;
+  private final ExecutorService thread;
+  private final FollowerPoller poller;
+  private final ProposalQueue<Waiting> queue = new ProposalQueue<>();
+  private final Timings delays = new Timings();
+  private @Nullable ProposalQuota quota; // null until a leader gets its first proposal
+  private boolean isTimerSet;
+
+  private volatile int waiting;
+  private volatile Set<String> slowFollowers = Set.of();
+
+  /**
+   * Creates the flow control of a server.
+   *
+   * @param waitMax a proposal that has waited this long fails as overloaded
+   * @param timer owned by the caller; its tasks only pass work to the thread that appends
+   */
+  public FlowControl(
+      LocalLogAppender log,
+      Leadership leadership,
+      Peers peers,
+      PeerHeartbeats heartbeats,
+      LongSupplier appliedIndex,
+      Duration waitMax,
+      ScheduledExecutorService timer) {
+    this.log = log;
+    this.leadership = leadership;
+    this.appliedIndex = appliedIndex;
+    this.waitMax = waitMax;
+    this.timer = timer;
+    thread = Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
+    poller = new FollowerPoller(peers, heartbeats, thread);
+    // Without a feed nothing else would notice that a slow follower has caught up.
+    long period = ProposalQuota.PERIOD.toMillis();
+    var unused =
+        timer.scheduleWithFixedDelay(
+            () -> thread.execute(this::logSlowFollowers), period, period, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the thread that appends. It rejects tasks after close. */
+  Executor thread() {
+    return thread;
+  }
+
+  /** Appends now, or when the quota allows. The future never fails. */
+  CompletableFuture<ProposeReply> append(Request request) {
+    long bytes = costBytes(request.message().command());
+    if (bytes == 0) {
+      return log.append(request.client(), request.call(), request.message());
+    }
+    Waiting proposal = new Waiting(request, bytes, System.nanoTime(), new CompletableFuture<>());
+    if (queue.size() < WAITING_MAX) {
+      queue.add(proposal, request.priority());
+      admit();
+    } else {
+      reject(
+          proposal,
+          Outcome.OVERLOADED,
+          WAITING_MAX + " proposals already wait at the leader; send this one again later");
+    }
+    return proposal.reply();
+  }
+
+  private static long costBytes(Command command) {
+    return switch (command.getKindCase()) {
+      case APPLY -> command.getSerializedSize();
+      case STEP, PUT_LINK, DELETE_LINK -> JOB_STEP_BYTES;
+      default -> 0;
+    };
+  }
+
+  /** Forgets the quota, since another leader may have added entries that it has not seen. */
+  void leaderChanged() {
+    quota = null;
+    slowFollowers = Set.of();
+    admit();
+  }
+
+  private void admit() {
+    if (leadership.isLeader()) {
+      admitAsLeader();
+    } else {
+      rejectAll("this member does not lead");
+    }
+    waiting = queue.size();
+    if (queue.size() > 0 && !isTimerSet) {
+      setTimer();
+    }
+  }
+
+  private void admitAsLeader() {
+    ProposalQuota current = quota;
+    if (current == null) {
+      current = new ProposalQuota(appliedIndex.getAsLong(), System.nanoTime());
+      quota = current;
+    }
+    long expiredNanos = System.nanoTime() - waitMax.toNanos();
+    for (Waiting expired : queue.removeWhile(oldest -> oldest.sinceNanos() - expiredNanos < 0)) {
+      reject(
+          expired,
+          Outcome.OVERLOADED,
+          "the members do not apply updates fast enough, so the leader delayed this one for "
+              + waitMax.toMillis()
+              + " ms; send it again, and check the apply lag in bindery status");
+    }
+    boolean hasWork = queue.size() > 0;
+    while (queue.size() > 0 && current.hasCapacity(System.nanoTime())) {
+      Waiting next = queue.next();
+      if (next.request().isWanted().getAsBoolean()) {
+        appendNow(next, current);
+      } else {
+        reject(next, Outcome.NOT_TAKEN, "the proposal has timed out");
+      }
+    }
+    if (hasWork) {
+      poller.poll(current, this::admit);
+    }
+  }
+
+  private void appendNow(Waiting proposal, ProposalQuota from) {
+    long now = System.nanoTime();
+    delays.add(now - proposal.sinceNanos());
+    from.acquire(proposal.bytes(), now);
+    Request request = proposal.request();
+    var unused =
+        log.append(request.client(), request.call(), request.message())
+            .thenAccept(
+                reply -> {
+                  long index = appliedIndex.getAsLong(); // before further entries are applied
+                  proposal.reply().complete(reply);
+                  thread.execute(() -> completed(proposal, from, reply.getOutcome(), index));
+                });
+  }
+
+  private void completed(Waiting proposal, ProposalQuota from, Outcome outcome, long index) {
+    if (outcome == Outcome.APPLIED) {
+      from.applied(proposal.bytes(), index, System.nanoTime());
+    } else {
+      from.release(proposal.bytes(), System.nanoTime());
+    }
+    admit();
+  }
+
+  private void rejectAll(String reason) {
+    queue.removeWhile(all -> true).forEach(proposal -> reject(proposal, Outcome.NOT_TAKEN, reason));
+  }
+
+  private static void reject(Waiting proposal, Outcome outcome, String reason) {
+    proposal
+        .reply()
+        .complete(LocalLogAppender.notAppended(proposal.request().call(), outcome, reason));
+  }
+
+  private void setTimer() {
+    Runnable retry =
+        () -> {
+          isTimerSet = false;
+          admit();
+        };
+    try {
+      // Half the interval, so that a poll that is not quite due is not a whole interval late.
+      var unused =
+          timer.schedule(
+              () -> thread.execute(retry),
+              FollowerPoller.INTERVAL.toMillis() / 2,
+              TimeUnit.MILLISECONDS);
+      isTimerSet = true;
+    } catch (RejectedExecutionException e) {
+      rejectAll("this member is stopping");
+    }
+  }
+
+  private void logSlowFollowers() {
+    ProposalQuota current = quota;
+    Set<String> slow = current == null ? Set.of() : current.tooSlow(System.nanoTime());
+    for (String name : slow) {
+      if (!slowFollowers.contains(name)) {
+        LOG.warn(
+            "event=follower_too_slow member={} applies updates at less than a third of the"
+                + " cluster's speed; the feed no longer waits for it. Check its CPU, disk and"
+                + " network",
+            name);
+      }
+    }
+    slowFollowers = slow;
+  }
+
+  /** Returns the current state. Thread-safe. */
+  FlowControlStatus status() {
+    return new FlowControlStatus(waiting, delays, slowFollowers);
+  }
+
+  /** Stops taking proposals. Those that wait are returned to their proposers. */
+  @Override
+  public void close() {
+    if (!thread.isShutdown()) {
+      thread.execute(() -> rejectAll("this member is stopping"));
+    }
+    thread.shutdown();
+  }
+}

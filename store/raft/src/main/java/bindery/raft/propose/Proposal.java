@@ -1,0 +1,92 @@
+package bindery.raft.propose;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.Result;
+import bindery.raft.model.ProposalPriority;
+import bindery.raft.ratis.CommandMessage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the state of one proposed command across its attempts, until it completes or times out. */
+final class Proposal {
+  private final long call;
+  private final boolean countsTowardLimit;
+  private final ProposalPriority priority;
+  private final Command command;
+  private final byte[] encoded;
+  private final long startNanos = System.nanoTime();
+  private final CompletableFuture<Result> result = new CompletableFuture<>();
+  private volatile boolean isOutcomeUnknown;
+  private volatile @Nullable BooleanSupplier currentAttempt;
+  private volatile @Nullable Future<?> timeoutTask;
+
+  Proposal(
+      long call,
+      boolean countsTowardLimit,
+      ProposalPriority priority,
+      Command command,
+      byte[] encoded) {
+    this.call = call;
+    this.countsTowardLimit = countsTowardLimit;
+    this.priority = priority;
+    this.command = command;
+    this.encoded = encoded;
+  }
+
+  /** Returns the proposal's sequence number at this node. */
+  long call() {
+    return call;
+  }
+
+  long ageNanos() {
+    return System.nanoTime() - startNanos;
+  }
+
+  boolean countsTowardLimit() {
+    return countsTowardLimit;
+  }
+
+  ProposalPriority priority() {
+    return priority;
+  }
+
+  CommandMessage message() {
+    return new CommandMessage(command, encoded);
+  }
+
+  /** Returns the encoded command, which must not be modified. */
+  byte[] encoded() {
+    return encoded;
+  }
+
+  CompletableFuture<Result> result() {
+    return result;
+  }
+
+  void setTimeoutTask(Future<?> task) {
+    timeoutTask = task;
+  }
+
+  void cancelTimeout() {
+    Future<?> task = timeoutTask;
+    if (task != null) {
+      task.cancel(false);
+    }
+  }
+
+  void attemptStarted(BooleanSupplier mayBeLogged) {
+    currentAttempt = mayBeLogged;
+  }
+
+  void attemptEnded(boolean maybeLogged) {
+    isOutcomeUnknown |= maybeLogged;
+    currentAttempt = null;
+  }
+
+  boolean mayBeLogged() {
+    BooleanSupplier attempt = currentAttempt;
+    return isOutcomeUnknown || (attempt != null && attempt.getAsBoolean());
+  }
+}

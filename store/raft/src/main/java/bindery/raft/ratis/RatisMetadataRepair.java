@@ -1,0 +1,112 @@
+package bindery.raft.ratis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import bindery.raft.model.PeriodicTask;
+import bindery.raft.storage.DiskReserve;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rewrites Ratis's metadata files (term and vote, configuration) if a full disk has left them
+ * empty.
+ *
+ * <p>Ratis replaces these files as a whole, and on a full disk with empty ones. A member that has
+ * forgotten its vote must not vote again, so it would be lost. Ratis still has the contents in
+ * memory, so the files are checked every second and at shutdown. Thread-safe.
+ */
+public final class RatisMetadataRepair implements PeriodicTask {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataRepair.class);
+
+  private final Path logDirectory;
+  private final DiskReserve reserve;
+  private volatile @Nullable RaftStorage storage;
+  private volatile @Nullable LogEntryProto configuration;
+  private volatile boolean loggedFailure;
+
+  RatisMetadataRepair(Path logDirectory, DiskReserve reserve) {
+    this.logDirectory = logDirectory;
+    this.reserve = reserve;
+  }
+
+  void setStorage(RaftStorage openedStorage) {
+    storage = openedStorage;
+  }
+
+  /** Records the configuration that Ratis should have written. */
+  void setConfiguration(LogEntryProto entry) {
+    configuration = entry;
+  }
+
+  @Override
+  public void run() {
+    RaftStorage current = storage;
+    if (current != null) {
+      repairIfEmpty(
+          logDirectory.resolve("raft-meta"), () -> encode(current.getMetadataFile().getMetadata()));
+    }
+    LogEntryProto entry = configuration;
+    if (entry != null) {
+      repairIfEmpty(logDirectory.resolve("raft-meta.conf"), entry::toByteArray);
+    }
+  }
+
+  // Ratis reads this file as Java properties.
+  private static byte[] encode(RaftStorageMetadata metadata) {
+    return ("term=" + metadata.getTerm() + "\nvotedFor=" + metadata.getVotedFor() + "\n")
+        .getBytes(UTF_8);
+  }
+
+  private interface Content {
+    byte[] read() throws IOException;
+  }
+
+  private void repairIfEmpty(Path file, Content content) {
+    try {
+      if (!Files.exists(file) || Files.size(file) > 0) {
+        return; // not written yet, or intact
+      }
+      try {
+        write(file, content.read());
+      } catch (IOException e) {
+        reserve.release();
+        write(file, content.read());
+      }
+      LOG.warn("event=emptied_file_filled {} was empty, as a full disk leaves it", file);
+    } catch (IOException e) {
+      if (!loggedFailure) {
+        LOG.warn("event=emptied_file_left {} is empty, and there is no room for it: {}", file, e);
+      }
+      loggedFailure = true; // the next run retries
+    }
+  }
+
+  // Writes in place: if Ratis replaces the file meanwhile, its content is newer.
+  private static void write(Path file, byte[] content) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      if (channel.size() > 0) {
+        return;
+      }
+      try {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        while (bytes.hasRemaining()) {
+          channel.write(bytes);
+        }
+        channel.force(true);
+      } catch (IOException e) {
+        channel.truncate(0); // partial content must not count as written
+        throw e;
+      }
+    }
+  }
+}

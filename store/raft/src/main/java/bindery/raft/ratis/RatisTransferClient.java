@@ -1,0 +1,112 @@
+package bindery.raft.ratis;
+
+import bindery.model.FutureFailure;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends leadership transfer requests to the local Ratis server, and works around its timeout
+ * handling. Thread-safe.
+ */
+public final class RatisTransferClient {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisTransferClient.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final String TIMED_OUT = "TIMED_OUT"; // appears in Ratis's error message
+
+  private final RatisServer ratis;
+  private final ClientId client = ClientId.randomId();
+  private final AtomicLong calls = new AtomicLong();
+
+  public RatisTransferClient(RatisServer ratis) {
+    this.ratis = ratis;
+  }
+
+  /**
+   * Transfers leadership. No entry is appended until the transfer ends.
+   *
+   * <p>When a request's timer fires, Ratis fails whichever request is running, even if the timer
+   * belongs to an earlier one. A request that times out early is therefore retried.
+   *
+   * @param timeout after this time the transfer fails and this node remains the leader
+   * @return the new leader
+   */
+  public CompletableFuture<String> transferTo(String successor, Duration timeout) {
+    long startNanos = System.nanoTime();
+    return submit(RaftPeerId.valueOf(successor), timeout)
+        .thenApply(reply -> successor)
+        .exceptionallyCompose(
+            failure -> {
+              Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+              if (remaining.toMillis() <= 0) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              Throwable cause = FutureFailure.cause(failure);
+              if (cause instanceof NotLeaderException
+                  || String.valueOf(cause.getMessage()).contains(TIMED_OUT)) {
+                return retryOrAwait(successor, remaining, cause);
+              }
+              // After any other failure Ratis considers the transfer pending and rejects all
+              // writes, until it loses leadership.
+              stepDown(timeout);
+              return CompletableFuture.failedFuture(failure);
+            });
+  }
+
+  // The successor may already have been asked to start an election.
+  private CompletableFuture<String> retryOrAwait(
+      String successor, Duration remaining, Throwable failure) {
+    if (ratis.isLeader()) {
+      return transferTo(successor, remaining);
+    }
+    if (ratis.leader().filter(successor::equals).isPresent()) {
+      return CompletableFuture.completedFuture(successor);
+    }
+    if (remaining.compareTo(POLL_INTERVAL) <= 0) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    Executor later =
+        CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return CompletableFuture.runAsync(() -> {}, later)
+        .thenCompose(done -> retryOrAwait(successor, remaining.minus(POLL_INTERVAL), failure));
+  }
+
+  private void stepDown(Duration timeout) {
+    if (ratis.isLeader()) {
+      var unused =
+          submit(null, timeout)
+              .whenComplete(
+                  (reply, failure) ->
+                      LOG.warn(
+                          "event=leader_steps_down a hand-over failed at once, and an election"
+                              + " follows{}",
+                          failure == null ? "" : ": " + failure));
+    }
+  }
+
+  private CompletableFuture<RaftClientReply> submit(
+      @Nullable RaftPeerId successor, Duration timeout) {
+    return RatisServer.submit(
+        () ->
+            ratis
+                .server()
+                .transferLeadershipAsync(
+                    new TransferLeadershipRequest(
+                        client,
+                        ratis.server().getId(),
+                        ratis.group(),
+                        calls.incrementAndGet(),
+                        successor,
+                        timeout.toMillis())));
+  }
+}

@@ -1,0 +1,105 @@
+package bindery.raft.storage;
+
+import bindery.model.DaemonThreads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists a recent commit index in the file {@code reach}, so that a truncated Raft log is
+ * detected at startup.
+ *
+ * <pre>
+ * reach = index(8) crc32c(4)    ; a committed entry that was on this disk, and its checksum
+ * </pre>
+ *
+ * <p>Written once a second if the index has grown, on a dedicated thread that may stall with the
+ * disk.
+ */
+public final class CommitWatermarkFile implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitWatermarkFile.class);
+  private static final String FILE = "reach";
+  private static final int BYTES = Long.BYTES + Integer.BYTES;
+  private static final long INTERVAL_MILLIS = 1_000;
+
+  private final Path file;
+  private final LongSupplier committed;
+  private final ScheduledExecutorService worker;
+  private long writtenIndex; // worker thread only
+
+  /**
+   * Creates the writer without starting it.
+   *
+   * @param committed supplies the last committed entry on this node's disk, or -1
+   */
+  public CommitWatermarkFile(Path dataDirectory, String node, LongSupplier committed) {
+    file = dataDirectory.resolve(FILE);
+    this.committed = committed;
+    worker = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-reach-" + node));
+  }
+
+  public void start() {
+    var unused =
+        worker.scheduleWithFixedDelay(
+            this::writeIfAdvanced, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void writeIfAdvanced() {
+    long index = committed.getAsLong();
+    if (index <= writtenIndex) {
+      return;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(BYTES).putLong(index).putInt(checksum(index)).flip();
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      while (bytes.hasRemaining()) {
+        if (channel.write(bytes) == 0) {
+          throw new IOException("nothing was written");
+        }
+      }
+      channel.force(false);
+      writtenIndex = index;
+    } catch (IOException | RuntimeException e) {
+      // The disk monitor reports disk problems.
+      LOG.debug("event=log_reach_unwritten {}: {}", file, e.toString());
+    }
+  }
+
+  private static int checksum(long index) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(index).flip());
+    return (int) checksum.getValue();
+  }
+
+  /** Reads the watermark of a stopped node; -1 if it is missing or damaged. */
+  public static long read(Path dataDirectory) throws IOException {
+    Path file = dataDirectory.resolve(FILE);
+    if (!Files.exists(file)) {
+      return -1;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    if (bytes.remaining() == BYTES) {
+      long index = bytes.getLong();
+      if (bytes.getInt() == checksum(index)) {
+        return index;
+      }
+    }
+    LOG.warn("event=log_reach_damaged {} cannot be read, and is written anew", file);
+    return -1;
+  }
+
+  @Override
+  public void close() {
+    worker.shutdownNow();
+  }
+}

@@ -1,0 +1,263 @@
+package bindery.raft.storage;
+
+import bindery.base.DurableFiles;
+import bindery.model.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Locks a node's data directory, verifies its owner, and defines its layout.
+ *
+ * <pre>
+ * DATA/lock             locked while the node runs; contains its process id
+ * DATA/member           the directory's owner ({@link DirectoryMarker})
+ * DATA/known            the other members' directory ids ({@link KnownMembers})
+ * DATA/raft/GROUP/      the Raft log, term and vote
+ * DATA/reach            the commit watermark ({@link CommitWatermarkFile})
+ * DATA/store/           the RocksDB store
+ * DATA/applying         the entry being applied ({@link ApplyMarkerFile})
+ * DATA/skipped-entries  entries that an operator skipped ({@link SkippedEntries})
+ * DATA/candidate/       a fetched checkpoint that awaits installation
+ * DATA/reserve          reserved disk space ({@link DiskReserve})
+ * DATA/tmp/             emptied at each start
+ * </pre>
+ */
+public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final int DIRECTORY_ID_BYTES = 16;
+
+  // File locks belong to the process: a second lock would be granted, and closing any other handle
+  // of the file would release the first. So locked directories are also tracked here.
+  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+  private final Path root;
+  private final FileChannel lockChannel;
+  private final FileLock lock;
+  private volatile DirectoryMarker marker;
+
+  private DataDirectory(Path root, FileChannel lockChannel, FileLock lock, DirectoryMarker marker) {
+    this.root = root;
+    this.lockChannel = lockChannel;
+    this.lock = lock;
+    this.marker = marker;
+  }
+
+  /**
+   * Creates the directory if necessary, locks it and verifies its owner.
+   *
+   * @throws IOException if it is in use, belongs to another cluster or node, or has data but no
+   *     marker; the message gives the remedy
+   */
+  public static DataDirectory open(Path root, String cluster, String node) throws IOException {
+    try {
+      return lockAndOpen(root, cluster, node);
+    } catch (FileSystemException e) {
+      String reason = e instanceof AccessDeniedException ? "permission denied" : e.getReason();
+      throw new IOException(
+          "cannot use the data folder "
+              + root
+              + ": "
+              + e.getFile()
+              + ": "
+              + (reason == null ? e.getClass().getSimpleName() : reason)
+              + " (expected a folder that this user may write, or a place to make one)",
+          e);
+    }
+  }
+
+  private static DataDirectory lockAndOpen(Path root, String cluster, String node)
+      throws IOException {
+    DurableFiles.createDirectories(root);
+    Path realPath = root.toRealPath();
+    claim(realPath);
+    FileChannel channel = null;
+    try {
+      restrictPermissions(realPath);
+      Path lockFile = realPath.resolve("lock");
+      channel =
+          FileChannel.open(
+              lockFile,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE);
+      FileLock lock = channel.tryLock();
+      if (lock == null) {
+        throw inUseError(realPath, Files.readString(lockFile).strip());
+      }
+      channel.truncate(0);
+      channel.write(
+          ByteBuffer.wrap(
+              (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
+      DurableFiles.delete(realPath.resolve("tmp"));
+      DurableFiles.createDirectories(realPath.resolve("tmp"));
+      DurableFiles.createDirectories(realPath.resolve("raft"));
+      return new DataDirectory(
+          realPath, channel, lock, readOrCreateMarker(realPath, cluster, node));
+    } catch (IOException | RuntimeException e) {
+      unclaim(realPath);
+      if (channel != null) {
+        channel.close();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Records that this process uses the directory.
+   *
+   * @throws IOException if it already does
+   */
+  static void claim(Path realPath) throws IOException {
+    if (!LOCKED.add(realPath)) {
+      throw inUseError(realPath, ProcessHandle.current().pid() + ", this one");
+    }
+  }
+
+  static void unclaim(Path realPath) {
+    LOCKED.remove(realPath);
+  }
+
+  static IOException inUseError(Path root, String pid) {
+    return new IOException(
+        "the data folder " + root + " is in use by process " + pid + ": stop that one first");
+  }
+
+  private static void restrictPermissions(Path root) {
+    try {
+      Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.warn(
+          "event=data-folder-open cannot make {} readable by its owner alone: {}",
+          root,
+          e.toString());
+    }
+  }
+
+  private static DirectoryMarker readOrCreateMarker(Path root, String cluster, String node)
+      throws IOException {
+    Optional<DirectoryMarker> stored = DirectoryMarker.read(root);
+    if (stored.isEmpty()) {
+      if (!DurableFiles.isEmpty(root.resolve("raft"))
+          || !DurableFiles.isEmpty(root.resolve("store"))) {
+        throw new IOException(
+            "the data folder "
+                + root
+                + " holds data but no file \"member\" that says whose: restore that file, or name the"
+                + " folder that is this node's");
+      }
+      byte[] id = new byte[DIRECTORY_ID_BYTES];
+      new SecureRandom().nextBytes(id);
+      DirectoryMarker created = DirectoryMarker.create(cluster, node, Bytes.of(id));
+      created.write(root);
+      return created;
+    }
+    DirectoryMarker marker = stored.get();
+    if (marker.state() == DirectoryMarker.State.REMOVED) {
+      throw new IOException(removedMessage(root, marker.node()));
+    }
+    if (!marker.cluster().equals(cluster)) {
+      throw wrongOwnerError(root, "cluster", marker.cluster(), cluster);
+    }
+    if (!marker.node().equals(node)) {
+      throw wrongOwnerError(root, "node", marker.node(), node);
+    }
+    if (!marker.group().equals(DirectoryMarker.groupOf(cluster))) {
+      throw wrongOwnerError(
+          root,
+          "Raft group",
+          marker.group().toString(),
+          DirectoryMarker.groupOf(cluster).toString());
+    }
+    return marker;
+  }
+
+  public static String removedMessage(Path root, String node) {
+    return node
+        + " was removed from the cluster, and its data folder "
+        + root
+        + " is of no more use: to add this machine again, give it a new name and an empty data"
+        + " folder, start it with join: true, and have it added (bindery member add)";
+  }
+
+  private static IOException wrongOwnerError(
+      Path root, String kind, String stored, String expected) {
+    return new IOException(
+        "the data folder "
+            + root
+            + " belongs to "
+            + kind
+            + " "
+            + stored
+            + " (expected "
+            + expected
+            + "): give each node its own folder");
+  }
+
+  public Path path() {
+    return root;
+  }
+
+  public Path raft() {
+    return root.resolve("raft");
+  }
+
+  static Path log(Path root, DirectoryMarker marker) {
+    return root.resolve("raft").resolve(marker.group().toString()).resolve("current");
+  }
+
+  public Path log() {
+    return log(root, marker);
+  }
+
+  public Path store() {
+    return root.resolve("store");
+  }
+
+  public Path candidate() {
+    return root.resolve("candidate");
+  }
+
+  public Path tmp() {
+    return root.resolve("tmp");
+  }
+
+  public DirectoryMarker marker() {
+    return marker;
+  }
+
+  /** Updates the marker durably. */
+  public synchronized void updateMarker(UnaryOperator<DirectoryMarker> change) throws IOException {
+    DirectoryMarker next = change.apply(marker);
+    if (!next.equals(marker)) {
+      next.write(root);
+      marker = next;
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      lock.release();
+      lockChannel.close();
+    } catch (IOException e) {
+      LOG.warn("event=data-folder-unlock cannot unlock {}: {}", root, e.toString());
+    }
+    unclaim(root);
+  }
+}

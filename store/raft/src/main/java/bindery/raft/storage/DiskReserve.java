@@ -1,0 +1,78 @@
+package bindery.raft.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reserves disk space in the file {@code reserve}, and frees it on a fatal error so that Ratis can
+ * still write its term and vote.
+ *
+ * <p>On a full disk Ratis replaces them with an empty file, and a member that has forgotten its
+ * vote must not vote again. A node therefore neither starts nor runs with less than {@link
+ * #FREE_BYTES_MIN} free.
+ */
+public final class DiskReserve {
+  public static final long FREE_BYTES_MIN = 8 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
+  private static final int RESERVE_BYTES = 1 << 20;
+
+  private final Path dataDirectory;
+  private final Path file;
+
+  public DiskReserve(Path dataDirectory) {
+    this.dataDirectory = dataDirectory;
+    file = dataDirectory.resolve("reserve");
+  }
+
+  /**
+   * Creates the reserve file unless it exists.
+   *
+   * @throws IOException if too little space is free, or the write fails
+   */
+  public void allocate() throws IOException {
+    long free = Files.getFileStore(dataDirectory).getUsableSpace();
+    if (free < FREE_BYTES_MIN) {
+      throw new IOException(lowSpaceMessage(dataDirectory, free));
+    }
+    if (Files.exists(file) && Files.size(file) == RESERVE_BYTES) {
+      return;
+    }
+    try (FileChannel channel =
+        FileChannel.open(
+            file,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer zeros = ByteBuffer.allocate(RESERVE_BYTES);
+      while (zeros.hasRemaining()) {
+        channel.write(zeros);
+      }
+      channel.force(true);
+    }
+  }
+
+  public static String lowSpaceMessage(Path dataDirectory, long free) {
+    return free
+        + " octets are free where the data folder "
+        + dataDirectory
+        + " is (expected at least "
+        + FREE_BYTES_MIN
+        + "): make room, then start this node again";
+  }
+
+  /** Deletes the reserve file if it exists. Thread-safe. */
+  public void release() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn("event=reserve-kept {}", e.toString());
+    }
+  }
+}

@@ -1,0 +1,338 @@
+package bindery.raft.storage;
+
+import bindery.base.DurableFiles;
+import bindery.log.v1.Command;
+import bindery.model.Bytes;
+import bindery.model.HostPort;
+import bindery.model.Member;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.StoreOptions;
+import bindery.store.tool.OfflineStoreCopier;
+import bindery.store.tool.StoreVerifier;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the first data directory of a new cluster from a surviving member's disk, after a
+ * majority of the members is permanently lost.
+ *
+ * <p>The result is the flushed store plus every entry in that member's log, since the log does not
+ * show which were committed. It contains everything acknowledged that reached this member, and
+ * possibly unacknowledged writes. Writes that only the lost members received are gone.
+ *
+ * <p>The survivor's directory is only read. Opening a store writes to it, so a copy is verified.
+ * The file {@code member}, which makes the new directory usable, is written last.
+ */
+public final class QuorumLossRecovery {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final StoppedDataDirectory survivor;
+  private final List<String> warnings = new ArrayList<>();
+
+  private QuorumLossRecovery(StoppedDataDirectory survivor) {
+    this.survivor = survivor;
+  }
+
+  /**
+   * The result of a recovery. DUID and incarnations are in hexadecimal.
+   *
+   * @param report the verification of the store after the replay
+   * @param flushedIndex the last entry that the store had on disk; -1 if none
+   * @param replayedEntries the number of replayed entries
+   * @param duid the cluster's DUID, which is kept
+   * @param warnings one sentence each, for the operator
+   */
+  public record RecoveryResult(
+      StoreVerifier.Report report,
+      long flushedIndex,
+      long replayedEntries,
+      String duid,
+      String previousIncarnation,
+      String incarnation,
+      List<String> warnings) {
+    public RecoveryResult {
+      warnings = List.copyOf(warnings);
+    }
+  }
+
+  public record Target(Path dataDirectory, Optional<String> cluster, String node) {}
+
+  /**
+   * Runs the recovery. Reads the store three times and the log twice, and probes each other member
+   * for up to 2 s; none may answer. A failure leaves nothing in the target.
+   *
+   * @param dataDirectory the directory of the surviving member, which must be stopped
+   * @param lost the members that the operator declares permanently lost
+   * @param target a missing or empty directory, the new cluster's name (by default the old one's)
+   *     and its first node's name
+   * @throws IOException if the recovery is refused or the disk fails
+   * @throws StoreException if the store is unreadable or inconsistent
+   */
+  public static RecoveryResult recover(Path dataDirectory, Set<String> lost, Target target)
+      throws IOException {
+    SnapshotRestore.checkEmpty(target.dataDirectory());
+    try (StoppedDataDirectory survivor = StoppedDataDirectory.open(dataDirectory)) {
+      if (target.dataDirectory().toAbsolutePath().normalize().startsWith(survivor.path())) {
+        throw new IOException(
+            target.dataDirectory()
+                + " lies in "
+                + survivor.path()
+                + " (expected a folder outside of it)");
+      }
+      return new QuorumLossRecovery(survivor).recover(lost, target);
+    }
+  }
+
+  private RecoveryResult recover(Set<String> lost, Target target) throws IOException {
+    RaftLogFiles log = RaftLogFiles.scan(survivor.log());
+    LastRaftConfiguration members = LastRaftConfiguration.read(survivor.log(), log);
+    String cluster = target.cluster().orElse(survivor.marker().cluster());
+    checkLost(members, lost);
+    checkName(members, cluster, target.node());
+    checkOthersAreDown(members, lost);
+    if (survivor.marker().state() == DirectoryMarker.State.REMOVED) {
+      warnings.add(
+          survivor.marker().node()
+              + " was removed from the cluster: its rows are those of that moment at the latest");
+    }
+    DurableFiles.createDirectories(target.dataDirectory());
+    try {
+      Path sourceStore = newestStore();
+      checkFreeSpace(sourceStore, target.dataDirectory());
+      Path store = target.dataDirectory().resolve("store");
+      OfflineStoreCopier.copy(sourceStore, store);
+      return replayAndBootstrap(store, log, target.dataDirectory(), cluster, target.node());
+    } catch (IOException | RuntimeException e) {
+      SnapshotRestore.undo(target.dataDirectory());
+      throw e;
+    }
+  }
+
+  private void checkLost(LastRaftConfiguration members, Set<String> lost) throws IOException {
+    Map<String, Member> all = members.all();
+    String self = survivor.marker().node();
+    for (String name : lost) {
+      if (!all.containsKey(name)) {
+        throw new IOException(
+            name + " is named lost and was no member (expected some of " + all.keySet() + ")");
+      }
+      if (name.equals(self)) {
+        throw new IOException(
+            name + " is named lost, but its data folder is the one given (expected other members)");
+      }
+    }
+    if (members.canElectWithout(lost)) {
+      throw new IOException(
+          "without "
+              + lost
+              + " a majority of "
+              + members.voters().stream().map(Member::name).toList()
+              + " is left (expected a majority lost for good): the cluster can still elect a"
+              + " leader. Start the members that are left, and replace the lost ones"
+              + " (bindery member replace)");
+    }
+  }
+
+  // A member of the old cluster that returns must not mistake the new node for a peer.
+  private void checkName(LastRaftConfiguration members, String cluster, String node)
+      throws IOException {
+    if (members.all().containsKey(node) && cluster.equals(survivor.marker().cluster())) {
+      throw new IOException(
+          node
+              + " was a member's name of the old cluster "
+              + cluster
+              + " (expected a new name, or another cluster's name): a member that comes back after"
+              + " all would take the new node for its own");
+    }
+    if (!Member.isName(node) || !Member.isName(cluster)) {
+      throw new IOException(
+          node + " of " + cluster + ": not a name (expected 1 to 64 letters, digits, . _ -)");
+    }
+  }
+
+  private void checkOthersAreDown(LastRaftConfiguration members, Set<String> lost)
+      throws IOException {
+    Map<String, Member> others = new LinkedHashMap<>(members.all());
+    others.remove(survivor.marker().node());
+    for (Member other : others.values()) {
+      if (acceptsConnections(other)) {
+        throw new IOException(
+            other.name()
+                + (lost.contains(other.name()) ? " is named lost, but" : " is not named lost, and")
+                + " somebody answers at its Raft address "
+                + other.address()
+                + " (expected nobody): if it is the member, have it and this one elect, or stop it"
+                + " for good and name it lost; if it is another program, stop that meanwhile");
+      }
+      if (!lost.contains(other.name())) {
+        warnings.add(
+            other.name()
+                + " is not named lost and does not answer: it must never run again, and may hold"
+                + " what this folder does not");
+      }
+    }
+  }
+
+  private static boolean acceptsConnections(Member member) {
+    HostPort address = HostPort.parse(member.address());
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(address.host(), address.port()),
+          Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  // A fetched checkpoint that was not installed yet may be newer than the store.
+  private Path newestStore() {
+    Path store = survivor.store();
+    Path candidate = survivor.candidate();
+    try {
+      boolean isAhead =
+          Files.isDirectory(candidate)
+              && BindingStore.readAppliedIndex(candidate).index()
+                  > BindingStore.readAppliedIndex(store).index();
+      return isAhead ? candidate : store;
+    } catch (StoreException e) {
+      return store; // an unreadable store is reported when it is opened
+    }
+  }
+
+  private static void checkFreeSpace(Path sourceStore, Path target) throws IOException {
+    long needed = OfflineStoreCopier.sizeBytes(sourceStore);
+    long usable = Files.getFileStore(target).getUsableSpace();
+    if (usable < needed) {
+      throw new IOException(
+          usable
+              + " octets are free where "
+              + target
+              + " is to be (expected at least "
+              + needed
+              + ", for a copy of "
+              + sourceStore
+              + ")");
+    }
+  }
+
+  private RecoveryResult replayAndBootstrap(
+      Path store, RaftLogFiles log, Path dataDirectory, String cluster, String node)
+      throws IOException {
+    long flushed;
+    long replayedEntries;
+    try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT)) {
+      flushed = openStore.applied().index();
+      replayedEntries = replay(log, openStore);
+    }
+    StoreVerifier.Report report;
+    String duid;
+    String before;
+    try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT);
+        StoreView view = openStore.view()) {
+      report = StoreVerifier.verify(view);
+      duid = view.clusterDuid().map(clusterDuid -> clusterDuid.octets().hex()).orElse("");
+      before = view.incarnation().hex();
+    }
+    if (!report.errors().isEmpty()) {
+      throw new StoreException(
+          "the rows in "
+              + survivor.path()
+              + " do not agree: "
+              + String.join("; ", report.errors())
+              + "; take the folder of another member, or a snapshot");
+    }
+    Bytes incarnation = SnapshotRestore.bootstrap(dataDirectory, cluster, node);
+    return new RecoveryResult(
+        report, flushed, replayedEntries, duid, before, incarnation.hex(), warnings);
+  }
+
+  private long replay(RaftLogFiles log, BindingStore openStore) throws IOException {
+    AppliedIndex flushed = openStore.applied();
+    if (log.first() > flushed.index() + 1) {
+      warnings.add(
+          "the rows end at entry "
+              + flushed.index()
+              + " and the log begins at "
+              + log.first()
+              + ": what lies between is missing, so nothing of the log was taken");
+      return 0;
+    }
+    Replay replay = new Replay(openStore, flushed, SkippedEntries.read(survivor.path()));
+    Optional<String> damage = log.read(Math.max(0, flushed.index()), replay::apply);
+    if (replay.mismatch != null) {
+      warnings.add(replay.mismatch);
+    }
+    damage.ifPresent(
+        description ->
+            warnings.add(
+                "the log is damaged ("
+                    + description
+                    + "): it was taken up to entry "
+                    + openStore.applied().index()
+                    + ", what followed is lost"));
+    return replay.appliedCount;
+  }
+
+  private static final class Replay {
+    private final BindingStore openStore;
+    private final AppliedIndex flushed;
+    private final SkippedEntries skipped;
+    private @Nullable String mismatch; // why the log does not belong to this store
+    private long appliedCount;
+
+    Replay(BindingStore openStore, AppliedIndex flushed, SkippedEntries skipped) {
+      this.openStore = openStore;
+      this.flushed = flushed;
+      this.skipped = skipped;
+    }
+
+    void apply(LogEntryProto entry) {
+      long index = entry.getIndex();
+      if (index == flushed.index() && entry.getTerm() != flushed.term()) {
+        mismatch =
+            "the log holds entry "
+                + index
+                + " of term "
+                + entry.getTerm()
+                + ", the rows of term "
+                + flushed.term()
+                + ": they are a copy of another member's, and nothing of the log was taken";
+      }
+      if (mismatch != null || index <= flushed.index()) {
+        return;
+      }
+      if (entry.hasStateMachineLogEntry()) {
+        var unused = openStore.apply(entry.getTerm(), index, command(entry));
+      } else {
+        openStore.advanceApplied(entry.getTerm(), index);
+      }
+      appliedCount++;
+    }
+
+    private Command command(LogEntryProto entry) {
+      try {
+        return skipped.command(entry);
+      } catch (InvalidProtocolBufferException e) {
+        throw new StoreException(
+            "entry " + entry.getIndex() + " of the log is no command of this program's grammar", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package bindery.raft.storage;
+
+import bindery.base.DurableFiles;
+import bindery.base.Sha256;
+import bindery.store.model.AppliedIndex;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Writes and unpacks backup files, which are zip archives of a store checkpoint. The archive's
+ * comment is the SHA-256 of all bytes before it, which detects corruption, truncation and trailing
+ * data.
+ *
+ * <pre>
+ * File     := manifest entry, an entry for each checkpoint file, central directory, hash
+ * hash     := 64 hexadecimal digits
+ * manifest :=
+ *   bindery-snapshot 1                format version
+ *   cluster edge-north
+ *   term 3
+ *   index 1234                        the revision
+ * </pre>
+ */
+public final class SnapshotFile {
+  private static final String MANIFEST = "manifest";
+  private static final String FORMAT = "bindery-snapshot";
+  private static final int VERSION = 1;
+  private static final int FILES_MAX = 1_000_000;
+  private static final int MANIFEST_BYTES_MAX = 4 << 10;
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  private SnapshotFile() {}
+
+  public record Manifest(String cluster, AppliedIndex applied) {}
+
+  /**
+   * Writes a snapshot, and leaves {@code out} open.
+   *
+   * @param store a checkpoint that does not change meanwhile
+   */
+  public static void write(Path store, Manifest manifest, OutputStream out) throws IOException {
+    Sha256TrailerOutput hashed = new Sha256TrailerOutput(out);
+    // Buffered, because the deflater writes small pieces.
+    OutputStream buffered = new BufferedOutputStream(hashed, BUFFER_BYTES);
+    ZipOutputStream zip = new ZipOutputStream(buffered, StandardCharsets.UTF_8);
+    zip.setLevel(Deflater.BEST_SPEED);
+    zip.setComment("0".repeat(Sha256TrailerOutput.TRAILER_BYTES)); // placeholder for the hash
+    zip.putNextEntry(new ZipEntry(MANIFEST));
+    zip.write(text(manifest).getBytes(StandardCharsets.UTF_8));
+    zip.closeEntry();
+    for (Path file : listFiles(store)) {
+      zip.putNextEntry(new ZipEntry(store.relativize(file).toString()));
+      Files.copy(file, zip);
+      zip.closeEntry();
+    }
+    zip.finish();
+    buffered.flush();
+    hashed.finish();
+  }
+
+  private static String text(Manifest manifest) {
+    return FORMAT
+        + " "
+        + VERSION
+        + "\ncluster "
+        + manifest.cluster()
+        + "\nterm "
+        + manifest.applied().term()
+        + "\nindex "
+        + manifest.applied().index()
+        + "\n";
+  }
+
+  private static List<Path> listFiles(Path store) throws IOException {
+    try (Stream<Path> all = Files.walk(store)) {
+      return all.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  /**
+   * Verifies a snapshot's hash and then unpacks it.
+   *
+   * @param target created if missing; must be empty
+   * @throws IOException if the target is not empty, the file is not an intact snapshot, or I/O
+   *     fails; anything unpacked is deleted
+   */
+  public static Manifest unpack(Path file, Path target) throws IOException {
+    Path directory = target.toAbsolutePath().normalize(); // entries must stay inside it
+    if (!DurableFiles.isEmpty(directory)) {
+      throw new IOException(
+          "the folder " + directory + " is not empty (expected a new one: nothing is overwritten)");
+    }
+    try {
+      DurableFiles.createDirectories(directory);
+      Manifest manifest = unpackInto(file, directory);
+      DurableFiles.syncDirectories(directory);
+      return manifest;
+    } catch (IOException | RuntimeException e) {
+      DurableFiles.delete(directory);
+      throw e;
+    }
+  }
+
+  private static Manifest unpackInto(Path file, Path target) throws IOException {
+    checkHash(file);
+    Manifest manifest = null;
+    int files = 0;
+    try (ZipInputStream zip =
+        new ZipInputStream(Files.newInputStream(file), StandardCharsets.UTF_8)) {
+      for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
+        if (manifest == null) {
+          manifest = readManifest(file, entry, zip);
+          continue;
+        }
+        Path to = target.resolve(entry.getName()).normalize();
+        if (!to.startsWith(target) || ++files > FILES_MAX || Files.exists(to)) {
+          throw damaged(file, "an entry " + entry.getName() + " that no snapshot has");
+        }
+        DurableFiles.createDirectories(Objects.requireNonNull(to.getParent()));
+        try (OutputStream out = Files.newOutputStream(to)) {
+          zip.transferTo(out);
+        }
+        DurableFiles.sync(to);
+      }
+    } catch (ZipException | EOFException | IllegalArgumentException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
+    }
+    if (manifest == null) {
+      throw damaged(file, "no manifest in it");
+    }
+    return manifest;
+  }
+
+  private static void checkHash(Path file) throws IOException {
+    MessageDigest digest = Sha256.newDigest();
+    try (FileChannel channel = FileChannel.open(file)) {
+      long hashedBytes = channel.size() - Sha256TrailerOutput.TRAILER_BYTES;
+      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+      long position = 0;
+      while (position < hashedBytes) {
+        buffer.clear().limit((int) Math.min(BUFFER_BYTES, hashedBytes - position));
+        int read = channel.read(buffer, position);
+        if (read < 0) {
+          break;
+        }
+        digest.update(buffer.flip());
+        position += read;
+      }
+      ByteBuffer trailer = ByteBuffer.allocate(Sha256TrailerOutput.TRAILER_BYTES);
+      while (hashedBytes >= 0
+          && trailer.hasRemaining()
+          && channel.read(trailer, position + trailer.position()) > 0) {}
+      if (!new String(trailer.array(), StandardCharsets.US_ASCII)
+          .equals(Sha256TrailerOutput.hex(digest))) {
+        throw damaged(file, "its seal, the last 64 octets, does not fit the octets before it");
+      }
+    }
+  }
+
+  private static Manifest readManifest(Path file, ZipEntry entry, InputStream zip)
+      throws IOException {
+    byte[] bytes = zip.readNBytes(MANIFEST_BYTES_MAX);
+    List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
+    if (!entry.getName().equals(MANIFEST)
+        || lines.size() != 4
+        || !lines.get(0).equals(FORMAT + " " + VERSION)) {
+      throw damaged(
+          file,
+          "its first entry is "
+              + entry.getName()
+              + (lines.isEmpty() ? "" : ", which begins with \"" + lines.get(0) + "\"")
+              + " (expected "
+              + MANIFEST
+              + " with "
+              + FORMAT
+              + " "
+              + VERSION
+              + ")");
+    }
+    try {
+      return new Manifest(
+          value(lines.get(1), "cluster"),
+          new AppliedIndex(
+              Long.parseLong(value(lines.get(2), "term")),
+              Long.parseLong(value(lines.get(3), "index"))));
+    } catch (IllegalArgumentException e) {
+      throw damaged(file, "its manifest: " + e.getMessage());
+    }
+  }
+
+  private static String value(String line, String key) {
+    if (!line.startsWith(key + " ")) {
+      throw new IllegalArgumentException("\"" + line + "\" (expected " + key + ")");
+    }
+    return line.substring(key.length() + 1);
+  }
+
+  private static IOException damaged(Path file, String problem) {
+    return new IOException(
+        file + " is no snapshot, or a damaged one: " + problem + "; take another one");
+  }
+}

@@ -1,0 +1,164 @@
+package bindery.raft.storage;
+
+import bindery.base.DurableFiles;
+import bindery.model.Bytes;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import bindery.store.model.AppliedIndex;
+import bindery.store.rocks.StoreOptions;
+import bindery.store.tool.IncarnationReset;
+import bindery.store.tool.OfflineStoreCopier;
+import bindery.store.tool.StoreVerifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Creates the first data directory of a new cluster from a snapshot file, and verifies snapshots
+ * and stopped stores.
+ *
+ * <p>The new log begins after the snapshot in a higher term, as if the node had installed a
+ * checkpoint. Further nodes join this one.
+ */
+public final class SnapshotRestore {
+  private static final int RANDOM_BYTES = 16;
+
+  private SnapshotRestore() {}
+
+  public record RestoreResult(String cluster, StoreVerifier.Report report) {}
+
+  /**
+   * Restores a snapshot, reading it twice.
+   *
+   * @param dataDirectory created if missing; must be empty
+   * @param cluster the new cluster's name; by default the snapshot's
+   * @throws IOException if the directory is not empty or the snapshot is damaged; nothing is left
+   *     behind
+   * @throws bindery.store.StoreException if its store cannot be read
+   */
+  public static RestoreResult restore(
+      Path file, Path dataDirectory, Optional<String> cluster, String node) throws IOException {
+    checkEmpty(dataDirectory);
+    DurableFiles.createDirectories(dataDirectory);
+    Path store = dataDirectory.resolve("store");
+    try {
+      SnapshotFile.Manifest manifest = SnapshotFile.unpack(file, store);
+      StoreVerifier.Report report = requireConsistent(file, store);
+      String name = cluster.orElse(manifest.cluster());
+      var unused = bootstrap(dataDirectory, name, node);
+      return new RestoreResult(name, report);
+    } catch (IOException | RuntimeException e) {
+      undo(dataDirectory);
+      throw e;
+    }
+  }
+
+  private static StoreVerifier.Report requireConsistent(Path file, Path store) throws IOException {
+    StoreVerifier.Report report = verify(store);
+    if (!report.errors().isEmpty()) {
+      throw new IOException(
+          "the rows in " + file + " do not agree: " + String.join("; ", report.errors()));
+    }
+    return report;
+  }
+
+  /**
+   * Turns a directory with a verified store into the first node of a new cluster.
+   *
+   * @return the new incarnation
+   * @throws bindery.store.StoreException if the store has no cluster identity
+   */
+  static Bytes bootstrap(Path dataDirectory, String cluster, String node) throws IOException {
+    Bytes incarnation = Bytes.of(randomBytes());
+    AppliedIndex position =
+        IncarnationReset.reset(
+            dataDirectory.resolve("store"), StoreOptions.DEFAULT, cluster, incarnation);
+    DirectoryMarker marker =
+        DirectoryMarker.create(cluster, node, Bytes.of(randomBytes()))
+            .withCheckpoint(position.index());
+    Path log = DataDirectory.log(dataDirectory, marker);
+    DurableFiles.createDirectories(log);
+    // In Ratis's format. The next election uses the following term.
+    DurableFiles.write(log.resolve("raft-meta"), "term=" + position.term() + "\nvotedFor=\n");
+    marker.write(dataDirectory);
+    return incarnation;
+  }
+
+  static void undo(Path dataDirectory) throws IOException {
+    DurableFiles.delete(dataDirectory.resolve("store"));
+    DurableFiles.delete(dataDirectory.resolve("raft"));
+  }
+
+  /**
+   * Checks that a snapshot is intact and that its rows and indexes agree. Unpacks it temporarily
+   * next to the file.
+   *
+   * @throws IOException if it is damaged or the disk is full
+   * @throws bindery.store.StoreException if its store cannot be read
+   */
+  public static StoreVerifier.Report verifySnapshot(Path file) throws IOException {
+    Path temporary = createSiblingDirectory(file);
+    try {
+      var unused = SnapshotFile.unpack(file, temporary);
+      return verify(temporary);
+    } finally {
+      DurableFiles.delete(temporary);
+    }
+  }
+
+  /**
+   * Checks that the rows and indexes of a stopped node agree. Works on a temporary copy next to the
+   * data directory, because opening a store writes to it.
+   *
+   * @throws IOException if the node is running, the path is not a data directory, or the disk is
+   *     full
+   * @throws bindery.store.StoreException if the store cannot be read
+   */
+  public static StoreVerifier.Report verifyDirectory(Path dataDirectory) throws IOException {
+    try (StoppedDataDirectory stopped = StoppedDataDirectory.open(dataDirectory)) {
+      Path temporary = createSiblingDirectory(stopped.path());
+      try {
+        Path copy = temporary.resolve("store");
+        OfflineStoreCopier.copy(stopped.store(), copy);
+        return verify(copy);
+      } finally {
+        DurableFiles.delete(temporary);
+      }
+    }
+  }
+
+  private static Path createSiblingDirectory(Path target) throws IOException {
+    return Files.createTempDirectory(
+        Objects.requireNonNull(target.toAbsolutePath().getParent()), target.getFileName() + ".");
+  }
+
+  /**
+   * Checks that the rows and indexes of a closed store agree, reading every row once.
+   *
+   * @throws bindery.store.StoreException if it is open or cannot be read
+   */
+  public static StoreVerifier.Report verify(Path store) {
+    try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT);
+        StoreView view = openStore.view()) {
+      return StoreVerifier.verify(view);
+    }
+  }
+
+  static void checkEmpty(Path dataDirectory) throws IOException {
+    if (!DurableFiles.isEmpty(dataDirectory)) {
+      throw new IOException(
+          "the folder "
+              + dataDirectory
+              + " is not empty (expected a new one: nothing is overwritten)");
+    }
+  }
+
+  private static byte[] randomBytes() {
+    byte[] bytes = new byte[RANDOM_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    return bytes;
+  }
+}

@@ -1,0 +1,105 @@
+package bindery.raft.task;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.Identity;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.SetCluster;
+import bindery.log.v1.Settings;
+import bindery.raft.propose.ProposalDispatcher;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import com.google.protobuf.ByteString;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes a new cluster's identity, level and initial settings if the store has none yet. The
+ * store accepts only the first such proposal. The DUID is of type 4 (RFC 6355), so it is tied to no
+ * hardware. Not thread-safe.
+ */
+public final class ClusterBootstrap {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int DUID_UUID = 4;
+  private static final int RANDOM_BYTES = 16;
+
+  private final BindingStore store;
+  private final ProposalDispatcher proposer;
+  private final String cluster;
+  private final Settings initialSettings;
+  private final IntSupplier initialLevel;
+  private boolean isBootstrapped;
+  private volatile long nextAttemptNanos = System.nanoTime();
+
+  public ClusterBootstrap(
+      BindingStore store,
+      ProposalDispatcher proposer,
+      String cluster,
+      Settings initialSettings,
+      IntSupplier initialLevel) {
+    this.store = store;
+    this.proposer = proposer;
+    this.cluster = cluster;
+    this.initialSettings = initialSettings;
+    this.initialLevel = initialLevel;
+  }
+
+  /**
+   * Proposes an identity if the cluster has none. Call only on a leader that has applied all
+   * entries.
+   */
+  public void proposeIfNeeded() {
+    if (isBootstrapped || System.nanoTime() - nextAttemptNanos < 0) {
+      return;
+    }
+    try (StoreView view = store.view()) {
+      if (view.clusterDuid().isPresent()) {
+        isBootstrapped = true;
+        return;
+      }
+    }
+    nextAttemptNanos = System.nanoTime() + TIMEOUT.toNanos();
+    var unused =
+        proposer
+            .proposeInternal(command(), TIMEOUT)
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure != null) {
+                    LOG.warn("event=cluster-not-founded {}; tried again", failure.getMessage());
+                    nextAttemptNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+                  } else if (result.hasRefusal()) {
+                    Refusal refusal = result.getRefusal();
+                    LOG.warn("event=cluster-not-founded {}; tried again", refusal.getMessage());
+                  } else {
+                    LOG.info("event=cluster-founded {}", cluster);
+                  }
+                });
+  }
+
+  private Command command() {
+    SecureRandom random = new SecureRandom();
+    byte[] duid = new byte[2 + RANDOM_BYTES];
+    random.nextBytes(duid);
+    duid[0] = 0;
+    duid[1] = DUID_UUID;
+    byte[] incarnation = new byte[RANDOM_BYTES];
+    random.nextBytes(incarnation);
+    int level = initialLevel.getAsInt();
+    return Command.newBuilder()
+        .setLevel(level)
+        .setSetCluster(
+            SetCluster.newBuilder()
+                .setLevel(level)
+                .setIdentity(
+                    Identity.newBuilder()
+                        .setCluster(cluster)
+                        .setDuid(ByteString.copyFrom(duid))
+                        .setIncarnation(ByteString.copyFrom(incarnation)))
+                .setSettings(initialSettings))
+        .build();
+  }
+}

@@ -1,0 +1,141 @@
+package bindery.raft.task;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.Job;
+import bindery.log.v1.Result;
+import bindery.log.v1.Step;
+import bindery.log.v1.StepResult;
+import bindery.log.v1.Sweep;
+import bindery.raft.propose.ProposalDispatcher;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes the steps of background jobs and of the purge while this node leads. One step is in
+ * flight at a time, so feed entries can interleave, and jobs take turns. A step that is in flight
+ * during a leader change is harmless: an outdated step does nothing. Thread-safe.
+ */
+public final class JobDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final long PURGE = 0;
+
+  private final BindingStore store;
+  private final ProposalDispatcher proposer;
+  private final BooleanSupplier isLeaderReady;
+  private final Executor worker;
+  private final AtomicBoolean isBusy = new AtomicBoolean();
+
+  // Accessed only by the thread that set isBusy.
+  private long lastJobId;
+  private long ticks;
+  // by sweep: the tick at which its count was first seen
+  private final Map<Long, Long> countedAtTick = new HashMap<>();
+  private long idleAtIndex = -1; // the applied index at which no step was due
+
+  public JobDriver(
+      BindingStore store,
+      ProposalDispatcher proposer,
+      BooleanSupplier isLeaderReady,
+      Executor worker) {
+    this.store = store;
+    this.proposer = proposer;
+    this.isLeaderReady = isLeaderReady;
+    this.worker = worker;
+  }
+
+  public void tick() {
+    if (isLeaderReady.getAsBoolean() && isBusy.compareAndSet(false, true)) {
+      ticks++;
+      proposeNext();
+    }
+  }
+
+  private void proposeNext() {
+    Optional<Step> step = Optional.empty();
+    try {
+      step = isLeaderReady.getAsBoolean() ? nextStep() : Optional.empty();
+    } finally {
+      if (step.isEmpty()) {
+        isBusy.set(false);
+      }
+    }
+    step.ifPresent(this::propose);
+  }
+
+  /** Returns the step of the next job in round-robin order by id. The purge starts each round. */
+  private Optional<Step> nextStep() {
+    // Steps become due by cluster time, which advances only with an entry.
+    long applied = store.applied().index();
+    if (applied == idleAtIndex) {
+      return Optional.empty();
+    }
+    List<Step> due = new ArrayList<>();
+    boolean isSweepPaused = false;
+    try (StoreView view = store.view()) {
+      if (view.isPurgeDue()) {
+        due.add(Step.newBuilder().setJob(PURGE).build());
+      }
+      countedAtTick.keySet().retainAll(view.jobs().stream().map(Job::getId).toList());
+      for (Job job : view.jobs()) {
+        if (isNewlyCounted(job)) {
+          isSweepPaused = true;
+        } else if (job.getSweep().getPhase() != Sweep.Phase.HELD) {
+          due.add(Step.newBuilder().setJob(job.getId()).setCursor(job.getCursor()).build());
+        }
+      }
+    }
+    if (due.isEmpty()) {
+      idleAtIndex = isSweepPaused ? idleAtIndex : applied;
+      return Optional.empty();
+    }
+    Step next =
+        due.stream().filter(step -> step.getJob() > lastJobId).findFirst().orElse(due.get(0));
+    lastJobId = next.getJob();
+    return Optional.of(next);
+  }
+
+  /**
+   * Returns whether a sweep has finished counting but should not start yet. It waits one full tick
+   * so that the feeder that ended the resync can read the count, which is deleted with the job.
+   */
+  private boolean isNewlyCounted(Job job) {
+    return job.getSweep().getPhase() == Sweep.Phase.SWEEPING
+        && job.getCursor().isEmpty()
+        && ticks - countedAtTick.computeIfAbsent(job.getId(), id -> ticks) < 2;
+  }
+
+  private void propose(Step step) {
+    Command command = Command.newBuilder().setLevel(1).setStep(step).build();
+    var unused =
+        proposer
+            .proposeInternal(command, TIMEOUT)
+            .whenCompleteAsync((result, failure) -> onStepCompleted(step, result, failure), worker);
+  }
+
+  private void onStepCompleted(Step step, @Nullable Result result, @Nullable Throwable failure) {
+    if (failure != null || result == null) {
+      // The next tick retries, on whichever node leads then.
+      LOG.info("event=step-failed job={}: {}", step.getJob(), String.valueOf(failure));
+      isBusy.set(false);
+      return;
+    }
+    StepResult stepResult = result.getStep();
+    if (stepResult.getDone() && step.getJob() != PURGE) {
+      LOG.info("event=job-step-last job={}: it is done, or waits to be accepted", step.getJob());
+    }
+    proposeNext();
+  }
+}

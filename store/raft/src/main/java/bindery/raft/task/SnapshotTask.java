@@ -1,0 +1,85 @@
+package bindery.raft.task;
+
+import bindery.raft.model.PeriodicTask;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.ratis.BindingStateMachine;
+import bindery.raft.ratis.RatisServer;
+import bindery.raft.storage.CheckpointProvider;
+import bindery.store.BindingStore;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Triggers a Raft snapshot when the log has grown by the configured size or the interval has
+ * passed.
+ */
+public final class SnapshotTask implements PeriodicTask {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotTask.class);
+  // During a checkpoint transfer the log may grow to this multiple of its usual size, or to this
+  // fraction of the free space if that is more.
+  private static final long LOG_GROWTH_MAX = 8;
+  private static final long LOG_SHARE_OF_SPACE = 4;
+
+  private final ReplicaOptions options;
+  private final Path dataDirectory;
+  private final BindingStore store;
+  private final CheckpointProvider checkpoints;
+  private final BindingStateMachine stateMachine;
+  private final RatisServer ratis;
+  private long lastSnapshotNanos = System.nanoTime();
+  private volatile boolean isInProgress; // cleared by the snapshot thread
+
+  public SnapshotTask(
+      ReplicaOptions options,
+      Path dataDirectory,
+      BindingStore store,
+      CheckpointProvider checkpoints,
+      BindingStateMachine stateMachine,
+      RatisServer ratis) {
+    this.options = options;
+    this.dataDirectory = dataDirectory;
+    this.store = store;
+    this.checkpoints = checkpoints;
+    this.stateMachine = stateMachine;
+    this.ratis = ratis;
+  }
+
+  @Override
+  public void run() {
+    long now = System.nanoTime();
+    boolean isSizeReached = stateMachine.bytesSinceFlush() >= options.snapshots().logBytes();
+    boolean isIntervalOver = now - lastSnapshotNanos > options.snapshots().interval().toNanos();
+    if (isInProgress || !(isSizeReached || isIntervalOver) || isLogNeeded()) {
+      return;
+    }
+    lastSnapshotNanos = now;
+    if (store.applied().index() <= store.flushed().index()) {
+      return;
+    }
+    isInProgress = true;
+    var unused =
+        ratis
+            .snapshot()
+            .whenComplete(
+                (index, failure) -> {
+                  isInProgress = false;
+                  if (failure != null) {
+                    LOG.warn("event=snapshot-failed {}", failure.toString());
+                  }
+                });
+  }
+
+  // Purging during a checkpoint transfer could delete the entries that follow the checkpoint, and a
+  // lagging member would fetch checkpoints forever.
+  private boolean isLogNeeded() {
+    if (!checkpoints.isInUse()) {
+      return false;
+    }
+    long limit =
+        Math.max(
+            LOG_GROWTH_MAX * options.snapshots().logBytes(),
+            dataDirectory.toFile().getUsableSpace() / LOG_SHARE_OF_SPACE);
+    return stateMachine.bytesSinceFlush() < limit;
+  }
+}

@@ -1,0 +1,157 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.SetCluster;
+import bindery.peer.v1.Progress;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.store.StoreView;
+import bindery.store.rocks.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests level upgrades in a cluster whose members support different levels. */
+class LevelUpgradeTest {
+  /** The nodes that run the older version. */
+  private final Set<String> older = ConcurrentHashMap.newKeySet();
+
+  private TestCluster cluster(Path directory) throws IOException {
+    return new TestCluster(directory, 3).with(this::withVersion);
+  }
+
+  private ReplicaOptions withVersion(ReplicaOptions options) {
+    StoreOptions store = options.store();
+    int level = older.contains(options.identity().node()) ? 1 : 2;
+    return TestReplicaOptions.with(
+        options, new StoreOptions(store.cacheBytes(), store.memtableBytes(), level));
+  }
+
+  /** Bootstraps a cluster on the older version, then upgrades all nodes but n3. */
+  private TestCluster bootstrapAtLevel1(Path directory) throws IOException {
+    older.addAll(List.of("n1", "n2", "n3"));
+    TestCluster cluster = cluster(directory).startAll();
+    awaitBootstrapped(cluster);
+    for (String newer : List.of("n1", "n2")) {
+      cluster.stop(newer);
+      older.remove(newer);
+      cluster.start(newer);
+    }
+    return cluster;
+  }
+
+  private static LevelUpgrade attempt(Replica replica) throws Exception {
+    return replica.upgradeLevel().get(60, TimeUnit.SECONDS);
+  }
+
+  private static int level(Replica replica) {
+    try (StoreView view = replica.store().view()) {
+      return view.level();
+    }
+  }
+
+  private static void awaitBootstrapped(TestCluster cluster) {
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == 1));
+  }
+
+  private static void awaitObstacles(Replica replica, String... obstacles) {
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .untilAsserted(() -> assertThat(attempt(replica).obstacles()).containsExactly(obstacles));
+  }
+
+  @Test
+  void upgradeLevel_oneOlderMember_isBlockedUntilItIsUpgraded(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = bootstrapAtLevel1(directory)) {
+      awaitObstacles(cluster.get("n1"), "member n3 supports level 1 (expected 2 or above)");
+      assertThat(attempt(cluster.get("n3"))).isEqualTo(new LevelUpgrade(1, 1, false, List.of()));
+      assertThat(level(cluster.get("n1"))).isEqualTo(1);
+
+      cluster.stop("n3");
+      older.clear();
+      cluster.start("n3");
+      await().atMost(TestCluster.TIMEOUT).until(() -> attempt(cluster.get("n2")).isRaised());
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == 2));
+      assertThat(attempt(cluster.get("n1"))).isEqualTo(new LevelUpgrade(2, 2, false, List.of()));
+      assertThat(cluster.failures()).isEmpty();
+
+      cluster.stop("n3");
+      older.add("n3");
+      assertThatThrownBy(() -> cluster.start("n3"))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("is of level 2 (this program knows up to 1)")
+          .hasMessageContaining("run the program that the cluster was upgraded to");
+    }
+  }
+
+  @Test
+  void apply_levelRaiseOnOlderVersion_stopsWithReason(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = bootstrapAtLevel1(directory)) {
+      cluster.stop("n3");
+      TestCluster.propose(
+          cluster.get("n1"),
+          Command.newBuilder()
+              .setLevel(2)
+              .setSetCluster(SetCluster.newBuilder().setLevel(2))
+              .build());
+
+      cluster.start("n3");
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n3"));
+      assertThat(cluster.failures().get("n3"))
+          .contains("is of level 2 (this program knows up to 1)")
+          .contains("run the program that the cluster was upgraded to");
+      assertThat(cluster.failures()).containsOnlyKeys("n3");
+      assertThat(level(cluster.get("n3"))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void initialLevel_isHighestSupportedByAllMembersSeen() {
+    Progress one = Progress.newBuilder().setLevelSupported(1).build();
+    Map<String, Optional<PeerHeartbeats.Reply>> replies = new HashMap<>();
+    replies.put("n2", Optional.empty());
+    replies.put("n3", Optional.empty());
+    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(2);
+    replies.put("n3", replyAt(1, one));
+    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(1);
+    replies.put("n3", replyAt(1, Progress.getDefaultInstance()));
+    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(1);
+  }
+
+  @Test
+  void obstacle_silentOrOlderMember_isNamed() {
+    long now = TimeUnit.SECONDS.toNanos(100);
+    Progress two = Progress.newBuilder().setLevelSupported(2).build();
+    assertThat(LevelUpgrade.obstacle("n2", Optional.empty(), 2, now))
+        .hasValue("member n2 has not been heard of");
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(88, two), 2, now))
+        .hasValue("member n2 was last heard of 12 s ago");
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(90, two), 2, now)).isEmpty();
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(99, two), 3, now))
+        .hasValue("member n2 supports level 2 (expected 3 or above)");
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(99, Progress.getDefaultInstance()), 2, now))
+        .hasValue("member n2 tells no level (expected 2 or above)");
+  }
+
+  private static Optional<PeerHeartbeats.Reply> replyAt(long second, Progress progress) {
+    return Optional.of(new PeerHeartbeats.Reply(TimeUnit.SECONDS.toNanos(second), progress));
+  }
+}

@@ -1,0 +1,108 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.Identity;
+import bindery.peer.v1.OpenCheckpoint;
+import bindery.peer.v1.Progress;
+import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.MemberClocks;
+import bindery.raft.peer.PeerClient;
+import bindery.raft.peer.PeerSecurity;
+import bindery.raft.storage.CheckpointProvider;
+import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.KnownMembers;
+import bindery.store.model.AppliedIndex;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the peer service on its own port, with checkpoint creation that the test can block. */
+final class PeerServiceTest {
+  private static final OpenCheckpoint REQUEST =
+      OpenCheckpoint.newBuilder()
+          .setIdentity(Identity.newBuilder().setCluster("test").setNode("n2"))
+          .build();
+
+  private final Semaphore started = new Semaphore(0);
+  private final Semaphore allowed = new Semaphore(0);
+  private DataDirectory directory;
+  private Server port;
+
+  @BeforeEach
+  void open(@TempDir Path path) throws IOException {
+    directory = DataDirectory.open(path, "test", "n1");
+    MemberAdmission admission =
+        new MemberAdmission(directory, KnownMembers.open(path), name -> true);
+    admission.admitIfSoleVoter(1);
+    PeerService service =
+        new PeerService(
+            admission,
+            new CheckpointProvider(() -> 7, this::writeCheckpoint, directory.tmp()),
+            Progress::getDefaultInstance,
+            new MemberClocks(Instant::now, System::nanoTime, List::of),
+            PeerSecurity.PLAINTEXT,
+            false);
+    NettyServerBuilder server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    port = service.customize(server, EnumSet.of(GrpcServices.Type.SERVER)).build().start();
+  }
+
+  private AppliedIndex writeCheckpoint(Path target) {
+    started.release();
+    allowed.acquireUninterruptibly();
+    try {
+      Files.createDirectories(target);
+      Files.writeString(target.resolve("rows"), "rows");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new AppliedIndex(1, 7);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    allowed.release(1_000);
+    port.shutdownNow();
+    directory.close();
+  }
+
+  private PeerClient client() {
+    return new PeerClient("127.0.0.1:" + port.getPort(), PeerSecurity.PLAINTEXT);
+  }
+
+  // Only two can be open, so a restarted node would otherwise be refused.
+  @Test
+  void openCheckpoint_callerDisconnects_releasesCheckpoint() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      try (PeerClient disconnecting = client()) {
+        var unused = CompletableFuture.runAsync(() -> disconnecting.openCheckpoint(REQUEST));
+        started.acquire();
+      }
+    }
+    allowed.release(1_000);
+    try (PeerClient client = client()) {
+      Checkpoint checkpoint =
+          await().ignoreExceptions().until(() -> client.openCheckpoint(REQUEST), result -> true);
+      assertThat(checkpoint.getIndex()).isEqualTo(7);
+      assertThat(checkpoint.getFilesList()).hasSize(1);
+    }
+  }
+}

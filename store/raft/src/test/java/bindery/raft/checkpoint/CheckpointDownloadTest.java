@@ -1,0 +1,146 @@
+package bindery.raft.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import bindery.base.Sha256;
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.CheckpointFile;
+import bindery.peer.v1.Chunk;
+import bindery.peer.v1.FetchChunk;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckpointDownloadTest {
+  private static final int CHUNK = 1 << 20;
+
+  private final byte[] content = new byte[2 * CHUNK + 17];
+
+  CheckpointDownloadTest() {
+    new Random(7).nextBytes(content);
+  }
+
+  @Test
+  void downloadTo_intactFiles_matchTheSource(@TempDir Path directory) throws Exception {
+    Checkpoint checkpoint =
+        Checkpoint.newBuilder()
+            .addFiles(file("rows-1/000012.sst", content))
+            .addFiles(file("generation", new byte[0]))
+            .build();
+    new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory);
+    assertThat(Files.readAllBytes(directory.resolve("rows-1/000012.sst"))).isEqualTo(content);
+    assertThat(directory.resolve("generation")).isEmptyFile();
+  }
+
+  @Test
+  void downloadTo_brokenConnection_resumesAtSameOffset(@TempDir Path directory) throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    List<Long> offsets = new ArrayList<>();
+    CheckpointDownload.ChunkSource flaky =
+        request -> {
+          offsets.add(request.getOffset());
+          if (calls.incrementAndGet() % 2 == 0) {
+            throw Status.UNAVAILABLE.asRuntimeException();
+          }
+          return chunk(request);
+        };
+    Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
+    new CheckpointDownload(flaky, checkpoint, () -> false).downloadTo(directory);
+    assertThat(Files.readAllBytes(directory.resolve("a"))).isEqualTo(content);
+    assertThat(offsets).containsExactly(0L, (long) CHUNK, (long) CHUNK, 2L * CHUNK, 2L * CHUNK);
+  }
+
+  @Test
+  void downloadTo_checkpointNotFound_fails(@TempDir Path directory) {
+    Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
+    assertThatThrownBy(
+            () ->
+                new CheckpointDownload(
+                        request -> {
+                          throw Status.NOT_FOUND.asRuntimeException();
+                        },
+                        checkpoint,
+                        () -> false)
+                    .downloadTo(directory))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("cannot fetch a at 0");
+  }
+
+  @Test
+  void downloadTo_hashMismatch_fails(@TempDir Path directory) {
+    byte[] corrupted = content.clone();
+    corrupted[CHUNK + 1] ^= 1;
+    Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", corrupted)).build();
+    assertThatThrownBy(
+            () ->
+                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("another SHA-256");
+  }
+
+  @Test
+  void downloadTo_fileShorterThanAnnounced_fails(@TempDir Path directory) {
+    Checkpoint checkpoint =
+        Checkpoint.newBuilder()
+            .addFiles(file("a", content).toBuilder().setSize(content.length + 1))
+            .build();
+    assertThatThrownBy(
+            () ->
+                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("not of the announced");
+  }
+
+  @Test
+  void downloadTo_pathOutsideDirectory_fails(@TempDir Path directory) {
+    for (String path : List.of("../evil", "/etc/evil", "", ".", "a/../../evil")) {
+      Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file(path, content)).build();
+      assertThatThrownBy(
+              () ->
+                  new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                      .downloadTo(directory))
+          .as(path)
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("outside its folder");
+    }
+  }
+
+  @Test
+  void downloadTo_notEnoughSpace_failsBeforeFetching(@TempDir Path directory) {
+    Checkpoint checkpoint =
+        Checkpoint.newBuilder()
+            .addFiles(file("a", content).toBuilder().setSize(Long.MAX_VALUE / 2))
+            .build();
+    assertThatThrownBy(
+            () ->
+                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("expected 1.2 times");
+  }
+
+  private static CheckpointFile file(String path, byte[] content) {
+    return CheckpointFile.newBuilder()
+        .setPath(path)
+        .setSize(content.length)
+        .setSha256(ByteString.copyFrom(Sha256.newDigest().digest(content)))
+        .build();
+  }
+
+  private Chunk chunk(FetchChunk request) {
+    int from = (int) request.getOffset();
+    int to = Math.min(content.length, from + CHUNK);
+    return Chunk.newBuilder()
+        .setOctets(ByteString.copyFrom(Arrays.copyOfRange(content, from, to)))
+        .build();
+  }
+}

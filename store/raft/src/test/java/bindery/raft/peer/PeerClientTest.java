@@ -1,0 +1,184 @@
+package bindery.raft.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.HelloReply;
+import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.Identity;
+import bindery.peer.v1.OpenCheckpoint;
+import bindery.raft.BlackholePort;
+import bindery.raft.FakeNameResolver;
+import bindery.raft.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Test;
+
+/** Tests the peer client against fake members. */
+final class PeerClientTest {
+  private static final OpenCheckpoint REQUEST =
+      OpenCheckpoint.newBuilder().setIdentity(Identity.newBuilder().setNode("n1")).build();
+
+  /** Starts a fake member on loopback with the given heartbeat and checkpoint handlers. */
+  private static Server member(
+      ServerCalls.UnaryMethod<HelloRequest, HelloReply> heartbeatHandler,
+      ServerCalls.UnaryMethod<OpenCheckpoint, Checkpoint> checkpointHandler)
+      throws IOException {
+    return NettyServerBuilder.forAddress(loopback(0))
+        .addService(
+            ServerServiceDefinition.builder(PeerMethods.SERVICE)
+                .addMethod(PeerMethods.HELLO, ServerCalls.asyncUnaryCall(heartbeatHandler))
+                .addMethod(
+                    PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(checkpointHandler))
+                .build())
+        .build()
+        .start();
+  }
+
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
+  private static void answer(HelloRequest request, StreamObserver<HelloReply> reply) {
+    reply.onNext(HelloReply.getDefaultInstance());
+    reply.onCompleted();
+  }
+
+  private static void refuse(OpenCheckpoint request, StreamObserver<Checkpoint> reply) {
+    reply.onError(Status.UNIMPLEMENTED.asRuntimeException());
+  }
+
+  private static boolean isAnswered(PeerClient client) {
+    return client
+        .heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMillis(100))
+        .handle((reply, failure) -> reply != null)
+        .join();
+  }
+
+  // A firewall drops packets to the host's first address; the second one works.
+  @Test
+  void heartbeat_firstAddressDropsPackets_usesTheSecond() throws Exception {
+    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    try (BlackholePort filtered = new BlackholePort();
+        FakeNameResolver host =
+            new FakeNameResolver(
+                "filtered-first", loopback(filtered.port()), loopback(member.getPort()));
+        PeerClient client =
+            new PeerClient(
+                host.target(),
+                PeerSecurity.PLAINTEXT,
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(1))) {
+      await().until(() -> isAnswered(client));
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  // Heartbeats that time out together must not use up the time that each address has to connect.
+  @Test
+  void heartbeat_manyOverlapping_stillReachesTheSecondAddress() throws Exception {
+    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    try (BlackholePort filtered = new BlackholePort();
+        FakeNameResolver host =
+            new FakeNameResolver(
+                "overlapping", loopback(filtered.port()), loopback(member.getPort()));
+        PeerClient client =
+            new PeerClient(
+                host.target(),
+                PeerSecurity.PLAINTEXT,
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(1))) {
+      await()
+          .until(
+              () -> {
+                for (int i = 0; i < 40; i++) {
+                  var unused =
+                      client.heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMillis(100));
+                }
+                return isAnswered(client);
+              });
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  @Test
+  void heartbeat_memberMovedAndOldConnectionHangs_resolvesNameAgain() throws Exception {
+    Server before = member((request, reply) -> {}, PeerClientTest::refuse);
+    Server after = member(PeerClientTest::answer, PeerClientTest::refuse);
+    try (FakeNameResolver host = new FakeNameResolver("moved", loopback(before.getPort()));
+        PeerClient client = new PeerClient(host.target(), PeerSecurity.PLAINTEXT)) {
+      await().until(() -> !isAnswered(client) && client.isConnected());
+      host.moveTo(loopback(after.getPort()));
+      await().until(() -> isAnswered(client));
+    } finally {
+      before.shutdownNow();
+      after.shutdownNow();
+    }
+  }
+
+  // The kernel accepts connections for a frozen process.
+  @Test
+  void heartbeat_addressAcceptsButNeverResponds_eventuallyReconnects() throws Exception {
+    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        FakeNameResolver host = new FakeNameResolver("frozen", loopback(frozen.getLocalPort()));
+        PeerClient client = new PeerClient(host.target(), PeerSecurity.PLAINTEXT)) {
+      assertThat(isAnswered(client)).isFalse();
+      host.moveTo(loopback(member.getPort()));
+      await().until(() -> isAnswered(client));
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  // Earlier versions close a connection that carries only pings for 90 s.
+  @Test
+  void openCheckpoint_slowCheckpoint_sendsHeartbeatsMeanwhile() throws Exception {
+    CountDownLatch heartbeats = new CountDownLatch(3);
+    Server member =
+        member(
+            (request, reply) -> {
+              assertThat(request.getIdentity()).isEqualTo(REQUEST.getIdentity());
+              heartbeats.countDown();
+              reply.onNext(HelloReply.getDefaultInstance());
+              reply.onCompleted();
+            },
+            (request, reply) -> {
+              boolean gotHeartbeats = awaitLatch(heartbeats);
+              reply.onNext(Checkpoint.newBuilder().setId(gotHeartbeats ? 7 : 0).build());
+              reply.onCompleted();
+            });
+    try (PeerClient client =
+        new PeerClient(
+            "127.0.0.1:" + member.getPort(),
+            PeerSecurity.PLAINTEXT,
+            Duration.ofMillis(10),
+            Duration.ofSeconds(30))) {
+      assertThat(client.openCheckpoint(REQUEST).getId()).isEqualTo(7);
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  private static boolean awaitLatch(CountDownLatch latch) {
+    try {
+      return latch.await(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package bindery.store;
+
+import java.time.Duration;
+
+/** Notifies registered listeners of each applied log entry. Thread-safe. */
+public interface ChangeSource {
+  /**
+   * How long cluster time may stall. While there is a quorum, an entry advances it on every node
+   * every 5 s.
+   */
+  Duration STALL_TIMEOUT = Duration.ofSeconds(15);
+
+  String STALL_REASON = "this node applies no changes: it reaches no majority, or is stalled";
+
+  /** Registers a listener for all entries applied after this call. */
+  void addListener(ChangeListener listener);
+
+  void removeListener(ChangeListener listener);
+}

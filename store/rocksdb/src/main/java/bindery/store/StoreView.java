@@ -1,0 +1,308 @@
+package bindery.store;
+
+import bindery.log.v1.Identity;
+import bindery.log.v1.Job;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.LeaseKey;
+import bindery.store.apply.FeederSessions;
+import bindery.store.apply.LinkResolver;
+import bindery.store.apply.PendingJobs;
+import bindery.store.apply.RetentionPurge;
+import bindery.store.apply.SourceLiveness;
+import bindery.store.apply.SourceObserver;
+import bindery.store.history.HistoryCursor;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.LeaseConflict;
+import bindery.store.model.RocksDbStats;
+import bindery.store.model.SourceObservation;
+import bindery.store.model.Topology;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RocksDbHandle;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.BindingState;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.MetaKey;
+import bindery.store.scan.AddressSearch;
+import bindery.store.scan.BindingCensus;
+import bindery.store.scan.BindingCursor;
+import bindery.store.scan.BindingSelector;
+import bindery.store.scan.StoredBinding;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides read access to a consistent snapshot of the whole store at one revision.
+ *
+ * <p>Pins the snapshot and its database until the caller has closed the view and all its cursors.
+ * Thread-safe, but its cursors are not. Methods throw {@link IllegalStateException} after {@link
+ * #close}, and {@code StoreException} if RocksDB fails or a row is corrupt.
+ */
+public final class StoreView implements AutoCloseable {
+  private final PinnedSnapshot pinned;
+  private final RowReader reader;
+  private final AppliedIndex applied;
+  private final ClusterTime time;
+  private boolean closed;
+
+  /** Takes ownership of a database reference that the caller acquired. */
+  public StoreView(RocksDbHandle database) {
+    pinned = new PinnedSnapshot(database);
+    reader = pinned.reader();
+    try {
+      applied = MetaRowCodec.readApplied(reader);
+      time = new ClusterTime(MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME));
+    } catch (RuntimeException e) {
+      pinned.release();
+      throw e;
+    }
+  }
+
+  private RowReader checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("a closed view of revision " + applied.index());
+    }
+    return reader;
+  }
+
+  /** Returns the Raft index of the last applied entry; -1 for an empty store. */
+  public long revision() {
+    return applied.index();
+  }
+
+  /** Returns the cluster time in milliseconds since 1970; 0 before the first entry. */
+  public long clusterTimeMillis() {
+    return time.unixMillis();
+  }
+
+  /** Returns the cluster level; 0 before the first entry. */
+  public synchronized int level() {
+    return (int) MetaRowCodec.readNumber(checkOpen(), MetaKey.LEVEL);
+  }
+
+  /** Returns the index of the last entry that changed a link; 0 if none did. */
+  public synchronized long linksChanged() {
+    return MetaRowCodec.readNumber(checkOpen(), MetaKey.LINKS_CHANGED);
+  }
+
+  /** Returns the indexes of the entries that an operator chose to skip, ascending. */
+  public synchronized List<Long> skippedEntries() {
+    return MetaRowCodec.readNumbers(checkOpen(), MetaKey.SKIPPED);
+  }
+
+  private synchronized @Nullable Identity identity() {
+    byte[] row = checkOpen().get(MetaKey.IDENTITY);
+    return row == null ? null : MetaRowCodec.parseIdentity(row);
+  }
+
+  /** Returns the cluster's name; empty before bootstrap. */
+  public Optional<String> cluster() {
+    Identity identity = identity();
+    return identity == null ? Optional.empty() : Optional.of(identity.getCluster());
+  }
+
+  /** Returns the cluster's DUID, which is sent as SERVERID (T-18); empty before bootstrap. */
+  public Optional<Duid> clusterDuid() {
+    Identity identity = identity();
+    return identity == null || identity.getDuid().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Duid(Bytes.wrap(identity.getDuid().toByteArray())));
+  }
+
+  /** Returns the cluster's 16-byte incarnation; empty before bootstrap. */
+  public Bytes incarnation() {
+    Identity identity = identity();
+    return identity == null ? Bytes.EMPTY : Bytes.wrap(identity.getIncarnation().toByteArray());
+  }
+
+  public synchronized Settings settings() {
+    return StoreSettings.read(checkOpen());
+  }
+
+  public Settings effectiveSettings() {
+    return StoreSettings.withDefaults(settings());
+  }
+
+  public synchronized Topology topology() {
+    return checkOpen().database().topologyCache().get(reader);
+  }
+
+  /** Returns all sources, sorted by name. */
+  public synchronized List<Source> sources() {
+    return FeederSessions.readSources(checkOpen());
+  }
+
+  public SyncState syncState() {
+    return SyncState.of(sources(), settings(), time);
+  }
+
+  /**
+   * Returns the time of the longest silent source's last item, in seconds since 2000; empty if none
+   * is silent. See {@link SourceLiveness}.
+   */
+  public OptionalLong silentSince() {
+    return SourceLiveness.silentSince(sources(), settings(), time);
+  }
+
+  public boolean isSilent(Source source) {
+    return SourceLiveness.isSilent(source, settings(), time);
+  }
+
+  /** Returns the unfinished jobs, oldest first. */
+  public synchronized List<Job> jobs() {
+    return new PendingJobs(checkOpen()).all();
+  }
+
+  /**
+   * Returns true if the purge may have work. Reflects the live store, not this snapshot; the next
+   * purge step corrects a false positive.
+   */
+  public synchronized boolean isPurgeDue() {
+    return RetentionPurge.isDue(checkOpen(), settings(), time.second());
+  }
+
+  /** Returns true if a source supplies relay-IDs; see {@code CarriedIdTracker}. */
+  public synchronized boolean hasCarriedRelayIds() {
+    return checkOpen().get(MetaKey.CARRIED_RELAY_ID) != null;
+  }
+
+  public synchronized boolean hasCarriedRemoteIds() {
+    return checkOpen().get(MetaKey.CARRIED_REMOTE_ID) != null;
+  }
+
+  /**
+   * Returns this node's diagnostics for a source. They reflect the live store, but use this
+   * snapshot's links.
+   */
+  public synchronized SourceObservation observation(Source source) {
+    LinkResolver links =
+        new LinkResolver(
+            checkOpen().database().topologyCache().get(reader), List::of, EntryLimits.STANDARD);
+    links.registerSource(source.getId(), source.getName());
+    return SourceObserver.attachedTo(reader.database())
+        .observation(
+            source.getId(),
+            links,
+            time.second(),
+            effectiveSettings().getSourceSilentAfterSeconds());
+  }
+
+  /**
+   * Returns the lease conflicts that this node has seen. Reflects the live store, not this
+   * snapshot.
+   */
+  public synchronized List<LeaseConflict> conflicts() {
+    return SourceObserver.attachedTo(checkOpen().database()).conflicts(time.second());
+  }
+
+  public synchronized long bindingsEstimate() {
+    return checkOpen().database().property(ColumnFamily.BINDING, "rocksdb.estimate-num-keys");
+  }
+
+  /** Returns RocksDB's statistics. Reflects the live store, not this snapshot. */
+  public synchronized RocksDbStats stats() {
+    return checkOpen().database().stats();
+  }
+
+  /**
+   * Counts the bindings by link and by relay-ID. Blocks while it reads the keys.
+   *
+   * @param rowsMax the maximum number of bindings to count
+   */
+  public BindingCensus census(long rowsMax) {
+    PinnedSnapshot snapshot = pin();
+    try {
+      return BindingCensus.take(snapshot, revision(), rowsMax);
+    } finally {
+      snapshot.release();
+    }
+  }
+
+  /**
+   * Opens a cursor over the matching bindings.
+   *
+   * @param selector its links need not exist
+   * @param bulk true if the answer may be large, so that its blocks bypass the cache
+   * @param now seconds since 2000; a search by address considers only leases that are live then,
+   *     and other selectors ignore it
+   */
+  public synchronized BindingCursor scan(BindingSelector selector, boolean bulk, long now) {
+    checkOpen();
+    return BindingCursor.open(pinned, selector, bulk, now);
+  }
+
+  /** Returns one binding; empty if the client has no lease on that link. */
+  public synchronized Optional<StoredBinding> binding(BindingKey key) {
+    byte[] row = checkOpen().get(ColumnFamily.BINDING, key.toBytes());
+    if (row == null) {
+      return Optional.empty();
+    }
+    EncodedClientData clientData = new EncodedClientData();
+    clientData.wrap(row, 0, row.length);
+    BindingRecord binding = BindingCodec.decode(key, row);
+    BindingState state =
+        new BindingState(
+            binding.relayIds(),
+            binding.remoteIds(),
+            binding.hardwareAddress(),
+            BindingState.toStoredLeases(binding.leases().values()));
+    return Optional.of(new StoredBinding(key, clientData, state));
+  }
+
+  /** Returns the binding that contains the lease, live or expired; empty if there is none. */
+  public synchronized Optional<BindingKey> holder(LeaseKey lease) {
+    byte[] row = checkOpen().get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
+    return row == null ? Optional.empty() : Optional.ofNullable(LeaseOwnerRow.decode(row).owner());
+  }
+
+  /**
+   * Returns the bindings that have the address or a delegated prefix that contains it, live or
+   * expired. The longest match is first.
+   */
+  public synchronized List<BindingKey> owners(Ipv6Address address) {
+    checkOpen();
+    return new AddressSearch(pinned, Long.MIN_VALUE).findHolders(address);
+  }
+
+  /**
+   * Opens the history from the given time on. The caller closes the cursor.
+   *
+   * @param since seconds since 2000, inclusive
+   * @return empty if changes since then may be missing from the history
+   */
+  public synchronized Optional<HistoryCursor> historySince(long since) {
+    checkOpen();
+    return HistoryCursor.open(pinned, since);
+  }
+
+  /** Takes another reference to the snapshot, which the caller must release. */
+  public synchronized PinnedSnapshot pin() {
+    checkOpen();
+    pinned.retain();
+    return pinned;
+  }
+
+  /** Releases the snapshot once its cursors are closed too. Idempotent. */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      pinned.release();
+    }
+  }
+}

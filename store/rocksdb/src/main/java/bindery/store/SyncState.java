@@ -1,0 +1,50 @@
+package bindery.store;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.store.apply.SourceLiveness;
+import bindery.store.model.ClusterTime;
+import java.util.List;
+
+/**
+ * Indicates whether the sources have completed their first sync, and so whether an empty query
+ * answer can be trusted.
+ */
+public enum SyncState {
+  /** Nothing was ever committed. Every query is terminated. */
+  NEVER_FED,
+  /** The only source's first sync is still running. Every query is terminated. */
+  FIRST_SYNC,
+  /** An additional source is in its first sync. Queries with an empty answer are terminated. */
+  LATER_FIRST_SYNC,
+  /** A first sync ended incomplete. Queries with an empty answer are terminated. */
+  PARTLY_FED,
+  /** The store has everything the feeders sent. */
+  FED;
+
+  /**
+   * Derives the state from the sources that are not yet complete. Once any source is complete, an
+   * incomplete one that has been idle past {@code source-silent-after} is considered abandoned and
+   * ignored.
+   */
+  static SyncState of(List<Source> sources, Settings settings, ClusterTime time) {
+    boolean fed = sources.stream().anyMatch(Source::getFed);
+    List<Source> unfed =
+        sources.stream()
+            .filter(source -> !source.getFed())
+            .filter(source -> !fed || !SourceLiveness.isIdle(source, settings, time))
+            .toList();
+    boolean syncing =
+        unfed.stream()
+            .flatMap(source -> source.getFeedersList().stream())
+            .anyMatch(Feeder::getSyncOpen);
+    if (unfed.stream().anyMatch(Source::getPartlyFed)) {
+      return PARTLY_FED;
+    }
+    if (fed) {
+      return syncing ? LATER_FIRST_SYNC : FED;
+    }
+    return syncing ? FIRST_SYNC : NEVER_FED;
+  }
+}

@@ -1,0 +1,65 @@
+package bindery.store.apply;
+
+import bindery.model.Duid;
+import bindery.store.model.ItemOrigin;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether an update to a lease wins over the stored state: the later CLT wins, regardless
+ * of client, and the update's origin breaks ties.
+ *
+ * <p>At equal CLT, a copy only marks its source as a holder. An update from the feeder that made
+ * the last change wins, because its items are applied once and in order. Across feeders, an end
+ * beats a put of the same client, a put beats another client's end, and of two puts the stored one
+ * stays. An end that was inferred because a resync omitted the lease loses to any put, even a copy,
+ * except one from that same resync.
+ *
+ * @param cltt the update's CLT, in seconds since 2000
+ * @param copy true if the update was read from a page or a whole file instead of received live
+ * @param now cluster time, in seconds since 2000
+ */
+record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
+  /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
+  private boolean isNewerThan(long storedCltt) {
+    return cltt > storedCltt || (!copy && storedCltt > now);
+  }
+
+  boolean putBeats(LeaseRecord existing) {
+    return isNewerThan(existing.cltt())
+        || (cltt == existing.cltt() && !copy && existing.feeder() == origin.feeder());
+  }
+
+  boolean putBeats(Tombstone tombstone, Duid client) {
+    boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
+    return isNewerThan(tombstone.cltt())
+        || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
+        || (cltt == tombstone.cltt()
+            && !copy
+            && (tombstone.feeder() == origin.feeder() || isOtherClient));
+  }
+
+  /**
+   * Returns true if this end removes the stored lease.
+   *
+   * @param client the client in the update; null for a decline without a client
+   * @param isDecline a decline ends the lease whichever client holds it
+   */
+  boolean endBeats(LeaseRecord existing, @Nullable Duid client, Duid holder, boolean isDecline) {
+    boolean isFromHolder = client == null || client.equals(holder);
+    if (copy || (!isFromHolder && !isDecline)) {
+      return false;
+    }
+    return isNewerThan(existing.cltt())
+        || (cltt == existing.cltt() && (existing.feeder() == origin.feeder() || isFromHolder));
+  }
+
+  boolean endBeats(Tombstone tombstone) {
+    return !copy && isNewerThan(tombstone.cltt());
+  }
+
+  boolean attributesBeat(long bindingCltt) {
+    return isNewerThan(bindingCltt) || (cltt == bindingCltt && !copy);
+  }
+}

@@ -1,0 +1,267 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Apply;
+import bindery.log.v1.ApplyResult;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Group;
+import bindery.log.v1.GroupResult;
+import bindery.log.v1.Item;
+import bindery.log.v1.ItemResult;
+import bindery.log.v1.Job;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.Source;
+import bindery.log.v1.Sweep;
+import bindery.model.DhcpTime;
+import bindery.store.history.HistoryWriter;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.ItemOrigin;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EntryProgress;
+import bindery.store.row.MetaKey;
+import bindery.v1.RejectReason;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a log entry of feed items: checks each group's session, then applies its items in order
+ * and exactly once.
+ *
+ * <p>The changes go into one write, or several if they are too large. A snapshot may then see only
+ * the earlier writes, as if the items had come in separate entries.
+ */
+final class FeedEntryApplier {
+  private final RowReader reader;
+  private final AppliedIndex entry;
+  private final ClusterTime time;
+  private final EntryLimits limits;
+  private final FeederSessions sessions;
+  private final PendingJobs jobs;
+  private final LinkResolver links;
+  private final SourceObserver observer;
+  private Part part;
+  private boolean isSplit;
+
+  private record Part(Overlay overlay, ExchangeApplier applier) {}
+
+  FeedEntryApplier(RowReader reader, AppliedIndex entry, ClusterTime time, EntryLimits limits) {
+    this.reader = reader;
+    this.entry = entry;
+    this.time = time;
+    this.limits = limits;
+    sessions = new FeederSessions(reader, limits, time);
+    jobs = new PendingJobs(reader);
+    links =
+        new LinkResolver(
+            reader.database().topologyCache().get(reader),
+            () -> FeederSessions.readSources(reader),
+            limits);
+    observer = SourceObserver.attachedTo(reader.database());
+    part = newPart();
+  }
+
+  private Part newPart() {
+    Overlay overlay = new Overlay(reader, limits, new HistoryWriter(reader, time));
+    long now = time.second();
+    LeaseRehomer rehomer =
+        jobs.find(Job::hasRehome)
+            .map(job -> new LeaseRehomer(reader, overlay, links, job.getRehome(), limits, now))
+            .orElse(null);
+    return new Part(overlay, new ExchangeApplier(overlay, links, rehomer, observer, limits, now));
+  }
+
+  /**
+   * Applies all groups and adds their changes to the batch.
+   *
+   * @param writeBatch writes and clears the batch
+   * @return empty if part of the entry was applied before a restart, so that its results are lost
+   */
+  Optional<ApplyResult> apply(Apply apply, RowBatch batch, Runnable writeBatch) {
+    EntryProgress resumeAt = MetaRowCodec.readProgress(reader, entry);
+    ApplyResult.Builder results = ApplyResult.newBuilder();
+    for (int i = resumeAt.group(); i < apply.getGroupsCount(); i++) {
+      int group = i;
+      results.addGroups(
+          applyGroup(
+              apply.getGroups(group),
+              group == resumeAt.group() ? resumeAt.item() : 0,
+              item -> writePart(new EntryProgress(entry, group, item), batch, writeBatch)));
+    }
+    addChanges(batch);
+    if (!resumeAt.isAtStart() || isSplit) {
+      batch.delete(ColumnFamily.META, MetaKey.PART.toBytes());
+    }
+    return resumeAt.isAtStart() ? Optional.of(results.build()) : Optional.empty();
+  }
+
+  private void addChanges(RowBatch batch) {
+    CarriedIdTracker carried = new CarriedIdTracker(reader);
+    part.overlay().writeTo(batch, carried);
+    carried.writeTo(batch);
+    sessions.writeTo(batch);
+    jobs.writeTo(batch);
+  }
+
+  private void writePart(EntryProgress next, RowBatch batch, Runnable writeBatch) {
+    addChanges(batch);
+    batch.put(ColumnFamily.META, MetaKey.PART.toBytes(), MetaRowCodec.encodeProgress(next));
+    writeBatch.run();
+    isSplit = true;
+    part = newPart();
+  }
+
+  /**
+   * Applies a group.
+   *
+   * @param first index of the first item to apply
+   * @param onFull called with the next item's index when the overlay is full
+   */
+  private GroupResult applyGroup(Group group, int first, IntConsumer onFull) {
+    Source.Builder source = sessions.findSource(group.getSource());
+    Feeder.Builder feeder =
+        source == null ? null : FeederSessions.findFeeder(source, group.getFeeder());
+    if (source == null || feeder == null || feeder.getSession() != group.getSession()) {
+      return GroupResult.newBuilder()
+          .setRefusal(
+              FeederSessions.fenced(
+                  "session "
+                      + group.getSession()
+                      + " of feeder "
+                      + group.getFeeder()
+                      + (feeder == null
+                          ? " is over: source "
+                              + group.getSource()
+                              + " was removed, or forgot a feeder that was silent for long"
+                          : " is over: it opened again"),
+                  feeder == null ? 0 : feeder.getEpoch()))
+          .build();
+    }
+    long last = feeder.getLastSequence();
+    if (first == 0 && group.getFirstSequence() > last + 1) {
+      return GroupResult.newBuilder()
+          .setRefusal(
+              Refusal.newBuilder()
+                  .setCode(Refusal.Code.GAP)
+                  .setMessage(
+                      "a group begins at "
+                          + group.getFirstSequence()
+                          + " (expected "
+                          + (last + 1)
+                          + ")"))
+          .setLastSequence(last)
+          .build();
+    }
+    links.registerSource(source.getId(), source.getName());
+    ExchangePrefetcher prefetcher = new ExchangePrefetcher(group, source.getId(), limits, links);
+    GroupResult.Builder results = GroupResult.newBuilder();
+    for (int i = first; i < group.getItemsCount(); i++) {
+      if (part.overlay().isFull()) {
+        onFull.accept(i);
+      }
+      long sequence = group.getFirstSequence() + i;
+      ItemResult.Builder result;
+      if (sequence <= feeder.getLastSequence()) {
+        result = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.SEEN_BEFORE);
+      } else {
+        result = applyItem(group.getItems(i), prefetcher, i, source, feeder, sequence);
+        feeder.setLastSequence(sequence);
+        source.setLastItemMillis(time.unixMillis());
+        sessions.markSeen(feeder);
+      }
+      if (result != null) {
+        results.addItems(result.setIndex(i));
+      }
+    }
+    if (group.getSourceClockMillis() != 0) {
+      source.setSkewMillis(group.getSourceClockMillis() - time.unixMillis());
+      observer.recordClockSkew(source.getId(), source.getSkewMillis());
+    }
+    return results.setLastSequence(feeder.getLastSequence()).build();
+  }
+
+  private ItemResult.@Nullable Builder applyItem(
+      Item item,
+      ExchangePrefetcher prefetcher,
+      int i,
+      Source.Builder source,
+      Feeder.Builder feeder,
+      long sequence) {
+    return switch (item.getKindCase()) {
+      case EXCHANGE -> {
+        ItemOrigin origin =
+            new ItemOrigin(source.getId(), source.getSyncGeneration(), feeder.getId(), sequence);
+        if (DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) > time.second()) {
+          source.setAhead(source.getAhead() + 1);
+        }
+        ItemResult.Builder result = part.applier().apply(prefetcher, i, origin);
+        if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
+          markFedUnlessSyncing(source);
+        }
+        yield result;
+      }
+      case BEGIN_SYNC -> {
+        source.setSyncGeneration(source.getSyncGeneration() + 1);
+        feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
+        yield null;
+      }
+      case END_SYNC -> endSync(source, feeder, item.getEndSync().getIncomplete());
+      case ALIVE -> {
+        source.setFollows(true);
+        observer.recordHeartbeat(source.getId(), feeder.getId(), item.getAlive(), time.second());
+        yield null;
+      }
+      case VOID -> null;
+      case KIND_NOT_SET -> rejected(RejectReason.MALFORMED_ITEM, "an item of no kind");
+    };
+  }
+
+  /**
+   * A source that never syncs is complete after its first exchange; one that syncs, after its first
+   * sync.
+   */
+  private static void markFedUnlessSyncing(Source.Builder source) {
+    if (!source.getPartlyFed() && source.getFeedersList().stream().noneMatch(Feeder::getSyncOpen)) {
+      source.setFed(true);
+    }
+  }
+
+  /**
+   * Starts a sweep of the leases that were not marked since this feeder's sync began, unless the
+   * sync was incomplete.
+   */
+  private ItemResult.@Nullable Builder endSync(
+      Source.Builder source, Feeder.Builder feeder, boolean isIncomplete) {
+    if (!feeder.getSyncOpen()) {
+      return rejected(
+          RejectReason.NO_SYNC_OPEN, "no sync is open (expected one that this feeder began)");
+    }
+    feeder.setSyncOpen(false);
+    if (isIncomplete) {
+      source.setPartlyFed(!source.getFed());
+      return null;
+    }
+    source.setFed(true).setPartlyFed(false);
+    jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
+    var unused =
+        jobs.add(
+            Job.newBuilder()
+                .setSweep(
+                    Sweep.newBuilder()
+                        .setSource(source.getName())
+                        .setSourceId(source.getId())
+                        .setGeneration(feeder.getSyncGeneration())));
+    return null;
+  }
+
+  private static ItemResult.Builder rejected(RejectReason reason, String message) {
+    return ItemResult.newBuilder()
+        .setOutcome(ItemResult.Outcome.REJECTED)
+        .setReason(reason.getNumber())
+        .setMessage(message);
+  }
+}

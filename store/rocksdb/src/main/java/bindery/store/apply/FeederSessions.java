@@ -1,0 +1,233 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Job;
+import bindery.log.v1.OpenResult;
+import bindery.log.v1.OpenSession;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.Source;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowIterator;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.MetaKey;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens and fences feeder sessions, and holds the source and feeder records that one log entry
+ * changes.
+ *
+ * <p>A feeder's epoch never decreases. Each open starts a session, numbered by its log index, and
+ * fences the older ones. Within an epoch, sequence numbers are applied once and without gaps.
+ *
+ * <p>When a new feeder opens, the source's feeders that have been silent for {@value
+ * #SILENT_DAYS_MAX} days are removed. At the feeder limit, the new one replaces the longest silent
+ * feeder, if that has been silent for an hour. A removed feeder that returns is treated as new.
+ */
+public final class FeederSessions {
+  private static final long SILENT_DAYS_MAX = 90;
+  private static final long SILENT_MILLIS_MAX = TimeUnit.DAYS.toMillis(SILENT_DAYS_MAX);
+  private static final long SILENT_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
+
+  private final RowReader reader;
+  private final EntryLimits limits;
+  private final boolean isBounded;
+  private final ClusterTime time;
+  private final Map<String, Source.Builder> sources = new LinkedHashMap<>();
+  private long sourceId;
+  private long feederId;
+  private boolean isSourceIdAssigned;
+  private boolean isFeederIdAssigned;
+
+  FeederSessions(RowReader reader, EntryLimits limits, ClusterTime time) {
+    this.reader = reader;
+    this.limits = limits;
+    isBounded = !limits.equals(EntryLimits.NONE);
+    this.time = time;
+  }
+
+  /** Reads all stored sources, sorted by name. */
+  public static List<Source> readSources(RowReader reader) {
+    List<Source> sources = new ArrayList<>();
+    try (RowIterator range = reader.all(ColumnFamily.SOURCE)) {
+      while (range.next()) {
+        sources.add(MetaRowCodec.parseSource(range.value()));
+      }
+    }
+    return sources;
+  }
+
+  record OpenOutcome(@Nullable OpenResult result, @Nullable Refusal refusal) {}
+
+  /**
+   * Opens a session. The stored epoch resumes, a higher one restarts the sequence, and a lower one
+   * is fenced.
+   */
+  OpenOutcome open(OpenSession request, long index, Optional<ByteString> incarnation) {
+    Source.Builder source = findSource(request.getSource());
+    Feeder.Builder feeder = source == null ? null : findFeeder(source, request.getFeeder());
+    if (feeder != null && request.getEpoch() < feeder.getEpoch()) {
+      return new OpenOutcome(
+          null,
+          fenced(
+              "epoch " + request.getEpoch() + " is below the held " + feeder.getEpoch(),
+              feeder.getEpoch()));
+    }
+    if (source == null) {
+      if (isAtSourceLimit()) {
+        return new OpenOutcome(
+            null,
+            tooMany(
+                limits.sources()
+                    + " sources are held (expected fewer; bindery source remove takes one away)"));
+      }
+      source = addSource(request.getSource());
+    }
+    if (feeder == null) {
+      evictSilentFeeders(source);
+      if (source.getFeedersCount() >= limits.feeders()) {
+        return new OpenOutcome(
+            null,
+            tooMany(
+                "source "
+                    + request.getSource()
+                    + " has "
+                    + limits.feeders()
+                    + " feeders that were heard within the hour (expected fewer; give one that"
+                    + " starts again its old name)"));
+      }
+      feeder = addFeeder(source, request.getFeeder());
+    }
+    markSeen(feeder);
+    if (request.getEpoch() > feeder.getEpoch()) {
+      feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
+    }
+    feeder.setSession(index);
+    OpenResult.Builder result =
+        OpenResult.newBuilder()
+            .setSession(index)
+            .setLastSequence(feeder.getLastSequence())
+            .setSyncOpen(feeder.getSyncOpen());
+    incarnation.ifPresent(result::setIncarnation);
+    return new OpenOutcome(result.build(), null);
+  }
+
+  // Sources that are being removed count until their job finishes.
+  private boolean isAtSourceLimit() {
+    if (!isBounded) {
+      return false;
+    }
+    long removals = new PendingJobs(reader).all().stream().filter(Job::hasRemoval).count();
+    return readSources(reader).size() + removals >= limits.sources();
+  }
+
+  private void evictSilentFeeders(Source.Builder source) {
+    if (!isBounded) {
+      return;
+    }
+    for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
+      if (feeder.getLastItemMillis() == 0) {
+        markSeen(feeder); // not recorded by earlier levels, so count from now
+      }
+    }
+    List<Feeder> oldestFirst = new ArrayList<>(source.getFeedersList());
+    oldestFirst.sort(Comparator.comparingLong(Feeder::getLastItemMillis));
+    for (Feeder feeder : oldestFirst) {
+      long silence = time.millisSince(feeder.getLastItemMillis());
+      boolean mustEvict =
+          source.getFeedersCount() >= limits.feeders() && silence >= SILENT_MILLIS_MIN;
+      if (mustEvict || silence >= SILENT_MILLIS_MAX) {
+        source.removeFeeders(source.getFeedersList().indexOf(feeder));
+      }
+    }
+  }
+
+  void markSeen(Feeder.Builder feeder) {
+    if (isBounded) {
+      feeder.setLastItemMillis(time.unixMillis());
+    }
+  }
+
+  /** Returns the source with this entry's changes, or null if it does not exist. */
+  Source.@Nullable Builder findSource(String name) {
+    Source.Builder source = sources.get(name);
+    if (source == null) {
+      byte[] row = reader.get(ColumnFamily.SOURCE, Keys.source(name));
+      if (row == null) {
+        return null;
+      }
+      source = MetaRowCodec.parseSource(row).toBuilder();
+      sources.put(name, source);
+    }
+    return source;
+  }
+
+  static Feeder.@Nullable Builder findFeeder(Source.Builder source, String name) {
+    for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
+      if (feeder.getName().equals(name)) {
+        return feeder;
+      }
+    }
+    return null;
+  }
+
+  private Source.Builder addSource(String name) {
+    if (!isSourceIdAssigned) {
+      sourceId = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID);
+      isSourceIdAssigned = true;
+    }
+    Source.Builder source = Source.newBuilder().setName(name).setId((int) ++sourceId);
+    sources.put(name, source);
+    return source;
+  }
+
+  private Feeder.Builder addFeeder(Source.Builder source, String name) {
+    if (!isFeederIdAssigned) {
+      feederId = MetaRowCodec.readNumber(reader, MetaKey.FEEDER_ID);
+      isFeederIdAssigned = true;
+    }
+    return source.addFeedersBuilder().setName(name).setId((int) ++feederId);
+  }
+
+  private static Refusal tooMany(String message) {
+    return Refusal.newBuilder().setCode(Refusal.Code.TOO_MANY_ROWS).setMessage(message).build();
+  }
+
+  static Refusal fenced(String message, long heldEpoch) {
+    return Refusal.newBuilder()
+        .setCode(Refusal.Code.FENCED)
+        .setMessage(message)
+        .setHeldEpoch(heldEpoch)
+        .build();
+  }
+
+  /** Writes every source that was loaded or added. */
+  void writeTo(RowBatch batch) {
+    sources.forEach(
+        (name, source) ->
+            batch.put(
+                ColumnFamily.SOURCE,
+                Keys.source(name),
+                MetaRowCodec.encodeMessage(source.build())));
+    if (isSourceIdAssigned) {
+      batch.put(
+          ColumnFamily.META, MetaKey.SOURCE_ID.toBytes(), MetaRowCodec.encodeNumber(sourceId));
+    }
+    if (isFeederIdAssigned) {
+      batch.put(
+          ColumnFamily.META, MetaKey.FEEDER_ID.toBytes(), MetaRowCodec.encodeNumber(feederId));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Job;
+import bindery.log.v1.Removal;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.log.v1.Step;
+import bindery.log.v1.StepResult;
+import bindery.log.v1.Sweep;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import java.util.List;
+
+/**
+ * Runs one step of a background job: visits a bounded number of rows from the job's cursor and
+ * saves the new cursor. All job state is in the store, so any leader can resume a job.
+ */
+final class JobStepRunner {
+  /** The job id of the purge, which is not stored in the job list. */
+  static final long PURGE = 0;
+
+  private final RowReader reader;
+  private final Overlay overlay;
+  private final PendingJobs jobs;
+  private final LinkResolver links;
+  private final List<Source> sources;
+  private final Settings settings;
+  private final JobLimits jobLimits;
+  private final EntryLimits entryLimits;
+  private final long now;
+  private boolean hasFinishedRemoval;
+
+  /**
+   * Creates the runner for one entry.
+   *
+   * @param links resolves links with this entry's topology and knows every source
+   * @param sources all sources
+   * @param now cluster time, in seconds since 2000
+   */
+  JobStepRunner(
+      RowReader reader,
+      Overlay overlay,
+      PendingJobs jobs,
+      LinkResolver links,
+      List<Source> sources,
+      Settings settings,
+      JobLimits jobLimits,
+      EntryLimits entryLimits,
+      long now) {
+    this.reader = reader;
+    this.overlay = overlay;
+    this.jobs = jobs;
+    this.links = links;
+    this.sources = sources;
+    this.settings = settings;
+    this.jobLimits = jobLimits;
+    this.entryLimits = entryLimits;
+    this.now = now;
+  }
+
+  /** Runs the requested step, or does nothing if its cursor is not the job's current one. */
+  StepResult runStep(Step request) {
+    if (request.getJob() == PURGE) {
+      return new RetentionPurge(reader, overlay, sources, settings, jobLimits, now).step();
+    }
+    return jobs.find(
+            job -> job.getId() == request.getJob() && job.getCursor().equals(request.getCursor()))
+        .map(this::runStep)
+        .orElse(StepResult.getDefaultInstance());
+  }
+
+  StepResult runStep(Job job) {
+    return switch (job.getKindCase()) {
+      case REHOME -> rehome(job);
+      case SWEEP -> sweep(job);
+      case REMOVAL -> removeSource(job);
+      case KIND_NOT_SET -> throw new StoreException("a job of no kind: " + job.getId());
+    };
+  }
+
+  boolean hasFinishedRemoval() {
+    return hasFinishedRemoval;
+  }
+
+  private JobScan scanLeases(Job job, JobScan.LeaseVisitor visitor) {
+    return JobScan.scanLeases(reader, overlay, job.getCursor(), jobLimits, visitor);
+  }
+
+  private StepResult saveProgress(Job.Builder job, JobScan scan) {
+    job.setCursor(scan.cursor())
+        .setVisited(job.getVisited() + scan.visited())
+        .setChanged(job.getChanged() + scan.changed());
+    jobs.update(job.build());
+    return result(scan, false);
+  }
+
+  private StepResult finish(Job job, JobScan scan) {
+    jobs.removeIf(other -> other.getId() == job.getId());
+    return result(scan, true);
+  }
+
+  private static StepResult result(JobScan scan, boolean done) {
+    return StepResult.newBuilder()
+        .setTaken(true)
+        .setVisited(scan.visited())
+        .setChanged(scan.changed())
+        .setDone(done)
+        .build();
+  }
+
+  private StepResult rehome(Job job) {
+    LeaseRehomer rehomer =
+        new LeaseRehomer(reader, overlay, links, job.getRehome(), entryLimits, now);
+    JobScan scan =
+        JobScan.scanBindings(reader, overlay, job.getCursor(), jobLimits, rehomer::rehomeBinding);
+    return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
+  }
+
+  private StepResult sweep(Job job) {
+    return switch (job.getSweep().getPhase()) {
+      case COUNTING -> countStep(job);
+      case SWEEPING -> removeUnmarked(job);
+      case HELD, UNRECOGNIZED -> StepResult.newBuilder().setTaken(true).setDone(true).build();
+    };
+  }
+
+  private StepResult countStep(Job job) {
+    Sweep.Builder sweep = job.getSweep().toBuilder();
+    JobScan scan =
+        scanLeases(
+            job,
+            (holder, lease) -> {
+              countLease(lease, sweep);
+              return 0;
+            });
+    if (!scan.isComplete()) {
+      return saveProgress(job.toBuilder().setSweep(sweep), scan);
+    }
+    boolean isAll =
+        sweep.getGoing() == sweep.getLive() && sweep.getLive() > jobLimits.fullSweepAllowance();
+    boolean tooMany =
+        isAll
+            || sweep.getGoing() > Math.max(jobLimits.sweepAllowance(), sweepLimit(sweep.getLive()));
+    sweep.setPhase(tooMany ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
+    jobs.update(job.toBuilder().setSweep(sweep).clearCursor().clearVisited().build());
+    return result(scan, tooMany);
+  }
+
+  private long sweepLimit(long live) {
+    return live * StoreSettings.sweepLimitPermille(settings) / 1_000;
+  }
+
+  private void countLease(LeaseRecord lease, Sweep.Builder sweep) {
+    if (!lease.isLive(now)) {
+      return;
+    }
+    for (HoldingSource holder : lease.holders()) {
+      if (holder.source() == sweep.getSourceId()) {
+        sweep.setLive(sweep.getLive() + 1);
+        if (holder.generation() < sweep.getGeneration()) {
+          sweep.setGoing(sweep.getGoing() + 1);
+        }
+      }
+    }
+  }
+
+  private StepResult removeUnmarked(Job job) {
+    Sweep sweep = job.getSweep();
+    LeaseHolderRemover remover =
+        new LeaseHolderRemover(
+            overlay,
+            holder ->
+                holder.source() == sweep.getSourceId()
+                    && holder.generation() < sweep.getGeneration(),
+            new HoldingSource(sweep.getSourceId(), sweep.getGeneration()),
+            now);
+    JobScan scan = scanLeases(job, remover::removeFrom);
+    return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
+  }
+
+  private StepResult removeSource(Job job) {
+    Removal removal = job.getRemoval();
+    LeaseHolderRemover remover =
+        new LeaseHolderRemover(
+            overlay, holder -> holder.source() == removal.getSourceId(), null, now);
+    JobScan scan = scanLeases(job, remover::removeFrom);
+    hasFinishedRemoval = scan.isComplete();
+    return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
+  }
+}

@@ -1,0 +1,201 @@
+package bindery.store.apply;
+
+import bindery.log.v1.DeleteLink;
+import bindery.log.v1.Link;
+import bindery.log.v1.PutLink;
+import bindery.log.v1.Refusal;
+import bindery.model.Ipv6Prefix;
+import bindery.model.PrefixCover;
+import bindery.store.apply.LinkRules.RefusedException;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.Topology;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.MetaKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates and applies a command that creates, replaces or deletes a link, and determines which
+ * links need re-homing. The link changes immediately; a job then moves the affected leases.
+ */
+final class LinkChangeApplier {
+  private final RowReader reader;
+  private final Topology before;
+  private final EntryLimits limits;
+
+  LinkChangeApplier(RowReader reader, Topology before, EntryLimits limits) {
+    this.reader = reader;
+    this.before = before;
+    this.limits = limits;
+  }
+
+  /**
+   * Holds the link that was put or deleted, or the reason for the refusal.
+   *
+   * @param after the new topology; null if refused
+   * @param affected links that leases may leave or move to; may be empty
+   */
+  record Change(
+      @Nullable Link link,
+      @Nullable Topology after,
+      Set<Integer> affected,
+      @Nullable Refusal refusal) {}
+
+  Change put(PutLink request, RowBatch batch) {
+    try {
+      Link requested = request.getLink();
+      Link existing = before.byName(requested.getName()).orElse(null);
+      LinkRules.checkPut(request, existing);
+      checkLinksChanged(request);
+      checkWellFormed(requested);
+      LinkRules.checkSubnets(
+          requested, subnet -> before.bySubnet(subnet.getSource(), subnet.getSubnetId()));
+      checkParts(requested, existing);
+      int id = existing == null ? nextId(batch) : existing.getId();
+      Link link =
+          requested.toBuilder().setId(id).setVersion(LinkRules.version(existing) + 1).build();
+      batch.put(ColumnFamily.LINK, Keys.link(id), MetaRowCodec.encodeMessage(link));
+      return buildChange(link, existing, link);
+    } catch (RefusedException e) {
+      return new Change(null, null, Set.of(), e.refusal());
+    }
+  }
+
+  Change delete(DeleteLink request, RowBatch batch) {
+    try {
+      Link existing = LinkRules.checkDelete(request, before.byName(request.getName()).orElse(null));
+      batch.delete(ColumnFamily.LINK, Keys.link(existing.getId()));
+      return buildChange(existing, existing, null);
+    } catch (RefusedException e) {
+      return new Change(null, null, Set.of(), e.refusal());
+    }
+  }
+
+  private Change buildChange(Link subject, @Nullable Link existing, @Nullable Link link) {
+    List<Link> links = new ArrayList<>(before.links());
+    links.removeIf(other -> other.getId() == subject.getId());
+    if (link != null) {
+      links.add(link);
+    }
+    return new Change(subject, Topology.of(links), affectedLinks(existing, link), null);
+  }
+
+  private void checkLinksChanged(PutLink request) throws RefusedException {
+    boolean hasExpectation = request.hasExpectedLinksChanged() && !limits.equals(EntryLimits.NONE);
+    if (hasExpectation
+        && MetaRowCodec.readNumber(reader, MetaKey.LINKS_CHANGED)
+            != request.getExpectedLinksChanged()) {
+      throw new RefusedException(
+          Refusal.Code.VERSION_MISMATCH,
+          "another link was changed at the same time as link "
+              + request.getLink().getName()
+              + " (put it again)");
+    }
+  }
+
+  private static void checkWellFormed(Link link) throws RefusedException {
+    try {
+      var unused = ranges(link); // parses every range
+      if (link.getName().isEmpty()) {
+        throw new RefusedException(Refusal.Code.CONFLICT, "a link without a name");
+      }
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(
+          Refusal.Code.CONFLICT, "link " + link.getName() + ": " + e.getMessage());
+    }
+  }
+
+  private void checkParts(Link link, @Nullable Link existing) throws RefusedException {
+    long total =
+        before.links().stream().mapToLong(LinkRules::countParts).sum()
+            - LinkRules.countParts(existing)
+            + LinkRules.countParts(link);
+    if (LinkRules.exceedsLimit(link, existing, total, limits)) {
+      throw new RefusedException(
+          Refusal.Code.TOO_MANY_ROWS,
+          "link "
+              + link.getName()
+              + ": all links would have "
+              + total
+              + " prefixes, pools, aliases and subnets (expected at most "
+              + limits.linkParts()
+              + ")");
+    }
+  }
+
+  private int nextId(RowBatch batch) {
+    long id = MetaRowCodec.readNumber(reader, MetaKey.LINK_ID) + 1;
+    batch.put(ColumnFamily.META, MetaKey.LINK_ID.toBytes(), MetaRowCodec.encodeNumber(id));
+    return (int) id;
+  }
+
+  /**
+   * Returns the link itself and every link that overlaps its old or new ranges. Returns all links
+   * if leases may move to or from anywhere: because of a reused name, a subnet id or an alias,
+   * because only a subnet id placed them on their link, or because the link is deleted.
+   */
+  private Set<Integer> affectedLinks(@Nullable Link existing, @Nullable Link link) {
+    if (existing != null && link != null && isSame(existing, link)) {
+      return Set.of();
+    }
+    Set<Integer> ids = new TreeSet<>();
+    boolean isAll = affectsAllLinks(existing, link);
+    if (isAll) {
+      before.links().forEach(other -> ids.add(other.getId()));
+    }
+    for (Link changed : Arrays.asList(existing, link)) {
+      if (changed != null) {
+        ids.add(changed.getId());
+      }
+      if (changed != null && !isAll) {
+        PrefixCover ranges = new PrefixCover(ranges(changed));
+        before.links().stream()
+            .filter(other -> overlaps(other, ranges))
+            .forEach(other -> ids.add(other.getId()));
+      }
+    }
+    return ids;
+  }
+
+  private boolean affectsAllLinks(@Nullable Link existing, @Nullable Link link) {
+    boolean isAnyBySubnet =
+        !limits.equals(EntryLimits.NONE)
+            && before.links().stream().anyMatch(other -> other.getSubnetsCount() > 0);
+    if (link == null || isAnyBySubnet) {
+      return true;
+    }
+    if (existing == null) {
+      boolean isAnyDeleted = link.getId() > before.links().size() + 1;
+      return isAnyDeleted || link.getSubnetsCount() > 0 || link.getAliasesCount() > 0;
+    }
+    return !existing.getSubnetsList().equals(link.getSubnetsList())
+        || !existing.getAliasesList().equals(link.getAliasesList());
+  }
+
+  private static boolean isSame(Link existing, Link link) {
+    return existing.toBuilder()
+        .clearVersion()
+        .build()
+        .equals(link.toBuilder().clearVersion().build());
+  }
+
+  private static boolean overlaps(Link other, PrefixCover ranges) {
+    return ranges(other).stream().anyMatch(range -> ranges.overlapping(range) != null);
+  }
+
+  private static List<Ipv6Prefix> ranges(Link link) {
+    List<Ipv6Prefix> ranges = new ArrayList<>();
+    link.getPrefixesList().forEach(prefix -> ranges.add(Topology.of(prefix)));
+    link.getPoolsList().forEach(pool -> ranges.add(Topology.of(pool)));
+    link.getAliasesList().forEach(alias -> ranges.add(new Ipv6Prefix(Topology.of(alias), 128)));
+    return ranges;
+  }
+}

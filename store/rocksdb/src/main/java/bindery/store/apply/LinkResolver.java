@@ -1,0 +1,195 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Link;
+import bindery.log.v1.Source;
+import bindery.model.LeaseKey;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.LinkHint;
+import bindery.store.model.Topology;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.LeaseRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which link a lease belongs to. The first of these that matches a link wins:
+ *
+ * <ol>
+ *   <li>the link name, if the source sent one;
+ *   <li>the innermost link-address (RFC 8415 13.1);
+ *   <li>the prefix or pool that contains the lease;
+ *   <li>the link of an address in the same exchange;
+ *   <li>the source's subnet id, which comes late because servers renumber their subnets;
+ *   <li>the lease's current link.
+ * </ol>
+ *
+ * <p>Below {@link EntryLimits#LEVEL} the subnet id comes directly after the name, and the current
+ * link comes before the prefix or pool.
+ */
+public final class LinkResolver {
+  static final int NO_LINK = 0;
+
+  private final Topology topology;
+  private final Supplier<List<Source>> sources;
+  private final boolean isSubnetFirst;
+  private final Map<Integer, String> sourceNames = new HashMap<>();
+  private boolean areAllSourcesLoaded;
+
+  /**
+   * Creates a resolver.
+   *
+   * @param sources supplies all sources; called at most once, and only for a source that was not
+   *     registered
+   * @param limits the limits of the current level, which select the order of the rules
+   */
+  public LinkResolver(Topology topology, Supplier<List<Source>> sources, EntryLimits limits) {
+    this.topology = topology;
+    this.sources = sources;
+    isSubnetFirst = limits.equals(EntryLimits.NONE);
+  }
+
+  /** Registers a source's name, which is needed to look up its subnet ids. */
+  public void registerSource(int source, String name) {
+    sourceNames.put(source, name);
+  }
+
+  private @Nullable String sourceName(int source) {
+    if (!sourceNames.containsKey(source) && !areAllSourcesLoaded) {
+      areAllSourcesLoaded = true;
+      sources.get().forEach(known -> sourceNames.put(known.getId(), known.getName()));
+    }
+    return sourceNames.get(source);
+  }
+
+  Topology topology() {
+    return topology;
+  }
+
+  String nameOf(int link) {
+    return topology.byId(link).map(Link::getName).orElse("");
+  }
+
+  /** Resolves the link of a lease without considering other leases; empty if nothing matches. */
+  OptionalInt resolve(LeaseKey lease, LinkHint hint) {
+    OptionalInt link = byHintOrPrefix(lease, hint);
+    return link.isPresent() ? link : bySubnet(hint);
+  }
+
+  OptionalInt byHint(LinkHint hint) {
+    OptionalInt link = byNameOrLinkAddress(hint);
+    return link.isPresent() ? link : bySubnet(hint);
+  }
+
+  private OptionalInt byNameOrLinkAddress(LinkHint hint) {
+    Optional<Link> link = Optional.empty();
+    if (!hint.name().isEmpty()) {
+      link = topology.byName(hint.name());
+    }
+    if (link.isEmpty() && isSubnetFirst) {
+      link = findBySubnet(hint);
+    }
+    if (link.isEmpty() && hint.linkAddress() != null) {
+      link = topology.byLinkAddress(hint.linkAddress());
+    }
+    return id(link);
+  }
+
+  OptionalInt bySubnet(LinkHint hint) {
+    return id(findBySubnet(hint));
+  }
+
+  private Optional<Link> findBySubnet(LinkHint hint) {
+    String source = hint.hasSubnet() ? sourceName(hint.source()) : null;
+    return source == null ? Optional.empty() : topology.bySubnet(source, hint.subnet());
+  }
+
+  /**
+   * Chooses which hint to store: the later one, unless it is empty or only the earlier one matches
+   * a link.
+   */
+  LinkHint chooseHint(LinkHint earlier, LinkHint later) {
+    if (later.equals(earlier)) {
+      return later;
+    }
+    boolean keepEarlier =
+        later.equals(LinkHint.NONE) || (byHint(later).isEmpty() && byHint(earlier).isPresent());
+    return keepEarlier ? earlier : later;
+  }
+
+  OptionalInt byPrefixOrPool(LeaseKey lease) {
+    return id(topology.byLease(lease));
+  }
+
+  /**
+   * Resolves and sets the link of each lease of an exchange.
+   *
+   * @param decisions the leases, with their stored state looked up
+   * @param hint the exchange's link information
+   */
+  void resolve(List<LeaseDecision> decisions, LinkHint hint) {
+    OptionalInt hinted = isSubnetFirst ? byHint(hint) : OptionalInt.empty();
+    int siblingLink = NO_LINK;
+    for (LeaseDecision decision : decisions) {
+      decision.link =
+          isSubnetFirst
+              ? hinted.orElseGet(() -> currentOrByPrefix(decision))
+              : byHintOrPrefix(decision.update.key(), effectiveHint(decision, hint))
+                  .orElse(NO_LINK);
+      if (siblingLink == NO_LINK && decision.update.key().kind() == LeaseKey.Kind.ADDRESS) {
+        siblingLink = decision.link;
+      }
+    }
+    for (LeaseDecision decision : decisions) {
+      if (decision.link == NO_LINK) {
+        decision.link = siblingLink;
+      }
+      if (decision.link == NO_LINK && !isSubnetFirst) {
+        decision.link = bySubnet(effectiveHint(decision, hint)).orElse(currentLink(decision));
+      }
+    }
+  }
+
+  private LinkHint effectiveHint(LeaseDecision decision, LinkHint hint) {
+    return decision.existing == null ? hint : chooseHint(decision.existing.hint(), hint);
+  }
+
+  private static int currentLink(LeaseDecision decision) {
+    return decision.holder == null ? NO_LINK : decision.holder.link();
+  }
+
+  private int currentOrByPrefix(LeaseDecision decision) {
+    int current = currentLink(decision);
+    return current == NO_LINK ? byPrefixOrPool(decision.update.key()).orElse(NO_LINK) : current;
+  }
+
+  /** Resolves the link of a stored lease again; empty if nothing but its current link matches. */
+  OptionalInt resolveStored(LeaseRecord lease, BindingRecord binding) {
+    OptionalInt resolved = byHintOrPrefix(lease.key(), lease.hint());
+    if (resolved.isPresent()) {
+      return resolved;
+    }
+    for (LeaseRecord other : binding.leases().values()) {
+      if (other.key().kind() == LeaseKey.Kind.ADDRESS && other.cltt() == lease.cltt()) {
+        OptionalInt siblingLink = byHintOrPrefix(other.key(), other.hint());
+        if (siblingLink.isPresent()) {
+          return siblingLink;
+        }
+      }
+    }
+    return bySubnet(lease.hint());
+  }
+
+  private OptionalInt byHintOrPrefix(LeaseKey lease, LinkHint hint) {
+    OptionalInt resolved = byNameOrLinkAddress(hint);
+    return resolved.isPresent() ? resolved : byPrefixOrPool(lease);
+  }
+
+  private static OptionalInt id(Optional<Link> link) {
+    return link.isPresent() ? OptionalInt.of(link.get().getId()) : OptionalInt.empty();
+  }
+}

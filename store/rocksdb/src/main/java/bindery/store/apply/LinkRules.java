@@ -1,0 +1,115 @@
+package bindery.store.apply;
+
+import bindery.log.v1.DeleteLink;
+import bindery.log.v1.Link;
+import bindery.log.v1.PutLink;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.SourceSubnet;
+import bindery.store.model.EntryLimits;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a link may be put or deleted. The state machine applies these rules to each log
+ * entry, and the feed service applies them to a batch of changes before it proposes the first.
+ *
+ * <p>In every method, {@code held} is the current link of that name, or null if there is none.
+ */
+public final class LinkRules {
+  public static final class RefusedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Refusal refusal;
+
+    RefusedException(Refusal.Code code, String message) {
+      super(message, null, false, false);
+      refusal = Refusal.newBuilder().setCode(code).setMessage(message).build();
+    }
+
+    /** Returns the code and message of the refusal. */
+    public Refusal refusal() {
+      return refusal;
+    }
+  }
+
+  private LinkRules() {}
+
+  /** Refuses a put that expects another version than the current one. */
+  public static void checkPut(PutLink request, @Nullable Link existing) throws RefusedException {
+    if (request.hasExpectedVersion()) {
+      checkVersion(request.getLink().getName(), existing, request.getExpectedVersion());
+    }
+  }
+
+  /** Returns the link to delete. Refuses if it does not exist or has an unexpected version. */
+  public static Link checkDelete(DeleteLink request, @Nullable Link existing)
+      throws RefusedException {
+    if (existing == null) {
+      throw new RefusedException(Refusal.Code.NOT_FOUND, "no link named " + request.getName());
+    }
+    if (request.hasExpectedVersion()) {
+      checkVersion(request.getName(), existing, request.getExpectedVersion());
+    }
+    return existing;
+  }
+
+  private static void checkVersion(String name, @Nullable Link existing, long expected)
+      throws RefusedException {
+    if (expected != version(existing)) {
+      throw new RefusedException(
+          Refusal.Code.VERSION_MISMATCH,
+          "link " + name + " has version " + version(existing) + " (expected " + expected + ")");
+    }
+  }
+
+  /**
+   * Refuses a link that has a subnet of another link.
+   *
+   * @param owners returns the link that currently has a subnet
+   */
+  public static void checkSubnets(Link link, Function<SourceSubnet, Optional<Link>> owners)
+      throws RefusedException {
+    for (SourceSubnet subnet : link.getSubnetsList()) {
+      Optional<Link> other = owners.apply(subnet);
+      if (other.isPresent() && !other.get().getName().equals(link.getName())) {
+        throw new RefusedException(
+            Refusal.Code.CONFLICT,
+            "subnet "
+                + subnet.getSource()
+                + "/"
+                + subnet.getSubnetId()
+                + " is on link "
+                + other.get().getName()
+                + " (expected on no other; take it from there first)");
+      }
+    }
+  }
+
+  /**
+   * Returns true if a put would exceed the limit on the parts of all links. A link that does not
+   * grow is always accepted, so that a cluster that is already above the limit can shrink.
+   *
+   * @param total the {@link #countParts} of all links after the put
+   */
+  public static boolean exceedsLimit(
+      Link link, @Nullable Link existing, long total, EntryLimits limits) {
+    return (existing == null || countParts(link) > countParts(existing))
+        && total > limits.linkParts();
+  }
+
+  /** Counts the prefixes, pools, aliases and subnets of a link; 0 for null. */
+  public static long countParts(@Nullable Link link) {
+    return link == null
+        ? 0
+        : link.getPrefixesCount()
+            + link.getPoolsCount()
+            + link.getAliasesCount()
+            + link.getSubnetsCount();
+  }
+
+  /** Returns the version of a link; 0 for null. */
+  public static long version(@Nullable Link link) {
+    return link == null ? 0 : link.getVersion();
+  }
+}

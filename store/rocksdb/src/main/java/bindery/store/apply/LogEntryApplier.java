@@ -1,0 +1,305 @@
+package bindery.store.apply;
+
+import bindery.log.v1.AcceptSweep;
+import bindery.log.v1.Command;
+import bindery.log.v1.Identity;
+import bindery.log.v1.Link;
+import bindery.log.v1.LinkResult;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.RemoveSource;
+import bindery.log.v1.Result;
+import bindery.log.v1.SetCluster;
+import bindery.log.v1.Settings;
+import bindery.log.v1.SourceResult;
+import bindery.log.v1.Step;
+import bindery.log.v1.StepResult;
+import bindery.store.history.HistoryBuffer;
+import bindery.store.history.HistoryCoverage;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.Topology;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.MetaKey;
+import bindery.store.row.Schema;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Applies one Raft log entry to the store by adding its row changes to a write batch.
+ *
+ * <p>Deterministic: the changes and the result depend only on the stored state, the entry and its
+ * position. The content of an entry never causes an exception; an invalid command gets a refusal.
+ */
+public final class LogEntryApplier {
+  private static final Refusal PARTIALLY_APPLIED =
+      Refusal.newBuilder()
+          .setCode(Refusal.Code.GAP)
+          .setMessage("applied in part before this node was started: its results are gone")
+          .build();
+
+  private final JobLimits jobLimits;
+  private final EntryLimits entryLimits;
+
+  /**
+   * Creates an applier.
+   *
+   * @param jobLimits bounds one job step
+   * @param entryLimits bounds one entry, from the cluster level that enforces these limits
+   */
+  public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
+    this.jobLimits = jobLimits;
+    this.entryLimits = entryLimits;
+  }
+
+  /**
+   * Applies one entry.
+   *
+   * @param reader the state before the entry
+   * @param batch receives all changes; the caller adds the applied index and writes it
+   * @param writeBatch writes and clears the batch, for an entry that is too large for one write
+   */
+  public Result apply(
+      RowReader reader,
+      RowBatch batch,
+      AppliedIndex position,
+      Command command,
+      Runnable writeBatch) {
+    long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
+    ClusterTime time = new ClusterTime(Math.max(before, command.getProposedAtMillis()));
+    Result.Builder result =
+        Result.newBuilder().setRevision(position.index()).setClusterTimeMillis(time.unixMillis());
+    HistoryCoverage.closeGap(reader, batch, time);
+    HistoryBuffer.attachedTo(reader.database())
+        .start(() -> HistoryCoverage.firstWholeSecond(reader, time));
+    switch (command.getKindCase()) {
+      case OPEN_SESSION -> openSession(reader, batch, position, command, time, result);
+      case APPLY ->
+          new FeedEntryApplier(reader, position, time, effectiveLimits(reader))
+              .apply(command.getApply(), batch, writeBatch)
+              .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
+      case PUT_LINK, DELETE_LINK -> changeLink(reader, batch, position, command, time, result);
+      case SET_CLUSTER -> setCluster(reader, batch, command.getSetCluster(), time);
+      case BARRIER -> {}
+      case STEP -> step(reader, batch, command.getStep(), time, result);
+      case ACCEPT_SWEEP -> acceptSweep(reader, batch, command.getAcceptSweep(), time, result);
+      case REMOVE_SOURCE -> removeSource(reader, batch, command.getRemoveSource(), time, result);
+      case SKIPPED -> skip(reader, batch, position, result);
+      case KIND_NOT_SET ->
+          result.setRefusal(
+              Refusal.newBuilder()
+                  .setCode(Refusal.Code.NOT_SUPPORTED)
+                  .setMessage("an entry of no kind that this level knows"));
+    }
+    batch.put(
+        ColumnFamily.META,
+        MetaKey.CLUSTER_TIME.toBytes(),
+        MetaRowCodec.encodeNumber(time.unixMillis()));
+    return result.build();
+  }
+
+  // Items that were written before the node crashed in this entry stay applied.
+  private static void skip(
+      RowReader reader, RowBatch batch, AppliedIndex position, Result.Builder result) {
+    List<Long> skipped = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.SKIPPED));
+    skipped.add(position.index());
+    batch.put(ColumnFamily.META, MetaKey.SKIPPED.toBytes(), MetaRowCodec.encodeNumbers(skipped));
+    batch.delete(ColumnFamily.META, MetaKey.PART.toBytes());
+    result.setRefusal(
+        Refusal.newBuilder()
+            .setCode(Refusal.Code.NOT_SUPPORTED)
+            .setMessage("entry " + position.index() + " was passed over by an operator's word"));
+  }
+
+  private EntryLimits effectiveLimits(RowReader reader) {
+    return entryLimits.atLevel(MetaRowCodec.readNumber(reader, MetaKey.LEVEL));
+  }
+
+  private void openSession(
+      RowReader reader,
+      RowBatch batch,
+      AppliedIndex position,
+      Command command,
+      ClusterTime time,
+      Result.Builder result) {
+    byte[] identity = reader.get(MetaKey.IDENTITY);
+    Optional<ByteString> incarnation =
+        identity == null
+            ? Optional.empty()
+            : Optional.of(MetaRowCodec.parseIdentity(identity).getIncarnation());
+    FeederSessions sessions = new FeederSessions(reader, effectiveLimits(reader), time);
+    FeederSessions.OpenOutcome outcome =
+        sessions.open(command.getOpenSession(), position.index(), incarnation);
+    if (outcome.refusal() != null) {
+      result.setRefusal(outcome.refusal());
+      if (outcome.refusal().getCode() == Refusal.Code.TOO_MANY_ROWS) {
+        sessions.writeTo(batch); // saves when the feeders were last seen
+      }
+    } else if (outcome.result() != null) {
+      result.setOpen(outcome.result());
+      sessions.writeTo(batch);
+    }
+  }
+
+  private void changeLink(
+      RowReader reader,
+      RowBatch batch,
+      AppliedIndex position,
+      Command command,
+      ClusterTime time,
+      Result.Builder result) {
+    Topology before = reader.database().topologyCache().get(reader);
+    LinkChangeApplier changes = new LinkChangeApplier(reader, before, effectiveLimits(reader));
+    LinkChangeApplier.Change change =
+        command.hasPutLink()
+            ? changes.put(command.getPutLink(), batch)
+            : changes.delete(command.getDeleteLink(), batch);
+    if (change.refusal() != null) {
+      result.setRefusal(change.refusal());
+      return;
+    }
+    if (change.after() != null) {
+      reader.database().topologyCache().put(position.index(), change.after());
+    }
+    LinkResult.Builder linkResult = LinkResult.newBuilder();
+    if (change.link() != null) {
+      linkResult.setLink(change.link());
+    }
+    if (change.link() != null && change.after() != null) {
+      int id = change.link().getId();
+      JobCommandApplier jobApplier =
+          new JobCommandApplier(reader, change.after(), jobLimits, effectiveLimits(reader), time);
+      Link after = command.hasPutLink() ? change.link() : null;
+      before.byId(id).ifPresent(former -> jobApplier.history().linkChanged(former, after));
+      if (!change.affected().isEmpty()) {
+        StepResult step = jobApplier.startRehoming(change.affected(), Set.of(id));
+        linkResult
+            .setBindingsMoved(step.getChanged())
+            .setJob(step.getDone() ? 0 : jobApplier.startedJobId());
+      }
+      jobApplier.writeTo(batch);
+    }
+    result.setLink(linkResult);
+  }
+
+  private JobCommandApplier newJobApplier(RowReader reader, ClusterTime time) {
+    return new JobCommandApplier(
+        reader,
+        reader.database().topologyCache().get(reader),
+        jobLimits,
+        effectiveLimits(reader),
+        time);
+  }
+
+  private void step(
+      RowReader reader, RowBatch batch, Step request, ClusterTime time, Result.Builder result) {
+    JobCommandApplier jobApplier = newJobApplier(reader, time);
+    result.setStep(jobApplier.step(request));
+    jobApplier.writeTo(batch);
+  }
+
+  private void acceptSweep(
+      RowReader reader,
+      RowBatch batch,
+      AcceptSweep request,
+      ClusterTime time,
+      Result.Builder result) {
+    JobCommandApplier jobApplier = newJobApplier(reader, time);
+    Optional<StepResult> step = jobApplier.acceptSweep(request.getSource());
+    if (step.isPresent()) {
+      writeSourceResult(step.get(), jobApplier, batch, result);
+    } else {
+      result.setRefusal(
+          notFound("no sweep of source " + request.getSource() + " waits to be accepted"));
+    }
+  }
+
+  private void removeSource(
+      RowReader reader,
+      RowBatch batch,
+      RemoveSource request,
+      ClusterTime time,
+      Result.Builder result) {
+    byte[] key = Keys.source(request.getSource());
+    byte[] row = reader.get(ColumnFamily.SOURCE, key);
+    if (row == null) {
+      result.setRefusal(notFound("no source named " + request.getSource()));
+      return;
+    }
+    batch.delete(ColumnFamily.SOURCE, key);
+    JobCommandApplier jobApplier = newJobApplier(reader, time);
+    writeSourceResult(
+        jobApplier.startRemoval(MetaRowCodec.parseSource(row)), jobApplier, batch, result);
+  }
+
+  private static void writeSourceResult(
+      StepResult step, JobCommandApplier jobApplier, RowBatch batch, Result.Builder result) {
+    jobApplier.writeTo(batch);
+    result.setSource(
+        SourceResult.newBuilder().setJob(step.getDone() ? 0 : jobApplier.startedJobId()));
+  }
+
+  private static Refusal notFound(String message) {
+    return Refusal.newBuilder().setCode(Refusal.Code.NOT_FOUND).setMessage(message).build();
+  }
+
+  private void setCluster(RowReader reader, RowBatch batch, SetCluster request, ClusterTime time) {
+    if (request.getLevel() != 0) {
+      long current = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
+      if (current < EntryLimits.LEVEL && request.getLevel() >= EntryLimits.LEVEL) {
+        rehomeAllLinks(reader, batch, time);
+      }
+      if (current < Schema.LEVEL_OF_HISTORY && request.getLevel() >= Schema.LEVEL_OF_HISTORY) {
+        HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
+        resetIdsOfRemovedSources(reader, batch);
+      }
+      batch.put(
+          ColumnFamily.META,
+          MetaKey.LEVEL.toBytes(),
+          MetaRowCodec.encodeNumber(Math.max(current, request.getLevel())));
+    }
+    if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
+      Identity identity = request.getIdentity();
+      batch.put(
+          ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
+    }
+    if (request.hasSettings()) {
+      Settings current = StoreSettings.read(reader);
+      batch.put(
+          ColumnFamily.META,
+          MetaKey.SETTINGS.toBytes(),
+          MetaRowCodec.encodeMessage(current.toBuilder().mergeFrom(request.getSettings()).build()));
+    }
+  }
+
+  // Earlier levels kept these markers when a source was removed.
+  private static void resetIdsOfRemovedSources(RowReader reader, RowBatch batch) {
+    if (FeederSessions.readSources(reader).size()
+        < MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID)) {
+      CarriedIdTracker carried = new CarriedIdTracker(reader);
+      carried.resetUnused(binding -> false);
+      carried.writeTo(batch);
+    }
+  }
+
+  // This level changes the order of the rules that assign a lease to a link.
+  private void rehomeAllLinks(RowReader reader, RowBatch batch, ClusterTime time) {
+    Topology topology = reader.database().topologyCache().get(reader);
+    Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
+    if (!all.isEmpty()) {
+      JobCommandApplier jobApplier =
+          new JobCommandApplier(reader, topology, jobLimits, entryLimits, time);
+      var unused = jobApplier.startRehoming(all, Set.of());
+      jobApplier.writeTo(batch);
+    }
+  }
+}

@@ -1,0 +1,451 @@
+package bindery.store.apply;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.history.HistoryWriter;
+import bindery.store.model.EntryLimits;
+import bindery.store.rocks.ChangeCollector;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingChange;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.BindingState;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.MetaKey;
+import bindery.store.row.RowEncoder;
+import bindery.store.row.Schema;
+import bindery.store.row.StoredLease;
+import bindery.store.row.Tombstone;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the decoded bindings and leases that one log entry reads and changes, and writes the
+ * changes and their index updates to a batch. Each row is read and written at most once, however
+ * many updates touch it.
+ *
+ * <p>Tracks the size of its rows: once it {@link #isFull}, the caller writes it and starts a new
+ * one.
+ */
+final class Overlay {
+  private static final LeaseOwnerRow FREE =
+      LeaseOwnerRow.ended(new Tombstone(null, Long.MIN_VALUE, 0, 0, Long.MIN_VALUE));
+  private static final byte[] ABSENT = new byte[0];
+
+  private final RowReader reader;
+  private final EntryLimits limits;
+  private final RowEncoder encoded = new RowEncoder(1_024);
+  private final Map<BindingKey, Entry> bindings = new LinkedHashMap<>();
+  // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
+  // owned by the binding that contains it.
+  private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
+  private final Map<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
+  private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
+  private final ChangeCollector changes;
+  private final HistoryWriter history;
+  private long bytes;
+
+  private static final class Entry {
+    final BindingRecord record;
+    final boolean existed;
+    final Set<Duid> relaysBefore;
+    final Set<RemoteId> remotesBefore;
+    final long scheduledExpiryBefore;
+    final long clttBefore;
+    final Bytes hardwareBefore;
+    @Nullable List<StoredLease> leasesBefore; // null while there is no change listener
+    Set<Duid> relaysNow; // set when it is written
+    Set<RemoteId> remotesNow;
+    boolean isChanged;
+    long earliestSchedule;
+    long bytes;
+
+    Entry(BindingRecord record, boolean existed, boolean hasListeners) {
+      this.record = record;
+      this.existed = existed;
+      relaysBefore = Set.copyOf(record.relayIds());
+      remotesBefore = Set.copyOf(record.remoteIds());
+      scheduledExpiryBefore = record.scheduledExpiry();
+      clttBefore = record.cltt();
+      hardwareBefore = record.hardwareAddress();
+      leasesBefore = hasListeners ? BindingState.toStoredLeases(record.leases().values()) : null;
+      relaysNow = relaysBefore;
+      remotesNow = remotesBefore;
+    }
+  }
+
+  Overlay(RowReader reader, EntryLimits limits, HistoryWriter history) {
+    this.history = history;
+    this.reader = reader;
+    this.limits = limits;
+    changes = reader.database().changeCollector();
+  }
+
+  /** Returns an upper bound for the size of all rows of the loaded bindings. */
+  long bytes() {
+    return bytes;
+  }
+
+  boolean isFull() {
+    return bytes + history.bytes() >= limits.partBytes();
+  }
+
+  HistoryWriter history() {
+    return history;
+  }
+
+  boolean canAccept(BindingRecord to, BindingRecord from, LeaseRecord lease) {
+    if (bytes - limits.partBytes() > limits.exchangeBytes()) {
+      return false; // happens when one binding's leases move to many links
+    }
+    long attributeBytes = Math.max(to.attributeBytes(), from.attributeBytes());
+    int relayIds = Math.max(to.relayIds().size(), from.relayIds().size());
+    return BindingRecord.rowBytes(
+            attributeBytes + to.leaseBytes() + lease.maxEncodedSize(), relayIds)
+        <= limits.bindingBytes();
+  }
+
+  private void updateSize(Entry entry) {
+    long size = entry.record.rowBytes();
+    bytes += size - entry.bytes;
+    entry.bytes = size;
+  }
+
+  /**
+   * Returns the binding, or an empty one if it does not exist. Modify it in place, then call {@link
+   * #markChanged}.
+   */
+  BindingRecord binding(BindingKey key) {
+    Entry entry = bindings.get(key);
+    if (entry == null) {
+      byte[] row = read(key);
+      BindingRecord record = row == null ? new BindingRecord(key) : BindingCodec.decode(key, row);
+      entry = new Entry(record, row != null, changes.isEnabled());
+      bindings.put(key, entry);
+      updateSize(entry);
+    }
+    return entry.record;
+  }
+
+  private byte @Nullable [] read(BindingKey key) {
+    byte[] row = prefetched.remove(key);
+    if (row == null) {
+      return reader.get(ColumnFamily.BINDING, key.toBytes());
+    }
+    return row.length == 0 ? null : row;
+  }
+
+  /**
+   * Reads in bulk the binding that each exchange probably targets, and the lease rows where that
+   * binding does not exist.
+   */
+  void prefetch(Map<BindingKey, DecodedExchange> likely) {
+    prefetched.clear(); // left over from exchanges that were rejected before their lookup
+    List<Map.Entry<BindingKey, DecodedExchange>> unread =
+        likely.entrySet().stream().filter(each -> !bindings.containsKey(each.getKey())).toList();
+    List<byte @Nullable []> found =
+        reader.getAll(
+            ColumnFamily.BINDING, unread.stream().map(each -> each.getKey().toBytes()).toList());
+    List<LeaseKey> leases = new ArrayList<>();
+    for (int i = 0; i < unread.size(); i++) {
+      byte[] row = found.get(i);
+      prefetched.put(unread.get(i).getKey(), row == null ? ABSENT : row);
+      if (row == null) {
+        unread.get(i).getValue().leases().stream()
+            .map(DecodedExchange.DecodedLease::key)
+            .filter(lease -> !leasesRead.containsKey(lease))
+            .forEach(leases::add);
+      }
+    }
+    List<byte @Nullable []> owners =
+        reader.getAll(
+            ColumnFamily.LEASE,
+            leases.stream().map(lease -> Keys.lease(Keys.GLOBAL_SPACE, lease)).toList());
+    for (int i = 0; i < leases.size(); i++) {
+      leasesRead.put(leases.get(i), decodeOwner(owners.get(i)));
+    }
+  }
+
+  private static LeaseOwnerRow decodeOwner(byte @Nullable [] row) {
+    return row == null ? FREE : LeaseOwnerRow.decode(row);
+  }
+
+  /**
+   * Adds a binding that the caller has read, unless it is already loaded. Returns the loaded one.
+   */
+  BindingRecord adopt(BindingRecord binding) {
+    Entry entry = bindings.get(binding.key());
+    if (entry == null) {
+      entry = new Entry(binding, true, changes.isEnabled());
+      bindings.put(binding.key(), entry);
+      updateSize(entry);
+    }
+    return entry.record;
+  }
+
+  void markChanged(BindingRecord binding) {
+    Entry entry = bindings.get(binding.key());
+    if (entry == null) {
+      throw new IllegalStateException("not of this overlay: " + binding);
+    }
+    entry.isChanged = true;
+    updateSize(entry);
+  }
+
+  /** Returns the lease's owner or tombstone, or null if it has neither. */
+  @Nullable LeaseOwnerRow lease(LeaseKey key) {
+    LeaseOwnerRow pending = leasesToWrite.get(key);
+    if (pending != null) {
+      return pending.equals(FREE) ? null : pending;
+    }
+    LeaseOwnerRow read = readLease(key);
+    return read.equals(FREE) ? null : read;
+  }
+
+  private LeaseOwnerRow readLease(LeaseKey key) {
+    return leasesRead.computeIfAbsent(
+        key,
+        lease -> decodeOwner(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease))));
+  }
+
+  /**
+   * Puts a lease into a binding. The caller must have removed it from any other binding.
+   *
+   * @param isNew true if the binding did not hold it
+   */
+  void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
+    binding.put(lease);
+    markChanged(binding);
+    if (isNew) {
+      leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key()));
+    }
+  }
+
+  /** Returns the approximate number of rows written when the binding is created or deleted. */
+  static int estimateRows(BindingRecord binding) {
+    return 3 + binding.relayIds().size() + binding.remoteIds().size();
+  }
+
+  /** Removes a lease from a binding. The caller must set its lease row in the same write. */
+  void remove(BindingRecord binding, LeaseKey lease) {
+    binding.remove(lease);
+    markChanged(binding);
+  }
+
+  /**
+   * Removes a long-expired lease without reporting it: subscribers were notified when it expired.
+   */
+  void purge(BindingRecord binding, LeaseKey lease) {
+    remove(binding, lease);
+    deleteLeaseRow(lease);
+    Entry entry = bindings.get(binding.key());
+    if (entry != null && entry.leasesBefore != null) {
+      entry.leasesBefore =
+          entry.leasesBefore.stream().filter(before -> !before.key().equals(lease)).toList();
+    }
+  }
+
+  void putTombstone(LeaseKey lease, Tombstone tombstone) {
+    leasesToWrite.put(lease, LeaseOwnerRow.ended(tombstone));
+  }
+
+  void deleteLeaseRow(LeaseKey lease) {
+    leasesToWrite.put(lease, FREE);
+  }
+
+  /**
+   * Reschedules the binding in the expiry index.
+   *
+   * @param notBefore the earliest time at which the purge checks it, even if a lease expired before
+   */
+  void reschedule(BindingRecord binding, long notBefore) {
+    markChanged(binding);
+    Entry entry = bindings.get(binding.key());
+    if (entry != null) {
+      entry.earliestSchedule = notBefore;
+      binding.setScheduledExpiry(BindingRecord.NOT_SCHEDULED);
+    }
+  }
+
+  /**
+   * Adds all changes to the batch in key order, because RocksDB inserts faster next to the previous
+   * key.
+   *
+   * @param carried receives every binding that is written
+   */
+  void writeTo(RowBatch batch, CarriedIdTracker carried) {
+    long level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
+    for (Map.Entry<LeaseKey, LeaseOwnerRow> lease : leasesToWrite.entrySet()) {
+      writeLease(batch, lease.getKey(), lease.getValue(), level == Schema.LEVEL_OF_ENDS);
+    }
+    int format = Schema.rowFormat(level);
+    List<Entry> changed =
+        bindings.values().stream()
+            .filter(entry -> entry.isChanged)
+            .sorted(Comparator.comparing(entry -> entry.record.key()))
+            .toList();
+    for (Entry entry : changed) {
+      writeBinding(batch, entry, format, carried);
+    }
+    history.writeTo(batch);
+    // Listeners get the changes in the order of the updates.
+    bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::collectChange);
+  }
+
+  private void collectChange(Entry entry) {
+    BindingRecord record = entry.record;
+    List<StoredLease> before = entry.leasesBefore;
+    if (before == null || (!entry.existed && record.leases().isEmpty())) {
+      return;
+    }
+    long cltt = Math.max(record.cltt(), entry.clttBefore);
+    if (!leasesToWrite.isEmpty()) {
+      for (StoredLease lease : before) {
+        LeaseOwnerRow row = leasesToWrite.get(lease.key());
+        Tombstone tombstone = row == null || row.equals(FREE) ? null : row.tombstone();
+        cltt = tombstone == null ? cltt : Math.max(cltt, tombstone.cltt());
+      }
+    }
+    changes.add(
+        new BindingChange(
+            record.key(),
+            new BindingState(entry.relaysBefore, entry.remotesBefore, entry.hardwareBefore, before),
+            new BindingState(
+                entry.relaysNow,
+                entry.remotesNow,
+                record.hardwareAddress(),
+                BindingState.toStoredLeases(record.leases().values())),
+            cltt,
+            record.lastChange()));
+  }
+
+  private void writeLease(
+      RowBatch batch, LeaseKey key, LeaseOwnerRow after, boolean includeFormer) {
+    LeaseOwnerRow before = readLease(key);
+    if (before.equals(after)) {
+      return;
+    }
+    Tombstone oldTombstone = before.equals(FREE) ? null : before.tombstone();
+    if (oldTombstone != null) {
+      batch.delete(ColumnFamily.EXPIRY, expiryKey(key, oldTombstone));
+    }
+    if (after.equals(FREE)) {
+      batch.delete(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key));
+      return;
+    }
+    batch.put(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key), after.encode(includeFormer));
+    if (after.tombstone() != null) {
+      batch.put(ColumnFamily.EXPIRY, expiryKey(key, after.tombstone()));
+    }
+  }
+
+  private static byte[] expiryKey(LeaseKey key, Tombstone tombstone) {
+    return Keys.expiry(Math.max(0, tombstone.end()), Keys.GLOBAL_SPACE, key);
+  }
+
+  private void writeBinding(RowBatch batch, Entry entry, int format, CarriedIdTracker carried) {
+    BindingRecord record = entry.record;
+    BindingKey key = record.key();
+    if (record.leases().isEmpty()) {
+      entry.relaysNow = Set.copyOf(record.relayIds());
+      entry.remotesNow = Set.copyOf(record.remoteIds());
+      deleteBinding(batch, entry);
+      return;
+    }
+    reschedule(batch, entry);
+    carried.track(record);
+    encoded.clear();
+    int clientDataSize = BindingCodec.write(record, format, encoded);
+    batch.put(ColumnFamily.BINDING, key.toBytes(), encoded, encoded.size());
+    for (Duid relay : record.relayIds()) {
+      batch.put(
+          ColumnFamily.RELAY, Keys.relay(record.space(), relay, key), encoded, clientDataSize);
+    }
+    entry.relaysNow =
+        deleteRemovedIds(
+            entry.relaysBefore,
+            record.relayIds(),
+            relay -> batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key)));
+    for (RemoteId remote : record.remoteIds()) {
+      if (!entry.remotesBefore.contains(remote)) {
+        batch.put(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key));
+      }
+    }
+    entry.remotesNow =
+        deleteRemovedIds(
+            entry.remotesBefore,
+            record.remoteIds(),
+            remote -> batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key)));
+    if (!entry.existed) {
+      batch.put(ColumnFamily.CLIENT, Keys.client(record.space(), key));
+    }
+  }
+
+  /**
+   * Deletes the index rows of ids that the binding no longer has.
+   *
+   * @return the current ids; the previous set object if they are unchanged, so that comparing the
+   *     two is cheap
+   */
+  private static <T> Set<T> deleteRemovedIds(Set<T> before, Set<T> after, Consumer<T> delete) {
+    boolean isSame = before.size() == after.size();
+    for (T id : before) {
+      if (!after.contains(id)) {
+        delete.accept(id);
+        isSame = false;
+      }
+    }
+    return isSame ? before : Set.copyOf(after);
+  }
+
+  /** Schedules a binding with an expiring lease, unless it is already scheduled early enough. */
+  private static void reschedule(RowBatch batch, Entry entry) {
+    BindingRecord record = entry.record;
+    long earliest = record.earliestEnd();
+    boolean isScheduled = record.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
+    if (isScheduled && record.scheduledExpiry() <= Math.max(0, earliest)) {
+      return;
+    }
+    if (entry.scheduledExpiryBefore != BindingRecord.NOT_SCHEDULED) {
+      batch.delete(ColumnFamily.EXPIRY, Keys.expiry(entry.scheduledExpiryBefore, record.key()));
+    }
+    if (earliest != Long.MAX_VALUE) {
+      record.setScheduledExpiry(Math.max(entry.earliestSchedule, earliest));
+      batch.put(ColumnFamily.EXPIRY, Keys.expiry(record.scheduledExpiry(), record.key()));
+    }
+  }
+
+  private static void deleteBinding(RowBatch batch, Entry entry) {
+    if (!entry.existed) {
+      return;
+    }
+    BindingRecord record = entry.record;
+    BindingKey key = record.key();
+    batch.delete(ColumnFamily.BINDING, key.toBytes());
+    batch.delete(ColumnFamily.CLIENT, Keys.client(record.space(), key));
+    entry.relaysBefore.forEach(
+        relay -> batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key)));
+    entry.remotesBefore.forEach(
+        remote -> batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key)));
+    if (entry.scheduledExpiryBefore != BindingRecord.NOT_SCHEDULED) {
+      batch.delete(ColumnFamily.EXPIRY, Keys.expiry(entry.scheduledExpiryBefore, key));
+    }
+  }
+}

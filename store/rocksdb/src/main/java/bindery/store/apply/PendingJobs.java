@@ -1,0 +1,69 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Job;
+import bindery.log.v1.Jobs;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.MetaKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Loads, modifies and saves the list of unfinished background jobs during one log entry. There is
+ * at most one re-homing job, and one sweep or removal per source.
+ */
+public final class PendingJobs {
+  private final Jobs.Builder jobs;
+  private boolean isChanged;
+
+  public PendingJobs(RowReader reader) {
+    byte[] row = reader.get(MetaKey.JOBS);
+    jobs = row == null ? Jobs.newBuilder() : MetaRowCodec.parseJobs(row).toBuilder();
+  }
+
+  /** Returns the jobs, oldest first. */
+  public List<Job> all() {
+    return List.copyOf(jobs.getJobsList());
+  }
+
+  Optional<Job> find(Predicate<Job> condition) {
+    return all().stream().filter(condition).findFirst();
+  }
+
+  /** Adds a job and assigns it the next id. */
+  Job add(Job.Builder job) {
+    jobs.setLastId(jobs.getLastId() + 1);
+    Job added = job.setId(jobs.getLastId()).build();
+    jobs.addJobs(added);
+    isChanged = true;
+    return added;
+  }
+
+  void update(Job job) {
+    for (int i = 0; i < jobs.getJobsCount(); i++) {
+      if (jobs.getJobs(i).getId() == job.getId()) {
+        jobs.setJobs(i, job);
+        isChanged = true;
+      }
+    }
+  }
+
+  void removeIf(Predicate<Job> condition) {
+    for (int i = jobs.getJobsCount() - 1; i >= 0; i--) {
+      if (condition.test(jobs.getJobs(i))) {
+        jobs.removeJobs(i);
+        isChanged = true;
+      }
+    }
+  }
+
+  void writeTo(RowBatch batch) {
+    if (isChanged) {
+      batch.put(
+          ColumnFamily.META, MetaKey.JOBS.toBytes(), MetaRowCodec.encodeMessage(jobs.build()));
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package bindery.store.history;
+
+import bindery.store.model.ClusterTime;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.MetaKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Tracks for which times the stored history is complete. Times are seconds since 2000.
+ *
+ * <p>History starts when the cluster reaches {@code Schema.LEVEL_OF_HISTORY}, and the purge moves
+ * that start. A restore or recovery leaves a gap: from the last entry of the restored data to the
+ * first entry of the new cluster.
+ */
+public final class HistoryCoverage {
+  private static final long OPEN = Long.MAX_VALUE;
+
+  private HistoryCoverage() {}
+
+  /** Returns true if no record is missing between that time and the reader's cluster time. */
+  static boolean isCompleteSince(RowReader reader, long time) {
+    List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
+    return time >= MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM)
+        && (gaps.isEmpty() || time > gaps.get(gaps.size() - 1));
+  }
+
+  /** Returns the first second in which every change is applied by this entry or a later one. */
+  public static long firstWholeSecond(RowReader reader, ClusterTime entry) {
+    boolean wasNeverFed = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID) == 0;
+    return entry.second() + (wasNeverFed ? 0 : 1);
+  }
+
+  public static void advance(RowReader reader, RowBatch batch, long time) {
+    if (time > MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM)) {
+      batch.put(ColumnFamily.META, MetaKey.HISTORY_FROM.toBytes(), MetaRowCodec.encodeNumber(time));
+    }
+  }
+
+  /** Opens a gap at the last applied entry. */
+  public static void openGap(RowReader reader, RowBatch batch) {
+    List<Long> gaps = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS));
+    if (!endsOpen(gaps)) {
+      gaps.add(new ClusterTime(MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME)).second());
+      gaps.add(OPEN);
+      batch.put(
+          ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(gaps));
+    }
+  }
+
+  /** Closes the open gap, if there is one, at the time of this entry. */
+  public static void closeGap(RowReader reader, RowBatch batch, ClusterTime entry) {
+    List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
+    if (endsOpen(gaps)) {
+      List<Long> closed = new ArrayList<>(gaps);
+      closed.set(closed.size() - 1, entry.second());
+      batch.put(
+          ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(closed));
+    }
+  }
+
+  private static boolean endsOpen(List<Long> gaps) {
+    return !gaps.isEmpty() && gaps.get(gaps.size() - 1) == OPEN;
+  }
+}

@@ -1,0 +1,83 @@
+package bindery.store.history;
+
+import bindery.log.v1.EndedPeriods;
+import bindery.log.v1.HistoryRecord;
+import bindery.log.v1.LeasePeriod;
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.model.StoreException;
+import bindery.store.model.Topology;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.scan.BindingSelector;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decodes one stored lease history record into model types. Methods throw {@link StoreException} if
+ * the record is corrupt.
+ */
+public record HistoryEntry(HistoryRecord record) {
+  public static HistoryEntry decode(byte[] row) {
+    return new HistoryEntry(MetaRowCodec.parse("history row", HistoryRecord.parser(), row));
+  }
+
+  /** Returns the binding as it was, with only the leases that left it; empty for a link record. */
+  public Optional<BindingSelector.MatchFields> formerBinding() {
+    if (!record.hasPeriods()) {
+      return Optional.empty();
+    }
+    EndedPeriods periods = record.getPeriods();
+    try {
+      return Optional.of(
+          new BindingSelector.MatchFields(
+              new BindingKey(periods.getLink(), new Duid(bytes(periods.getClient()))),
+              periods.getRelayIdsList().stream().map(id -> new Duid(bytes(id))).toList(),
+              periods.getRemoteIdsList().stream().map(id -> new RemoteId(bytes(id))).toList(),
+              leases()));
+    } catch (IllegalArgumentException e) {
+      throw corrupt(e);
+    }
+  }
+
+  /** Returns a topology with only the link as it was; empty for a record of leases. */
+  public Optional<Topology> formerLink() {
+    return record.hasFormerLink()
+        ? Optional.of(Topology.of(List.of(record.getFormerLink())))
+        : Optional.empty();
+  }
+
+  /** Returns the client's last exchange about these leases, in seconds since 2000. */
+  public long cltt() {
+    return DhcpTime.ofUnixSeconds(
+        record.getPeriods().getPeriodsList().stream()
+            .mapToLong(LeasePeriod::getCltt)
+            .max()
+            .orElse(0));
+  }
+
+  public List<LeaseKey> leases() {
+    try {
+      return record.getPeriods().getPeriodsList().stream()
+          .map(
+              period ->
+                  new LeaseKey(LeaseKey.Kind.of(period.getKind()), Topology.of(period.getPrefix())))
+          .toList();
+    } catch (IllegalArgumentException e) {
+      throw corrupt(e);
+    }
+  }
+
+  private static Bytes bytes(ByteString value) {
+    return Bytes.wrap(value.toByteArray());
+  }
+
+  private static StoreException corrupt(IllegalArgumentException cause) {
+    return new StoreException(
+        "corrupt history row: " + cause.getMessage() + "; " + StoreException.REMEDY, cause);
+  }
+}

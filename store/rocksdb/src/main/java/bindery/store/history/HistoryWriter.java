@@ -1,0 +1,193 @@
+package bindery.store.history;
+
+import bindery.log.v1.EndedPeriods;
+import bindery.log.v1.HistoryRecord;
+import bindery.log.v1.LeasePeriod;
+import bindery.log.v1.Link;
+import bindery.log.v1.Prefix;
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
+import bindery.store.model.ClusterTime;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HistoryKeys;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.MetaKey;
+import bindery.store.row.Schema;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the lease history records of one write batch and adds them to it.
+ *
+ * <p>A period is the time during which one client holds a lease at one location: a link, its
+ * relay-IDs and its remote-IDs. The periods that one change ends in one binding share a record, so
+ * a record is never larger than the binding. Below {@link Schema#LEVEL_OF_HISTORY} the records go
+ * to the {@link HistoryBuffer} and affect no row.
+ *
+ * <p>Times are seconds since 2000. Used by the apply thread only.
+ */
+public final class HistoryWriter {
+  private final RowReader reader;
+  private final long now;
+  private final boolean isStored;
+  private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
+  private final List<HistoryRecord> finished = new ArrayList<>();
+  private final List<byte[]> purged = new ArrayList<>();
+  private long purgedBefore;
+  private long bytes;
+
+  public HistoryWriter(RowReader reader, ClusterTime time) {
+    this.reader = reader;
+    now = time.second();
+    isStored = MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_HISTORY;
+  }
+
+  public boolean isStored() {
+    return isStored;
+  }
+
+  /** Returns the size of the records that the next batch will hold. */
+  public long bytes() {
+    return isStored ? bytes : 0;
+  }
+
+  /** Returns the lease with a period that starts at the given time, if the level can store it. */
+  public LeaseRecord startPeriod(LeaseRecord lease, long since) {
+    return isStored ? lease.withSince(since) : lease;
+  }
+
+  /**
+   * Ends the current period of a lease. Call this before the binding's location changes.
+   *
+   * @param endTime when it ended; an earlier expiry replaces both this time and the reason
+   * @param cltt the client's last exchange about the lease
+   */
+  public void endPeriod(
+      BindingRecord binding,
+      LeaseRecord lease,
+      long endTime,
+      long cltt,
+      LeasePeriod.Reason reason) {
+    if (lease.since() >= lease.validEnd() && !lease.isLive(now)) {
+      return; // never valid, or its expiry is already recorded
+    }
+    long until = Math.max(lease.since(), Math.min(endTime, lease.validEnd()));
+    LeaseKey key = lease.key();
+    open.computeIfAbsent(binding.key(), unused -> newRecord(binding))
+        .addPeriodsBuilder()
+        .setKind(key.kind().code())
+        .setPrefix(
+            Prefix.newBuilder()
+                .setAddress(ByteString.copyFrom(key.prefix().address().toArray()))
+                .setLength(key.prefix().length()))
+        .setSince(DhcpTime.toUnixSeconds(lease.since()))
+        .setUntil(DhcpTime.toUnixSeconds(until))
+        .setCltt(DhcpTime.toUnixSeconds(cltt))
+        .setReason(lease.validEnd() < endTime ? LeasePeriod.Reason.EXPIRED : reason)
+        .setHostname(lease.hostname());
+  }
+
+  private static EndedPeriods.Builder newRecord(BindingRecord binding) {
+    EndedPeriods.Builder builder =
+        EndedPeriods.newBuilder()
+            .setClient(bytes(binding.client().octets()))
+            .setLink(binding.link())
+            .setRelayData(bytes(binding.relayData()))
+            .setHardwareAddress(bytes(binding.hardwareAddress()));
+    binding.relayIds().forEach(id -> builder.addRelayIds(bytes(id.octets())));
+    binding.remoteIds().forEach(id -> builder.addRemoteIds(bytes(id.octets())));
+    return builder;
+  }
+
+  private static ByteString bytes(Bytes value) {
+    return ByteString.copyFrom(value.toArray());
+  }
+
+  /** Completes the records of one change: an exchange, or a job's visit to one row. */
+  public void finishChange() {
+    if (!open.isEmpty()) {
+      open.values().forEach(periods -> add(HistoryRecord.newBuilder().setPeriods(periods).build()));
+      open.clear();
+    }
+  }
+
+  /**
+   * Records what selected a link in queries before it changed. A new link needs no record: all its
+   * bindings are newer than the link.
+   *
+   * @param after null if the link was deleted
+   */
+  public void linkChanged(Link before, @Nullable Link after) {
+    Link former = queryFields(before);
+    if (after == null || !former.equals(queryFields(after))) {
+      add(HistoryRecord.newBuilder().setFormerLink(former).build());
+    }
+  }
+
+  private static Link queryFields(Link link) {
+    return Link.newBuilder()
+        .setId(link.getId())
+        .setName(link.getName())
+        .addAllPrefixes(link.getPrefixesList())
+        .addAllAliases(link.getAliasesList())
+        .build();
+  }
+
+  private void add(HistoryRecord record) {
+    finished.add(record);
+    bytes += record.getSerializedSize();
+  }
+
+  /** Deletes a stored record and its index rows, and returns the number of deleted rows. */
+  public int purge(byte[] key, byte[] row) {
+    List<LeaseKey> leases = HistoryEntry.decode(row).leases();
+    purged.add(key);
+    leases.forEach(lease -> purged.add(HistoryKeys.index(lease, key)));
+    return 1 + leases.size();
+  }
+
+  public void purgedBefore(long time) {
+    purgedBefore = time;
+  }
+
+  /** Adds all records to the batch. Call it once, and for one writer per batch. */
+  public void writeTo(RowBatch batch) {
+    HistoryBuffer buffer = HistoryBuffer.attachedTo(reader.database());
+    if (isStored) {
+      buffer.close();
+      store(batch);
+    } else {
+      finished.forEach(record -> buffer.add(now, MetaRowCodec.encodeMessage(record)));
+    }
+  }
+
+  private void store(RowBatch batch) {
+    purged.forEach(key -> batch.delete(ColumnFamily.HISTORY, key));
+    if (purgedBefore > 0) {
+      HistoryCoverage.advance(reader, batch, purgedBefore);
+    }
+    if (finished.isEmpty()) {
+      return;
+    }
+    long serial = MetaRowCodec.readNumber(reader, MetaKey.HISTORY_SERIAL);
+    for (HistoryRecord record : finished) {
+      byte[] key = HistoryKeys.record(now, ++serial);
+      batch.put(ColumnFamily.HISTORY, key, MetaRowCodec.encodeMessage(record));
+      for (LeaseKey lease : new HistoryEntry(record).leases()) {
+        batch.put(ColumnFamily.HISTORY, HistoryKeys.index(lease, key));
+      }
+    }
+    batch.put(
+        ColumnFamily.META, MetaKey.HISTORY_SERIAL.toBytes(), MetaRowCodec.encodeNumber(serial));
+  }
+}

@@ -1,0 +1,25 @@
+package bindery.store.model;
+
+import bindery.model.DhcpTime;
+
+/**
+ * Represents a point in cluster time, in milliseconds since 1970, as the log and the {@code meta}
+ * rows store it. It is a separate type, allocated once per entry, so that it cannot be confused
+ * with lease times, which in this package are plain {@code long} seconds since 2000 ({@link
+ * DhcpTime}).
+ */
+public record ClusterTime(long unixMillis) {
+  /** Converts from seconds since 2000. */
+  public static ClusterTime ofSecond(long second) {
+    return new ClusterTime(1_000 * DhcpTime.toUnixSeconds(second));
+  }
+
+  /** Returns seconds since 2000, rounded down. */
+  public long second() {
+    return DhcpTime.ofUnixMillis(unixMillis);
+  }
+
+  public long millisSince(long earlierUnixMillis) {
+    return unixMillis - earlierUnixMillis;
+  }
+}

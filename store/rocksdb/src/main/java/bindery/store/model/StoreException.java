@@ -1,0 +1,30 @@
+package bindery.store.model;
+
+/**
+ * Thrown when the store is unusable because of a disk failure or corrupt data, never because of bad
+ * input. The node exits instead of serving data it cannot trust.
+ */
+public final class StoreException extends RuntimeException {
+  public static final String REMEDY =
+      "stop this node and delete the folder store of its data: at its next start it fetches the"
+          + " rows from another member";
+
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Returns the message without the remedy, which applies only to a member of a running cluster.
+   */
+  public String messageWithoutRemedy() {
+    String message = String.valueOf(getMessage());
+    int remedy = message.indexOf(REMEDY);
+    return remedy < 0 ? message : message.substring(0, remedy).replaceFirst("[;:] *$", "");
+  }
+
+  public StoreException(String message) {
+    super(message);
+  }
+
+  public StoreException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,175 @@
+package bindery.store.model;
+
+import bindery.log.v1.Link;
+import bindery.log.v1.Prefix;
+import bindery.log.v1.SourceSubnet;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the configured links at one revision and looks them up by name, id, subnet id, address or
+ * lease. Immutable and thread-safe.
+ *
+ * <p>The prefixes of two links may overlap: a query uses every link that could contain its address,
+ * a lease goes to the longest match, and a pool that is on several links selects none.
+ */
+public final class Topology {
+  private final List<Link> links;
+
+  // Built lazily, because each of thousands of consecutive link changes creates a topology.
+  private volatile @Nullable NameIndex names;
+  private volatile @Nullable RangeIndex ranges;
+
+  private Topology(List<Link> links) {
+    this.links = links;
+  }
+
+  private static final class NameIndex {
+    private final Map<String, Link> byName = new HashMap<>();
+    private final Map<Integer, Link> byId = new HashMap<>();
+    private final Map<SourceSubnet, Link> bySubnet = new HashMap<>();
+
+    private NameIndex(List<Link> links) {
+      for (Link link : links) {
+        byName.put(link.getName(), link);
+        byId.put(link.getId(), link);
+        link.getSubnetsList().forEach(subnet -> bySubnet.put(subnet, link));
+      }
+    }
+  }
+
+  private static final class RangeIndex {
+    private final PrefixTable<Link> prefixes = new PrefixTable<>();
+    private final PrefixTable<Link> pools = new PrefixTable<>();
+
+    private RangeIndex(List<Link> links) {
+      for (Link link : links) {
+        link.getPrefixesList().forEach(prefix -> prefixes.add(of(prefix), link));
+        link.getPoolsList().forEach(pool -> pools.add(of(pool), link));
+        link.getAliasesList().forEach(alias -> prefixes.add(host(of(alias)), link));
+      }
+    }
+  }
+
+  private NameIndex names() {
+    NameIndex index = names;
+    if (index == null) {
+      index = new NameIndex(links);
+      names = index;
+    }
+    return index;
+  }
+
+  private RangeIndex ranges() {
+    RangeIndex index = ranges;
+    if (index == null) {
+      index = new RangeIndex(links);
+      ranges = index;
+    }
+    return index;
+  }
+
+  public static Topology of(List<Link> links) {
+    return new Topology(links.stream().sorted(Comparator.comparing(Link::getName)).toList());
+  }
+
+  /**
+   * Converts a stored prefix.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  public static Ipv6Prefix of(Prefix prefix) {
+    return new Ipv6Prefix(of(prefix.getAddress()), prefix.getLength());
+  }
+
+  /**
+   * Converts a stored address.
+   *
+   * @throws IllegalArgumentException if it does not have 16 bytes
+   */
+  public static Ipv6Address of(ByteString address) {
+    return Ipv6Address.of(address.toByteArray());
+  }
+
+  private static Ipv6Prefix host(Ipv6Address address) {
+    return new Ipv6Prefix(address, 128);
+  }
+
+  /** Returns all links, sorted by name. */
+  public List<Link> links() {
+    return links;
+  }
+
+  public Optional<Link> byName(String name) {
+    return Optional.ofNullable(names().byName.get(name));
+  }
+
+  public Optional<Link> byId(int id) {
+    return Optional.ofNullable(names().byId.get(id));
+  }
+
+  /**
+   * Returns every link that has an on-link prefix containing the link-address, or has it as an
+   * alias (RFC 5460 5.3.2; S-60, S-66).
+   *
+   * @return link ids in ascending order; may be empty
+   */
+  public List<Integer> containing(Ipv6Address linkAddress) {
+    Set<Integer> ids = new TreeSet<>();
+    ranges().prefixes.forEachContaining(host(linkAddress), (length, link) -> ids.add(link.getId()));
+    return List.copyOf(ids);
+  }
+
+  /** Returns true if the address is in an on-link prefix or pool of any link (V-13). */
+  public boolean covers(Ipv6Address address) {
+    return ranges().prefixes.longestMatch(host(address)).length() >= 0
+        || ranges().pools.longestMatch(host(address)).length() >= 0;
+  }
+
+  /**
+   * Returns the link with the longest on-link prefix or alias that matches; empty if none does or
+   * several tie.
+   */
+  public Optional<Link> byLinkAddress(Ipv6Address linkAddress) {
+    return unique(ranges().prefixes.longestMatch(host(linkAddress)).values());
+  }
+
+  public Optional<Link> bySubnet(String source, long subnetId) {
+    return Optional.ofNullable(
+        names()
+            .bySubnet
+            .get(SourceSubnet.newBuilder().setSource(source).setSubnetId(subnetId).build()));
+  }
+
+  /**
+   * Returns the link with the longest prefix or pool that contains the lease; empty if none does or
+   * several tie. A prefix wins over a pool of the same length.
+   */
+  public Optional<Link> byLease(LeaseKey lease) {
+    PrefixTable.Match<Link> onLink = ranges().prefixes.longestMatch(lease.prefix());
+    PrefixTable.Match<Link> pool = ranges().pools.longestMatch(lease.prefix());
+    return unique(pool.length() > onLink.length() ? pool.values() : onLink.values());
+  }
+
+  // Avoids streams: this runs for every lease, also before the JIT compiler has warmed up.
+  private static Optional<Link> unique(List<Link> candidates) {
+    Link found = null;
+    for (Link candidate : candidates) {
+      if (found != null && found.getId() != candidate.getId()) {
+        return Optional.empty();
+      }
+      found = candidate;
+    }
+    return Optional.ofNullable(found);
+  }
+}

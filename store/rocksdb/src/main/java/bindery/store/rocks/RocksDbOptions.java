@@ -1,0 +1,148 @@
+package bindery.store.rocks;
+
+import bindery.store.row.ColumnFamily;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ChecksumType;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.HistogramType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Statistics;
+import org.rocksdb.StatsLevel;
+import org.rocksdb.TickerType;
+
+/**
+ * Builds and owns the native options with which RocksDB is opened. Close it after the database.
+ *
+ * <p>Table format, compression, checksum and column families are set explicitly instead of left to
+ * RocksDB's defaults: they are part of the cluster level, so that every program of that level can
+ * open a checkpoint.
+ *
+ * <p>Filter and index blocks have high cache priority, because the cost of an update depends on
+ * their staying cached.
+ */
+public final class RocksDbOptions implements AutoCloseable {
+  private static final int TABLE_FORMAT = 6;
+  private static final int BLOCK_BYTES = 16 << 10;
+  private static final int FILTER_BITS_PER_KEY = 10;
+  private static final double MEMTABLE_FILTER_SHARE = 0.03;
+  private static final double HIGH_PRIORITY_SHARE = 0.5;
+  private static final long SHARD_BYTES_MIN = 64L << 20;
+  private static final long SHARDS_MAX = 16;
+
+  // Counters only: without histograms RocksDB does not read the clock for statistics.
+  private final Statistics statistics = new Statistics(EnumSet.allOf(HistogramType.class));
+  private final DBOptions dbOptions;
+  private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
+  private final List<ColumnFamilyOptions> familyOptions = new ArrayList<>();
+  private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
+
+  /** Creates the options. The caller keeps ownership of the block cache. */
+  RocksDbOptions(Cache cache, StoreOptions options) {
+    statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
+    dbOptions =
+        new DBOptions()
+            .setStatistics(statistics)
+            // Statistics are exported as metrics, so RocksDB need not log them every ten minutes.
+            .setStatsDumpPeriodSec(0)
+            .setCreateIfMissing(true)
+            .setCreateMissingColumnFamilies(true)
+            .setAtomicFlush(true)
+            .setParanoidChecks(true)
+            // Only explicit flushes decide what is on disk, after a crash and after a clean
+            // shutdown.
+            .setAvoidFlushDuringShutdown(true)
+            .setDbWriteBufferSize(options.memtableBytes())
+            // There is only one writer, so concurrency control would be wasted.
+            .setAllowConcurrentMemtableWrite(false)
+            .setMaxBackgroundJobs(2)
+            .setBytesPerSync(1 << 20)
+            .setMaxOpenFiles(-1)
+            .setInfoLogLevel(InfoLogLevel.INFO_LEVEL)
+            .setMaxLogFileSize(8 << 20)
+            .setKeepLogFileNum(4);
+    for (ColumnFamily family : ColumnFamily.values()) {
+      addFamily(family.diskName(), family.isPointRead(), cache, options);
+    }
+  }
+
+  /**
+   * Creates a block cache, which the caller must close.
+   *
+   * <p>By default RocksDB splits the cache into up to 64 shards to reduce contention, and does not
+   * keep a block that is larger than a shard. A file's filter is one block, about 8 MiB for a full
+   * file of leases. It would be read from disk on every lookup, which is too slow above 9 million
+   * leases.
+   */
+  public static Cache newCache(long bytes) {
+    return new LRUCache(bytes, shardBits(bytes), false, HIGH_PRIORITY_SHARE);
+  }
+
+  static int shardBits(long bytes) {
+    int shards = (int) Math.max(1, Math.min(SHARDS_MAX, bytes / SHARD_BYTES_MIN));
+    return Integer.SIZE - 1 - Integer.numberOfLeadingZeros(shards);
+  }
+
+  private void addFamily(byte[] name, boolean pointRead, Cache cache, StoreOptions options) {
+    BlockBasedTableConfig table =
+        new BlockBasedTableConfig()
+            .setFormatVersion(TABLE_FORMAT)
+            .setChecksumType(ChecksumType.kXXH3)
+            .setBlockSize(BLOCK_BYTES)
+            .setBlockCache(cache)
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinL0FilterAndIndexBlocksInCache(true);
+    if (pointRead) {
+      table.setFilterPolicy(filter).setWholeKeyFiltering(true);
+    }
+    // Flushes are atomic anyway, so no single memtable needs to fill before the shared budget.
+    ColumnFamilyOptions family =
+        new ColumnFamilyOptions()
+            .setTableFormatConfig(table)
+            .setCompressionType(CompressionType.LZ4_COMPRESSION)
+            .setLevelCompactionDynamicLevelBytes(true)
+            .setWriteBufferSize(options.memtableBytes())
+            .setArenaBlockSize(
+                Math.max(16L << 10, Math.min(options.memtableBytes() / 64, 1L << 20)))
+            .setMaxWriteBufferNumber(3);
+    if (pointRead) {
+      // Most lookups are for rows that are not in the memtable.
+      family
+          .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+          .setMemtableWholeKeyFiltering(true);
+    }
+    familyOptions.add(family);
+    families.add(new ColumnFamilyDescriptor(name, family));
+  }
+
+  DBOptions dbOptions() {
+    return dbOptions;
+  }
+
+  /** Returns a ticker's count since the database was opened. */
+  long tickerCount(TickerType ticker) {
+    return statistics.getTickerCount(ticker);
+  }
+
+  /** Returns the column families in the order of {@link ColumnFamily}. */
+  List<ColumnFamilyDescriptor> families() {
+    return families;
+  }
+
+  @Override
+  public void close() {
+    familyOptions.forEach(ColumnFamilyOptions::close);
+    dbOptions.close();
+    statistics.close();
+    filter.close();
+  }
+}

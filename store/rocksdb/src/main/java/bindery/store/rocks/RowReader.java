@@ -1,0 +1,79 @@
+package bindery.store.rocks;
+
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.MetaKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Reads rows by key or range from RocksDB, at the latest state or at a snapshot. Thread-safe. Valid
+ * only while a database reference is held. Methods throw {@code StoreException} if RocksDB fails.
+ */
+public final class RowReader {
+  private final RocksDbHandle database;
+  private final ReadOptions options;
+
+  /** Creates a reader. The caller closes the read options. */
+  RowReader(RocksDbHandle database, ReadOptions options) {
+    this.database = database;
+    this.options = options;
+  }
+
+  public RocksDbHandle database() {
+    return database;
+  }
+
+  /** Returns the value, or null if the row does not exist. */
+  public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+    try {
+      return database.db().get(database.handle(family), options, key);
+    } catch (RocksDBException e) {
+      throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+    }
+  }
+
+  public byte @Nullable [] get(MetaKey key) {
+    return get(ColumnFamily.META, key.toBytes());
+  }
+
+  /**
+   * Returns the values in the order of the keys, with null for missing rows. Fastest for sorted
+   * keys.
+   */
+  public List<byte @Nullable []> getAll(ColumnFamily family, List<byte[]> keys) {
+    if (keys.isEmpty()) {
+      return new ArrayList<>();
+    }
+    List<ColumnFamilyHandle> handles = Collections.nCopies(keys.size(), database.handle(family));
+    try {
+      return database.db().multiGetAsList(options, handles, keys);
+    } catch (RocksDBException e) {
+      throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+    }
+  }
+
+  /**
+   * Opens an iterator, which the caller closes on the same thread.
+   *
+   * @param to the exclusive upper bound; null for none
+   */
+  public RowIterator range(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+    return new RowIterator(database, options, family, from, to);
+  }
+
+  /** Opens an iterator over the keys with this prefix. The caller closes it. */
+  public RowIterator prefix(ColumnFamily family, byte[] prefix) {
+    return range(family, prefix, Keys.upperBound(prefix));
+  }
+
+  /** Opens an iterator over a whole column family. The caller closes it. */
+  public RowIterator all(ColumnFamily family) {
+    return range(family, new byte[0], null);
+  }
+}

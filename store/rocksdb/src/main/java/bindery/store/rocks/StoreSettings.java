@@ -1,0 +1,47 @@
+package bindery.store.rocks;
+
+import bindery.log.v1.Settings;
+import bindery.store.row.MetaKey;
+
+/**
+ * Reads the cluster-wide settings from the store and supplies defaults for those that are unset.
+ */
+public final class StoreSettings {
+  private static final long RETAIN_ENDED_SECONDS = 24 * 3_600;
+  private static final long SOURCE_SILENT_AFTER_SECONDS = 15 * 60;
+  private static final int SWEEP_LIMIT_PERMILLE = 100;
+
+  private StoreSettings() {}
+
+  public static Settings read(RowReader reader) {
+    byte[] row = reader.get(MetaKey.SETTINGS);
+    return row == null ? Settings.getDefaultInstance() : MetaRowCodec.parseSettings(row);
+  }
+
+  public static Settings withDefaults(Settings settings) {
+    return Settings.newBuilder()
+        .setRetainEndedSeconds(retainEndedSeconds(settings))
+        .setSourceSilentAfterSeconds(sourceSilentAfterSeconds(settings))
+        .setSweepLimitPermille(sweepLimitPermille(settings))
+        .build();
+  }
+
+  public static long retainEndedSeconds(Settings settings) {
+    return settings.hasRetainEndedSeconds()
+        ? settings.getRetainEndedSeconds()
+        : RETAIN_ENDED_SECONDS;
+  }
+
+  public static long sourceSilentAfterSeconds(Settings settings) {
+    return settings.hasSourceSilentAfterSeconds()
+        ? settings.getSourceSilentAfterSeconds()
+        : SOURCE_SILENT_AFTER_SECONDS;
+  }
+
+  /** Returns the share of a source's live leases that one sweep may end, in thousandths. */
+  public static int sweepLimitPermille(Settings settings) {
+    return settings.hasSweepLimitPermille()
+        ? settings.getSweepLimitPermille()
+        : SWEEP_LIMIT_PERMILLE;
+  }
+}

@@ -1,0 +1,272 @@
+package bindery.store.row;
+
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.model.OptionCode;
+import bindery.model.RemoteId;
+import bindery.store.model.LeaseTimes;
+import bindery.store.model.LinkHint;
+import bindery.store.model.StoreException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes and decodes a row of the {@code binding} column family. A row is the {@link
+ * EncodedClientData} followed by bookkeeping that answers do not need.
+ *
+ * <pre>
+ * row         = client-data bookkeeping
+ * bookkeeping = space(varint)
+ *               scheduled-expiry(varint)               ; time + 1; 0 if not scheduled
+ *               size(varint) hardware-address
+ *               count(varint) *( size(varint) relay-ID )
+ *               count(varint) *( size(varint) remote-ID )
+ *               *lease                                 ; same count and order as in client-data
+ * lease       = flags(1)                               ; 01: same hint as the previous lease
+ *                                                      ; 02: since differs from clt (level 4)
+ *               iaid(4) granted(signed) clt(signed)    ; each as the binding's CLT minus the value
+ *               [ since(signed) ] [ hint ]
+ *               feeder(varint) sequence(varint)
+ *               count(varint) *( source(varint) generation(varint) )
+ *               pool-id(varint) size(varint) hostname
+ * hint        = parts(1)                               ; 01 name, 02 subnet, 04 link-address
+ *               [ size(varint) name ] [ source(varint) subnet-id(varint) ] [ link-address(16) ]
+ * signed      = varint, zigzag
+ * </pre>
+ *
+ * <p>A lease's address or prefix, end times and inner options are stored only in the client data.
+ * Example bookkeeping: {@code 00 65 00 00 00 01 00000001 00 00 03 05 01 02 01 00 00} is scheduled
+ * for time 100 and has no hardware address, relay-ID or remote-ID. Its one lease has IAID 1, was
+ * granted at the CLT, has no hint, was last changed by item 5 of feeder 3, and is held by source 2
+ * in sync generation 1.
+ */
+public final class BindingCodec {
+  private static final int SAME_HINT = 0x01;
+  private static final int HAS_SINCE = 0x02;
+  private static final int HINT_NAME = 0x01;
+  private static final int HINT_SUBNET = 0x02;
+  private static final int HINT_LINK_ADDRESS = 0x04;
+  private static final int IDS_MAX = 0xffff;
+  private static final int TEXT_MAX = 0xffff;
+
+  private BindingCodec() {}
+
+  /**
+   * Appends the whole row.
+   *
+   * @param format from {@link Schema#rowFormat}
+   * @return the size of the client data at the start of the row, in bytes
+   * @throws IllegalArgumentException if a count or size is too large for a row
+   */
+  public static int write(BindingRecord binding, int format, RowEncoder out) {
+    int start = out.size();
+    ClientDataEncoder.write(binding, format, out);
+    int clientDataSize = out.size() - start;
+    out.varint(binding.space())
+        .varint(binding.scheduledExpiry() + 1)
+        .lengthPrefixed(binding.hardwareAddress());
+    out.varint(binding.relayIds().size());
+    for (Duid relay : binding.relayIds()) {
+      out.lengthPrefixed(relay.octets());
+    }
+    out.varint(binding.remoteIds().size());
+    for (RemoteId remote : binding.remoteIds()) {
+      out.lengthPrefixed(remote.octets());
+    }
+    LinkHint previousHint = LinkHint.NONE;
+    for (LeaseRecord lease : binding.leases().values()) {
+      writeLease(binding.cltt(), lease, previousHint, out);
+      previousHint = lease.hint();
+    }
+    return clientDataSize;
+  }
+
+  public static byte[] encode(BindingRecord binding, int format) {
+    RowEncoder out = new RowEncoder(512);
+    int clientDataSize = write(binding, format, out);
+    assert clientDataSize <= out.size();
+    return out.toArray();
+  }
+
+  public static byte[] encodeClientData(BindingRecord binding, int format) {
+    RowEncoder out = new RowEncoder(512);
+    ClientDataEncoder.write(binding, format, out);
+    return out.toArray();
+  }
+
+  private static void writeLease(
+      long cltt, LeaseRecord lease, LinkHint previousHint, RowEncoder out) {
+    boolean sameHint = lease.hint().equals(previousHint);
+    boolean hasSince = lease.since() != lease.cltt();
+    out.u8((sameHint ? SAME_HINT : 0) | (hasSince ? HAS_SINCE : 0))
+        .u32(lease.iaid())
+        .zigzag(cltt - lease.granted())
+        .zigzag(cltt - lease.cltt());
+    if (hasSince) {
+      out.zigzag(cltt - lease.since());
+    }
+    if (!sameHint) {
+      writeHint(lease.hint(), out);
+    }
+    out.varint(Integer.toUnsignedLong(lease.feeder())).varint(lease.sequence());
+    out.varint(lease.holders().size());
+    for (HoldingSource holder : lease.holders()) {
+      out.varint(Integer.toUnsignedLong(holder.source())).varint(holder.generation());
+    }
+    out.varint(lease.poolId()).lengthPrefixed(lease.hostname().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void writeHint(LinkHint hint, RowEncoder out) {
+    Ipv6Address linkAddress = hint.linkAddress();
+    boolean named = !hint.name().isEmpty();
+    out.u8(
+        (named ? HINT_NAME : 0)
+            | (hint.hasSubnet() ? HINT_SUBNET : 0)
+            | (linkAddress != null ? HINT_LINK_ADDRESS : 0));
+    if (named) {
+      out.lengthPrefixed(hint.name().getBytes(StandardCharsets.UTF_8));
+    }
+    if (hint.hasSubnet()) {
+      out.varint(Integer.toUnsignedLong(hint.source())).varint(hint.subnet());
+    }
+    if (linkAddress != null) {
+      out.u64(linkAddress.high()).u64(linkAddress.low());
+    }
+  }
+
+  /**
+   * Decodes a row.
+   *
+   * @throws StoreException if it is corrupt, has a newer format, or names a different client than
+   *     its key
+   */
+  public static BindingRecord decode(BindingKey key, byte[] row) {
+    EncodedClientData clientData = new EncodedClientData();
+    clientData.wrap(row, 0, row.length);
+    if (!clientData.client().equals(key.client())) {
+      throw new StoreException(
+          "corrupt binding row: key of " + key + ", row of client " + clientData.client());
+    }
+    BindingRecord binding = new BindingRecord(key);
+    binding.setCltt(clientData.cltt());
+    binding.setLastChange(clientData.lastChange());
+    binding.setRelayData(clientData.relayData());
+    binding.setOptions(clientData.options());
+    RowDecoder in = new RowDecoder("binding row", row, clientData.size(), row.length);
+    binding.setSpace(in.count(0xffff));
+    binding.setScheduledExpiry(in.varint() - 1);
+    binding.setHardwareAddress(in.lengthPrefixed(TEXT_MAX));
+    try {
+      for (int count = in.count(IDS_MAX); count > 0; count--) {
+        binding.relayIds().add(new Duid(in.lengthPrefixed(Duid.SIZE_MAX)));
+      }
+      for (int count = in.count(IDS_MAX); count > 0; count--) {
+        binding.remoteIds().add(new RemoteId(in.lengthPrefixed(RemoteId.SIZE_MAX)));
+      }
+      readLeases(clientData, row, in, binding);
+    } catch (IllegalArgumentException e) {
+      throw new StoreException("corrupt binding row of " + key + ": " + e.getMessage(), e);
+    }
+    in.expectEnd();
+    return binding;
+  }
+
+  private static void readLeases(
+      EncodedClientData clientData, byte[] row, RowDecoder in, BindingRecord binding) {
+    RowDecoder option = clientData.leaseReader(row);
+    RowDecoder wide = clientData.isWide() ? clientData.wideReader(row) : option;
+    LeaseTimes times = new LeaseTimes();
+    LinkHint hint = LinkHint.NONE;
+    for (int count = clientData.leaseCount(); count > 0; count--) {
+      int code = option.u16();
+      int size = option.u16();
+      boolean isAddress = code == OptionCode.IA_ADDRESS;
+      if (!isAddress && code != OptionCode.IA_PREFIX) {
+        throw option.corrupt("option " + code, "IAADDR or IAPREFIX");
+      }
+      int length = 128;
+      Ipv6Address address = Ipv6Address.UNSPECIFIED;
+      if (isAddress) {
+        address = new Ipv6Address(option.i64(), option.i64());
+      }
+      times.preferredEnd = decodeEndTime(option.i32());
+      times.validEnd = decodeEndTime(option.i32());
+      if (!isAddress) {
+        length = option.u8();
+        address = new Ipv6Address(option.i64(), option.i64());
+      }
+      Bytes inner = option.bytes(size - (isAddress ? 24 : 25));
+      if (clientData.isWide()) {
+        times.preferredEnd = wide.i64();
+        times.validEnd = wide.i64();
+      }
+      LeaseKey lease =
+          new LeaseKey(
+              isAddress ? LeaseKey.Kind.ADDRESS : LeaseKey.Kind.PREFIX,
+              new Ipv6Prefix(address, length));
+      int flags = in.u8();
+      int iaid = in.i32();
+      times.granted = binding.cltt() - in.zigzag();
+      times.cltt = binding.cltt() - in.zigzag();
+      times.since = (flags & HAS_SINCE) == 0 ? times.cltt : binding.cltt() - in.zigzag();
+      if ((flags & SAME_HINT) == 0) {
+        hint = readHint(in);
+      }
+      int feeder = (int) in.varint();
+      long sequence = in.varint();
+      List<HoldingSource> holders = readHolders(in);
+      binding.put(
+          LeaseRecord.of(
+              lease,
+              iaid,
+              times,
+              hint,
+              feeder,
+              sequence,
+              holders,
+              inner,
+              in.varint(),
+              in.text(TEXT_MAX)));
+    }
+    option.expectEnd();
+  }
+
+  private static long decodeEndTime(int slot) {
+    long end = Integer.toUnsignedLong(slot);
+    return end == DhcpTime.INFINITY ? Long.MAX_VALUE : end;
+  }
+
+  private static LinkHint readHint(RowDecoder in) {
+    int parts = in.u8();
+    String name = (parts & HINT_NAME) == 0 ? "" : in.text(TEXT_MAX);
+    int source = 0;
+    long subnet = 0;
+    if ((parts & HINT_SUBNET) != 0) {
+      source = (int) in.varint();
+      subnet = in.varint();
+      if (source == 0) {
+        throw in.corrupt("subnet id " + subnet + " of no source", "a source");
+      }
+    }
+    Ipv6Address linkAddress =
+        (parts & HINT_LINK_ADDRESS) == 0 ? null : new Ipv6Address(in.i64(), in.i64());
+    return new LinkHint(name, source, subnet, linkAddress);
+  }
+
+  private static List<HoldingSource> readHolders(RowDecoder in) {
+    int count = in.count(TEXT_MAX);
+    if (count == 1) {
+      return List.of(new HoldingSource((int) in.varint(), in.varint()));
+    }
+    List<HoldingSource> holders = new ArrayList<>(Math.min(count, 16));
+    for (; count > 0; count--) {
+      holders.add(new HoldingSource((int) in.varint(), in.varint()));
+    }
+    return holders;
+  }
+}

@@ -1,0 +1,228 @@
+package bindery.store.row;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.model.UpdateLimits;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Holds the decoded, mutable state of one binding: the leases and attributes of one client on one
+ * link.
+ *
+ * <p>The attributes are the CLT, relay data, options, hardware address, relay-IDs and remote-IDs.
+ * Used by the apply thread only; {@link BindingCodec} converts it to and from a row. Times are
+ * seconds since 2000.
+ */
+public final class BindingRecord {
+  public static final int LEASES_MAX = UpdateLimits.LEASES_MAX;
+
+  public static final long NOT_SCHEDULED = -1;
+
+  // Upper bounds for the client, times, counts and lengths; and for the length field of an id.
+  private static final long FIXED_BYTES = 400;
+  private static final int ID_BYTES = 3;
+
+  private final BindingKey key;
+  private int space = Keys.GLOBAL_SPACE;
+  private long cltt;
+  private long lastChange;
+  private Bytes relayData = Bytes.EMPTY;
+  private Bytes options = Bytes.EMPTY;
+  private Bytes hardwareAddress = Bytes.EMPTY;
+  private long scheduledExpiry = NOT_SCHEDULED;
+  private final SortedSet<Duid> relayIds = new TreeSet<>();
+  private final SortedSet<RemoteId> remoteIds = new TreeSet<>();
+  private final SortedMap<LeaseKey, LeaseRecord> leases = new TreeMap<>();
+  private final SortedMap<LeaseKey, LeaseRecord> leasesView =
+      Collections.unmodifiableSortedMap(leases);
+  private long leaseBytes;
+
+  public BindingRecord(BindingKey key) {
+    this.key = key;
+  }
+
+  public BindingKey key() {
+    return key;
+  }
+
+  /** Returns the link id, or 0 if unknown. */
+  public int link() {
+    return key.link();
+  }
+
+  public Duid client() {
+    return key.client();
+  }
+
+  /** Returns the VPN, 0..65535. */
+  public int space() {
+    return space;
+  }
+
+  public void setSpace(int value) {
+    space = value;
+  }
+
+  /** Returns the time of the client's last exchange on this link. */
+  public long cltt() {
+    return cltt;
+  }
+
+  public void setCltt(long time) {
+    cltt = time;
+  }
+
+  /** Returns the cluster time of the last change. */
+  public long lastChange() {
+    return lastChange;
+  }
+
+  public void setLastChange(long time) {
+    lastChange = time;
+  }
+
+  /**
+   * Returns the data of OPTION_LQ_RELAY_DATA, at most 65,535 octets; empty after a direct exchange.
+   */
+  public Bytes relayData() {
+    return relayData;
+  }
+
+  public void setRelayData(Bytes data) {
+    relayData = data;
+  }
+
+  /** Returns the encoded options that a requestor may request, at most 65,535 octets. */
+  public Bytes options() {
+    return options;
+  }
+
+  public void setOptions(Bytes encoded) {
+    options = encoded;
+  }
+
+  /** Returns the hardware address; empty if the server reported none. */
+  public Bytes hardwareAddress() {
+    return hardwareAddress;
+  }
+
+  public void setHardwareAddress(Bytes address) {
+    hardwareAddress = address;
+  }
+
+  /** Returns the time of this binding's only row in the expiry index, or {@link #NOT_SCHEDULED}. */
+  public long scheduledExpiry() {
+    return scheduledExpiry;
+  }
+
+  /** Sets the scheduled expiry. The caller writes the index row. */
+  public void setScheduledExpiry(long time) {
+    scheduledExpiry = time;
+  }
+
+  /** Returns the mutable set of relay-IDs of the newest relayed exchange. */
+  public SortedSet<Duid> relayIds() {
+    return relayIds;
+  }
+
+  /** Returns the mutable set of remote-IDs of the newest relayed exchange. */
+  public SortedSet<RemoteId> remoteIds() {
+    return remoteIds;
+  }
+
+  public boolean hasIds(SortedSet<Duid> relays, SortedSet<RemoteId> remotes) {
+    return relayIds.equals(relays) && remoteIds.equals(remotes);
+  }
+
+  public SortedMap<LeaseKey, LeaseRecord> leases() {
+    return leasesView;
+  }
+
+  public void put(LeaseRecord lease) {
+    LeaseRecord before = leases.put(lease.key(), lease);
+    leaseBytes += lease.maxEncodedSize() - (before == null ? 0 : before.maxEncodedSize());
+  }
+
+  public void remove(LeaseKey lease) {
+    LeaseRecord before = leases.remove(lease);
+    leaseBytes -= before == null ? 0 : before.maxEncodedSize();
+  }
+
+  /** Returns an upper bound for the size of the leases in the row. */
+  public long leaseBytes() {
+    return leaseBytes;
+  }
+
+  /** Returns an upper bound for the size of the row without its leases. */
+  public long attributeBytes() {
+    return attributeBytes(relayData, options, hardwareAddress, relayIds, remoteIds);
+  }
+
+  static long attributeBytes(
+      Bytes relayData,
+      Bytes options,
+      Bytes hardwareAddress,
+      SortedSet<Duid> relayIds,
+      SortedSet<RemoteId> remoteIds) {
+    long bytes = FIXED_BYTES + relayData.size() + options.size() + hardwareAddress.size();
+    for (Duid id : relayIds) {
+      bytes += ID_BYTES + id.octets().size();
+    }
+    for (RemoteId id : remoteIds) {
+      bytes += ID_BYTES + id.octets().size();
+    }
+    return bytes;
+  }
+
+  /** Returns an upper bound for the size of all rows of the binding, including indexes. */
+  public long rowBytes() {
+    return rowBytes(attributeBytes() + leaseBytes, relayIds.size());
+  }
+
+  public static long rowBytes(long bytes, int relayIds) {
+    return bytes * (2 + relayIds); // one extra for the index keys
+  }
+
+  /** Copies the attributes of another binding, but not its leases or scheduled expiry. */
+  public void copyAttributesFrom(BindingRecord other) {
+    cltt = other.cltt;
+    relayData = other.relayData;
+    options = other.options;
+    hardwareAddress = other.hardwareAddress;
+    relayIds.clear();
+    relayIds.addAll(other.relayIds);
+    remoteIds.clear();
+    remoteIds.addAll(other.remoteIds);
+  }
+
+  /** Clears the attributes after the last lease is gone. Keeps the scheduled expiry. */
+  public void clearAttributes() {
+    cltt = 0;
+    lastChange = 0;
+    relayData = Bytes.EMPTY;
+    options = Bytes.EMPTY;
+    hardwareAddress = Bytes.EMPTY;
+    relayIds.clear();
+    remoteIds.clear();
+  }
+
+  /** Returns the earliest lease expiry, or {@link Long#MAX_VALUE} if no lease expires. */
+  public long earliestEnd() {
+    long earliest = Long.MAX_VALUE;
+    for (LeaseRecord lease : leases.values()) {
+      earliest = Math.min(earliest, lease.validEnd());
+    }
+    return earliest;
+  }
+
+  @Override
+  public String toString() {
+    return key + " with " + leases.size() + " leases";
+  }
+}

@@ -1,0 +1,62 @@
+package bindery.store.row;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Holds an immutable copy of a binding's identifiers and leases at one point in time.
+ *
+ * @param relayIds from the newest relayed exchange
+ * @param remoteIds from the same exchange
+ * @param hardwareAddress empty if the server reported none
+ * @param storedLeases all leases, including expired ones
+ */
+public record BindingState(
+    Set<Duid> relayIds,
+    Set<RemoteId> remoteIds,
+    Bytes hardwareAddress,
+    List<StoredLease> storedLeases) {
+  public BindingState {
+    relayIds = Set.copyOf(relayIds);
+    remoteIds = Set.copyOf(remoteIds);
+    storedLeases = List.copyOf(storedLeases);
+  }
+
+  /** Returns an immutable list, which the constructor does not copy again. */
+  public static List<StoredLease> toStoredLeases(Collection<LeaseRecord> leases) {
+    StoredLease[] storedLeases = new StoredLease[leases.size()];
+    int count = 0;
+    for (LeaseRecord lease : leases) {
+      storedLeases[count++] = StoredLease.of(lease);
+    }
+    return List.of(storedLeases);
+  }
+
+  /**
+   * Returns the first lease expiry after the given time, or {@link Long#MAX_VALUE} if there is
+   * none.
+   */
+  public long nextEnd(long after) {
+    long next = Long.MAX_VALUE;
+    for (StoredLease lease : storedLeases) {
+      next = lease.validEnd() > after ? Math.min(next, lease.validEnd()) : next;
+    }
+    return next;
+  }
+
+  /**
+   * Returns the addresses and prefixes. Computed on each call, because most changes have no
+   * subscriber.
+   */
+  public Set<LeaseKey> leaseKeys() {
+    Set<LeaseKey> keys = new LinkedHashSet<>();
+    storedLeases.forEach(lease -> keys.add(lease.key()));
+    return keys;
+  }
+}

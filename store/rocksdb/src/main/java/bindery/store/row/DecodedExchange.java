@@ -1,0 +1,223 @@
+package bindery.store.row;
+
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Lease;
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.LinkHint;
+import bindery.store.model.RejectedItemException;
+import bindery.v1.RejectReason;
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a client exchange from a log entry, validated and decoded into model types. The feed
+ * service has already checked it; it is checked again here because no entry may be able to crash a
+ * replica.
+ *
+ * @param client null only if every lease is declined
+ * @param cltt seconds since 2000
+ * @param linkName empty if not given
+ * @param linkAddress the innermost non-zero link-address; null if there is none
+ */
+public record DecodedExchange(
+    @Nullable Duid client,
+    long cltt,
+    String linkName,
+    boolean hasSubnet,
+    long subnet,
+    @Nullable Ipv6Address linkAddress,
+    boolean relayed,
+    Bytes relayData,
+    SortedSet<Duid> relayIds,
+    SortedSet<RemoteId> remoteIds,
+    Bytes options,
+    Bytes hardwareAddress,
+    boolean copy,
+    List<DecodedLease> leases) {
+
+  private static final int OPTION_DATA_MAX = 0xffff;
+  private static final int HARDWARE_ADDRESS_MAX = 255;
+
+  /**
+   * Holds the update for one lease.
+   *
+   * @param preferred lifetime in seconds from {@code granted}; 4294967295 for infinity
+   * @param valid likewise
+   * @param granted seconds since 2000
+   */
+  public record DecodedLease(
+      Lease.Operation operation,
+      LeaseKey key,
+      int iaid,
+      long preferred,
+      long valid,
+      long granted,
+      Bytes options,
+      Lease.EndReason reason,
+      long poolId,
+      String hostname) {
+    public boolean isDecline() {
+      return operation == Lease.Operation.END && reason == Lease.EndReason.DECLINED;
+    }
+
+    /** Returns true if the client took part in this update, so that the CLT advances. */
+    public boolean involvesClient() {
+      return operation != Lease.Operation.END
+          || reason == Lease.EndReason.RELEASED
+          || reason == Lease.EndReason.DECLINED;
+    }
+  }
+
+  /**
+   * Decodes the message.
+   *
+   * @throws RejectedItemException if a field is invalid or exceeds a limit
+   */
+  public static DecodedExchange decode(Exchange message, EntryLimits limits)
+      throws RejectedItemException {
+    checkIds(RejectReason.BAD_RELAY_ID, "relay-IDs", message.getRelayIdsCount(), limits);
+    checkIds(RejectReason.BAD_REMOTE_ID, "remote-IDs", message.getRemoteIdsCount(), limits);
+    if (message.getSpace() != Keys.GLOBAL_SPACE) {
+      throw new RejectedItemException(
+          RejectReason.UNKNOWN_SPACE, "space " + message.getSpace() + " (expected 0)");
+    }
+    if (message.getRelayData().size() > OPTION_DATA_MAX) {
+      throw tooLong(RejectReason.BAD_RELAY, "relay data", message.getRelayData(), OPTION_DATA_MAX);
+    }
+    if (message.getOptions().size() > OPTION_DATA_MAX) {
+      throw tooLong(RejectReason.BAD_OPTIONS, "options", message.getOptions(), OPTION_DATA_MAX);
+    }
+    if (message.getHardwareAddress().size() > HARDWARE_ADDRESS_MAX) {
+      throw tooLong(
+          RejectReason.MALFORMED_ITEM,
+          "hardware address",
+          message.getHardwareAddress(),
+          HARDWARE_ADDRESS_MAX);
+    }
+    try {
+      return decodeFields(message);
+    } catch (IllegalArgumentException e) {
+      throw new RejectedItemException(RejectReason.MALFORMED_ITEM, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void checkIds(RejectReason reason, String field, int count, EntryLimits limits)
+      throws RejectedItemException {
+    if (count > limits.ids()) {
+      throw new RejectedItemException(
+          reason, count + " " + field + " (expected at most " + limits.ids() + ")");
+    }
+  }
+
+  private static RejectedItemException tooLong(
+      RejectReason reason, String field, ByteString value, int max) {
+    return new RejectedItemException(
+        reason, field + " of " + value.size() + " octets (expected <= " + max + ")");
+  }
+
+  private static DecodedExchange decodeFields(Exchange message) throws RejectedItemException {
+    Duid client = message.getClient().isEmpty() ? null : new Duid(bytes(message.getClient()));
+    SortedSet<Duid> relayIds = new TreeSet<>();
+    message.getRelayIdsList().forEach(id -> relayIds.add(new Duid(bytes(id))));
+    SortedSet<RemoteId> remoteIds = new TreeSet<>();
+    message.getRemoteIdsList().forEach(id -> remoteIds.add(new RemoteId(bytes(id))));
+    List<DecodedLease> leases = new ArrayList<>(message.getLeasesCount());
+    Set<LeaseKey> seen = new HashSet<>();
+    for (Lease lease : message.getLeasesList()) {
+      DecodedLease decoded = decodeLease(lease);
+      if (!seen.add(decoded.key())) {
+        throw new RejectedItemException(
+            RejectReason.BAD_ADDRESS,
+            decoded.key() + " stands twice in one exchange (expected once)");
+      }
+      if (client == null && !decoded.isDecline()) {
+        throw new RejectedItemException(RejectReason.BAD_CLIENT, "no client (expected a DUID)");
+      }
+      leases.add(decoded);
+    }
+    if (client == null && leases.isEmpty()) {
+      throw new RejectedItemException(RejectReason.BAD_CLIENT, "no client (expected a DUID)");
+    }
+    return new DecodedExchange(
+        client,
+        DhcpTime.ofUnixSeconds(message.getCltt()),
+        message.getLink(),
+        message.hasSubnetId(),
+        message.getSubnetId(),
+        message.getLinkAddress().isEmpty()
+            ? null
+            : Ipv6Address.of(message.getLinkAddress().toByteArray()),
+        message.getRelayed(),
+        bytes(message.getRelayData()),
+        relayIds,
+        remoteIds,
+        bytes(message.getOptions()),
+        bytes(message.getHardwareAddress()),
+        message.getCopy(),
+        leases);
+  }
+
+  private static DecodedLease decodeLease(Lease lease) throws RejectedItemException {
+    LeaseKey key =
+        new LeaseKey(
+            LeaseKey.Kind.of(lease.getKind()),
+            new Ipv6Prefix(
+                Ipv6Address.of(lease.getAddress().toByteArray()), lease.getPrefixLength()));
+    if (lease.getOptions().size() > LeaseRecord.OPTIONS_MAX) {
+      throw tooLong(
+          RejectReason.BAD_OPTIONS,
+          "options of a lease",
+          lease.getOptions(),
+          LeaseRecord.OPTIONS_MAX);
+    }
+    if (lease.getHostname().getBytes(StandardCharsets.UTF_8).length > LeaseRecord.HOSTNAME_MAX) {
+      throw new RejectedItemException(
+          RejectReason.MALFORMED_ITEM,
+          "the hostname of "
+              + key
+              + " has more octets than a row takes (expected <= "
+              + LeaseRecord.HOSTNAME_MAX
+              + ")");
+    }
+    return new DecodedLease(
+        lease.getOperation(),
+        key,
+        lease.getIaid(),
+        Integer.toUnsignedLong(lease.getPreferred()),
+        Integer.toUnsignedLong(lease.getValid()),
+        DhcpTime.ofUnixSeconds(lease.getGranted()),
+        bytes(lease.getOptions()),
+        lease.getEndReason(),
+        lease.getPoolId(),
+        lease.getHostname());
+  }
+
+  private static Bytes bytes(ByteString value) {
+    return value.isEmpty() ? Bytes.EMPTY : Bytes.wrap(value.toByteArray());
+  }
+
+  public long attributeBytes() {
+    return BindingRecord.attributeBytes(relayData, options, hardwareAddress, relayIds, remoteIds);
+  }
+
+  public LinkHint hint(int source) {
+    if (linkName.isEmpty() && !hasSubnet && linkAddress == null) {
+      return LinkHint.NONE;
+    }
+    return new LinkHint(linkName, hasSubnet ? source : 0, hasSubnet ? subnet : 0, linkAddress);
+  }
+}

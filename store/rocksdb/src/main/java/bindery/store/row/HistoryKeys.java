@@ -1,0 +1,38 @@
+package bindery.store.row;
+
+import bindery.model.LeaseKey;
+import java.util.Arrays;
+
+/** Builds the keys of the {@code history} column family. {@link Schema} has their grammar. */
+public final class HistoryKeys {
+  private static final int RECORD = 1;
+  private static final int INDEX = 2;
+  private static final int RECORD_SIZE = 17;
+
+  public static final KeyRange RECORDS = KeyRange.of(new byte[] {RECORD});
+
+  public static final KeyRange INDEX_ROWS = KeyRange.of(new byte[] {INDEX});
+
+  private HistoryKeys() {}
+
+  /**
+   * Returns the key of a record.
+   *
+   * @param time cluster time of the change, seconds since 2000; a negative one counts as 0
+   */
+  public static byte[] record(long time, long serial) {
+    return new RowEncoder(RECORD_SIZE).u8(RECORD).u64(Math.max(0, time)).u64(serial).toArray();
+  }
+
+  public static byte[] recordsEnd() {
+    return new byte[] {INDEX};
+  }
+
+  public static byte[] index(LeaseKey lease, byte[] record) {
+    return new RowEncoder(RECORD_SIZE + Keys.LEASE_SIZE)
+        .u8(INDEX)
+        .bytes(Keys.lease(Keys.GLOBAL_SPACE, lease))
+        .bytes(Arrays.copyOfRange(record, 1, record.length))
+        .toArray();
+  }
+}

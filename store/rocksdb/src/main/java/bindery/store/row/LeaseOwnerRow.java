@@ -1,0 +1,164 @@
+package bindery.store.row;
+
+import bindery.model.Duid;
+import bindery.model.RemoteId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Represents a value of the {@code lease} column family: the binding that owns an address or
+ * prefix, or the tombstone of its last lease.
+ *
+ * <pre>
+ * row       = owned / ended / absent
+ * owned     = format(1)=01 kind(1)=01 binding-key             ; link id (4), client DUID
+ * ended     = format(1)=01 kind(1)=02 size(1) client          ; size 0: unknown client
+ *             clt(varint, zigzag) feeder(varint) sequence(varint) end(varint, zigzag)
+ * absent    = format(1)=01 kind(1)=03, the fields of ended, source(varint) generation(varint)
+ *
+ * in format 02, ended and absent are followed by the binding that held the lease:
+ * former    = link(varint) count(varint) *( size(varint) relay-ID )
+ *             count(varint) *( size(varint) remote-ID )
+ * </pre>
+ *
+ * <p>Examples: {@code 01 01 00000007 000300010a0b0c0d0e0f} is owned by client
+ * 00:03:00:01:0a:0b:0c:0d:0e:0f on link 7. {@code 01 02 00 14 03 05 28} is a tombstone without a
+ * client: CLT 10, item 5 of feeder 3, ended at 20. {@code 02 02 00 14 03 05 28 07 00 00} adds that
+ * a binding on link 7 held it.
+ *
+ * @param owner null for a tombstone
+ * @param tombstone null if the lease is owned
+ */
+public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tombstone) {
+  private static final int FORMAT = 1;
+  private static final int FORMAT_WITH_FORMER = 2;
+  private static final int IDS_MAX = 0xffff;
+  private static final int OWNED = 1;
+  private static final int ENDED = 2;
+  private static final int ABSENT = 3;
+
+  static final int OWNER_OFFSET = 2;
+
+  public LeaseOwnerRow {
+    if ((owner == null) == (tombstone == null)) {
+      throw new IllegalArgumentException(
+          "a lease row must have an owner or a tombstone, and not both");
+    }
+  }
+
+  public static LeaseOwnerRow ownedBy(BindingKey owner) {
+    return new LeaseOwnerRow(owner, null);
+  }
+
+  public static LeaseOwnerRow ended(Tombstone tombstone) {
+    return new LeaseOwnerRow(null, tombstone);
+  }
+
+  public static boolean isOwned(byte[] row) {
+    return row.length > OWNER_OFFSET && row[0] == FORMAT && row[1] == OWNED;
+  }
+
+  /**
+   * Decodes a row.
+   *
+   * @throws StoreException if it is corrupt or has a newer format
+   */
+  public static LeaseOwnerRow decode(byte[] row) {
+    RowDecoder in = new RowDecoder("lease row", row);
+    int format = in.formatUpTo(FORMAT_WITH_FORMER);
+    int kind = in.u8();
+    if (kind == OWNED) {
+      if (format != FORMAT) {
+        throw in.corrupt("an owner in format " + format, "format " + FORMAT);
+      }
+      return ownedBy(BindingKey.parse(row, OWNER_OFFSET));
+    }
+    if (kind != ENDED && kind != ABSENT) {
+      throw in.corrupt("kind " + kind, "1..3");
+    }
+    int size = in.u8();
+    if (size != 0 && !Duid.isValidSize(size)) {
+      throw in.corrupt("a client of " + size + " octets", "0 or 3..130");
+    }
+    Duid client = size == 0 ? null : new Duid(in.bytes(size));
+    long cltt = in.zigzag();
+    int feeder = (int) in.varint();
+    long sequence = in.varint();
+    long end = in.zigzag();
+    HoldingSource omittedBy =
+        kind == ABSENT ? new HoldingSource((int) in.varint(), in.varint()) : null;
+    FormerBinding former = format == FORMAT ? null : readFormer(in);
+    in.expectEnd();
+    return ended(new Tombstone(client, cltt, feeder, sequence, end, omittedBy, former));
+  }
+
+  private static FormerBinding readFormer(RowDecoder in) {
+    int link = (int) in.varint();
+    List<Duid> relayIds = new ArrayList<>();
+    List<RemoteId> remoteIds = new ArrayList<>();
+    try {
+      for (int count = in.count(IDS_MAX); count > 0; count--) {
+        relayIds.add(new Duid(in.lengthPrefixed(Duid.SIZE_MAX)));
+      }
+      for (int count = in.count(IDS_MAX); count > 0; count--) {
+        remoteIds.add(new RemoteId(in.lengthPrefixed(RemoteId.SIZE_MAX)));
+      }
+    } catch (IllegalArgumentException e) {
+      throw in.corrupt(String.valueOf(e.getMessage()), "ids of relays");
+    }
+    return new FormerBinding(link, relayIds, remoteIds);
+  }
+
+  /** Encodes the row in format 01. */
+  public byte[] encode() {
+    return encode(false);
+  }
+
+  /**
+   * Encodes the row.
+   *
+   * @param includeFormer true if the cluster level stores the former binding in tombstones
+   */
+  public byte[] encode(boolean includeFormer) {
+    if (owner != null) {
+      byte[] key = owner.toBytes();
+      return new RowEncoder(160).u8(FORMAT).u8(OWNED).bytes(key).toArray();
+    }
+    if (tombstone == null) {
+      throw new IllegalStateException("a lease row without owner and tombstone");
+    }
+    FormerBinding former = includeFormer ? tombstone.former() : null;
+    RowEncoder out = new RowEncoder(160).u8(former == null ? FORMAT : FORMAT_WITH_FORMER);
+    HoldingSource omittedBy = tombstone.omittedBy();
+    out.u8(omittedBy == null ? ENDED : ABSENT);
+    Duid client = tombstone.client();
+    if (client == null) {
+      out.u8(0);
+    } else {
+      out.u8(client.octets().size()).bytes(client.octets());
+    }
+    out.zigzag(tombstone.cltt())
+        .varint(Integer.toUnsignedLong(tombstone.feeder()))
+        .varint(tombstone.sequence())
+        .zigzag(tombstone.end());
+    if (omittedBy != null) {
+      out.varint(Integer.toUnsignedLong(omittedBy.source())).varint(omittedBy.generation());
+    }
+    if (former != null) {
+      writeFormer(former, out);
+    }
+    return out.toArray();
+  }
+
+  private static void writeFormer(FormerBinding former, RowEncoder out) {
+    out.varint(Integer.toUnsignedLong(former.link())).varint(former.relayIds().size());
+    for (Duid relay : former.relayIds()) {
+      out.lengthPrefixed(relay.octets());
+    }
+    out.varint(former.remoteIds().size());
+    for (RemoteId remote : former.remoteIds()) {
+      out.lengthPrefixed(remote.octets());
+    }
+  }
+}

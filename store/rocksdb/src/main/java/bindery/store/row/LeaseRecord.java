@@ -1,0 +1,189 @@
+package bindery.store.row;
+
+import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
+import bindery.model.LeaseKey;
+import bindery.model.UpdateLimits;
+import bindery.store.model.ItemOrigin;
+import bindery.store.model.LeaseTimes;
+import bindery.store.model.LinkHint;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Holds the complete stored state of one lease in a binding. Times are seconds since 2000; {@link
+ * Long#MAX_VALUE} means never.
+ *
+ * @param granted the time from which the lifetimes count
+ * @param preferredEnd capped at {@code validEnd}
+ * @param validEnd the lease is live before this time
+ * @param cltt the time of the client's last exchange about it
+ * @param hint the last reported link information
+ * @param feeder id of the feeder that made the last change
+ * @param sequence sequence number of that change
+ * @param holders the sources that hold it, by ascending id
+ * @param options the encoded options inside the IA Address or IA Prefix option, at most {@value
+ *     #OPTIONS_MAX} octets
+ * @param poolId the server's pool, unsigned; 0 if not reported
+ * @param hostname at most 255 bytes of UTF-8; empty if not reported
+ * @param since the first known time at which this client held it at this location; equal to {@code
+ *     cltt} below {@link Schema#LEVEL_OF_HISTORY}
+ */
+public record LeaseRecord(
+    LeaseKey key,
+    int iaid,
+    long granted,
+    long preferredEnd,
+    long validEnd,
+    long cltt,
+    LinkHint hint,
+    int feeder,
+    long sequence,
+    List<HoldingSource> holders,
+    Bytes options,
+    long poolId,
+    String hostname,
+    long since) {
+  static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
+
+  static final int HOSTNAME_MAX = UpdateLimits.HOSTNAME_BYTES_MAX;
+
+  /** An upper bound for the size of one holder in a binding's row. */
+  public static final long HOLDER_BYTES = 15;
+
+  // Upper bounds for a lease's option, numbers and lengths in the row; and for one character.
+  private static final int FIXED_BYTES = 140;
+  private static final int CHARACTER_BYTES = 3;
+
+  public LeaseRecord {
+    preferredEnd = Math.min(preferredEnd, validEnd);
+    holders = List.copyOf(holders);
+    if (options.size() > OPTIONS_MAX) {
+      throw new IllegalArgumentException(
+          options.size() + " octets of options inside a lease (expected <= " + OPTIONS_MAX + ")");
+    }
+  }
+
+  /**
+   * Creates a lease with named times. Prefer this to the constructor, whose four consecutive times
+   * are easy to swap.
+   */
+  static LeaseRecord of(
+      LeaseKey key,
+      int iaid,
+      LeaseTimes times,
+      LinkHint hint,
+      int feeder,
+      long sequence,
+      List<HoldingSource> holders,
+      Bytes options,
+      long poolId,
+      String hostname) {
+    return new LeaseRecord(
+        key,
+        iaid,
+        times.granted,
+        times.preferredEnd,
+        times.validEnd,
+        times.cltt,
+        hint,
+        feeder,
+        sequence,
+        holders,
+        options,
+        poolId,
+        hostname,
+        times.since);
+  }
+
+  public static LeaseRecord fromUpdate(
+      DecodedLease lease,
+      LeaseTimes times,
+      LinkHint hint,
+      ItemOrigin origin,
+      List<HoldingSource> holders) {
+    return of(
+        lease.key(),
+        lease.iaid(),
+        times,
+        hint,
+        origin.feeder(),
+        origin.sequence(),
+        holders,
+        lease.options(),
+        lease.poolId(),
+        lease.hostname());
+  }
+
+  /**
+   * Writes every field for {@code ContentHasher}, independently of the row format. A newly added
+   * field must be written only when set, so that members of different versions agree on rows
+   * without it.
+   */
+  public void writeForHash(RowEncoder out) {
+    out.u8(key.kind().code()).u8(key.prefix().length()).address(key.prefix().address());
+    out.u32(iaid).u64(granted).u64(preferredEnd).u64(validEnd).u64(cltt);
+    out.lengthPrefixed(hint.name().getBytes(StandardCharsets.UTF_8));
+    out.u32(hint.source()).u64(hint.subnet());
+    Ipv6Address linkAddress = hint.linkAddress();
+    out.u8(linkAddress == null ? 0 : 1);
+    out.address(linkAddress == null ? Ipv6Address.UNSPECIFIED : linkAddress);
+    out.u32(feeder).u64(sequence);
+    out.varint(holders.size());
+    for (HoldingSource holder : holders) {
+      out.u32(holder.source()).u64(holder.generation());
+    }
+    out.lengthPrefixed(options)
+        .u64(poolId)
+        .lengthPrefixed(hostname.getBytes(StandardCharsets.UTF_8));
+    if (since != cltt) {
+      out.u64(since);
+    }
+  }
+
+  public LeaseRecord withHolders(List<HoldingSource> changed) {
+    return with(changed, sequence, since);
+  }
+
+  public LeaseRecord withSince(long start) {
+    return start == since ? this : with(holders, sequence, start);
+  }
+
+  public boolean hasSameContent(LeaseRecord other) {
+    return cltt == other.cltt && with(other.holders, other.sequence, other.since).equals(other);
+  }
+
+  private LeaseRecord with(List<HoldingSource> newHolders, long newSequence, long newSince) {
+    return new LeaseRecord(
+        key,
+        iaid,
+        granted,
+        preferredEnd,
+        validEnd,
+        cltt,
+        hint,
+        feeder,
+        newSequence,
+        newHolders,
+        options,
+        poolId,
+        hostname,
+        newSince);
+  }
+
+  public long maxEncodedSize() {
+    return maxEncodedSize(options, hostname, hint.name(), holders.size());
+  }
+
+  public static long maxEncodedSize(Bytes options, String hostname, String linkName, int holders) {
+    return FIXED_BYTES
+        + options.size()
+        + CHARACTER_BYTES * (long) (hostname.length() + linkName.length())
+        + HOLDER_BYTES * holders;
+  }
+
+  public boolean isLive(long now) {
+    return validEnd > now;
+  }
+}

@@ -1,0 +1,39 @@
+package bindery.store.row;
+
+import bindery.model.Duid;
+import bindery.store.model.ItemOrigin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records that a lease ended, so that a delayed older update cannot restore it.
+ *
+ * @param client the lease's last client; null if unknown
+ * @param cltt CLT of the update that ended it, in seconds since 2000
+ * @param feeder id of the feeder that ended it
+ * @param sequence sequence number of that update
+ * @param end cluster time of the end, in seconds since 2000; retention counts from it
+ * @param omittedBy the source and sync generation that omitted the lease; null if the end was
+ *     reported explicitly
+ * @param former the binding that held it; null unless written at {@link Schema#LEVEL_OF_ENDS}
+ */
+public record Tombstone(
+    @Nullable Duid client,
+    long cltt,
+    int feeder,
+    long sequence,
+    long end,
+    @Nullable HoldingSource omittedBy,
+    @Nullable FormerBinding former) {
+  public Tombstone(@Nullable Duid client, long cltt, int feeder, long sequence, long end) {
+    this(client, cltt, feeder, sequence, end, null, null);
+  }
+
+  /**
+   * Returns true if the lease was removed only because a resync omitted it, and this update comes
+   * from another source or a later resync.
+   */
+  public boolean isInferredByOtherSync(ItemOrigin origin) {
+    return omittedBy != null
+        && (omittedBy.source() != origin.source() || omittedBy.generation() < origin.generation());
+  }
+}

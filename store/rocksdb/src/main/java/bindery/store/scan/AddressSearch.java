@@ -1,0 +1,80 @@
+package bindery.store.scan;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the binding that holds an address, either as an address lease or in the longest delegated
+ * prefix that contains it.
+ *
+ * <p>Uses one point read for each prefix length in use (see {@code RowBounds}), because an iterator
+ * that looks for the next shorter prefix would step over all deleted prefixes in between.
+ */
+public final class AddressSearch {
+  private final RowReader reader;
+  private final long now;
+
+  /**
+   * Searches a snapshot that the caller holds.
+   *
+   * @param now seconds since 2000; leases that have expired by then are ignored
+   */
+  public AddressSearch(PinnedSnapshot pinned, long now) {
+    this.reader = pinned.reader();
+    this.now = now;
+  }
+
+  /** Returns the binding that holds the address in the global space, or null. */
+  @Nullable BindingKey findHolder(Ipv6Address address) {
+    return candidateLeases(address)
+        .map(this::findHolder)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns every binding with a lease that contains the address, longest match first. */
+  public List<BindingKey> findHolders(Ipv6Address address) {
+    return candidateLeases(address)
+        .map(this::findHolder)
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
+  }
+
+  private Stream<LeaseKey> candidateLeases(Ipv6Address address) {
+    return Stream.concat(
+        Stream.of(LeaseKey.ofAddress(address)),
+        reader.database().bounds().prefixLengths().stream()
+            .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length))));
+  }
+
+  // Returns null if the lease has no owner or has expired.
+  private @Nullable BindingKey findHolder(LeaseKey lease) {
+    byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
+    BindingKey owner = row == null ? null : LeaseOwnerRow.decode(row).owner();
+    if (owner == null) {
+      return null;
+    }
+    byte[] binding = reader.get(ColumnFamily.BINDING, owner.toBytes());
+    if (binding == null) {
+      throw Keys.corrupt(
+          "lease index: " + lease + " owned by", owner.toBytes(), "a row in binding");
+    }
+    EncodedClientData clientData = new EncodedClientData();
+    clientData.wrap(binding, 0, binding.length);
+    return clientData.isLive(lease, now) ? owner : null;
+  }
+}

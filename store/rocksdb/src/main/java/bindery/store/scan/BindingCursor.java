@@ -1,0 +1,157 @@
+package bindery.store.scan;
+
+import bindery.model.Ipv6Address;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RowIterator;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
+import bindery.store.row.KeyRange;
+import bindery.store.row.Keys;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Iterates in key order over the bindings that match a {@link BindingSelector}, returning each
+ * once. Bindings whose leases have all expired are included (check {@link
+ * EncodedClientData#isLive}), except in a search by address.
+ *
+ * <p>Not thread-safe. Holds one RocksDB iterator (two for a search by remote-ID), one row and its
+ * snapshot until the caller closes it. Call {@link #suspend} before a pause.
+ */
+public final class BindingCursor implements AutoCloseable {
+  private final PinnedSnapshot pinned;
+  private final BindingRowSource source;
+  private final EncodedClientData row = new EncodedClientData();
+  private boolean hasCurrent;
+  private boolean exhausted;
+  private boolean closed;
+
+  private BindingCursor(PinnedSnapshot pinned, BindingRowSource source) {
+    this.pinned = pinned;
+    this.source = source;
+  }
+
+  /** Opens a cursor over a snapshot that the caller holds during the call. */
+  public static BindingCursor open(
+      PinnedSnapshot pinned, BindingSelector selector, boolean bulk, long now) {
+    pinned.retain();
+    try {
+      return new BindingCursor(pinned, openSource(pinned, selector, bulk, now));
+    } catch (RuntimeException e) {
+      pinned.release();
+      throw e;
+    }
+  }
+
+  // Java 17 has no switch over sealed types.
+  private static BindingRowSource openSource(
+      PinnedSnapshot pinned, BindingSelector selector, boolean bulk, long now) {
+    List<Integer> links = selector.links();
+    if (selector instanceof BindingSelector.All) {
+      return new RangeRowSource(
+          pinned, ColumnFamily.BINDING, bulk, KeyRange.of(new byte[0], links), 0);
+    }
+    if (selector instanceof BindingSelector.ByLink) {
+      // An empty list would otherwise select every binding.
+      List<KeyRange> ranges = links.isEmpty() ? List.of() : KeyRange.of(new byte[0], links);
+      return new RangeRowSource(pinned, ColumnFamily.BINDING, bulk, ranges, 0);
+    }
+    if (selector instanceof BindingSelector.ByRelay byRelay) {
+      byte[] prefix = Keys.relayPrefix(Keys.GLOBAL_SPACE, byRelay.relay());
+      List<KeyRange> ranges = KeyRange.of(prefix, links);
+      return new RangeRowSource(pinned, ColumnFamily.RELAY, bulk, ranges, prefix.length);
+    }
+    if (selector instanceof BindingSelector.ByRemote byRemote) {
+      byte[] prefix = Keys.remotePrefix(Keys.GLOBAL_SPACE, byRemote.remote());
+      return new IndexedRowSource(pinned, bulk, KeyRange.of(prefix, links), prefix.length);
+    }
+    if (selector instanceof BindingSelector.ByClient byClient) {
+      return new PointRowSource(pinned.reader(), findByClient(pinned, byClient));
+    }
+    if (selector instanceof BindingSelector.ByAddress byAddress) {
+      return new PointRowSource(
+          pinned.reader(), findByAddress(pinned, byAddress.address(), links, now));
+    }
+    throw new IllegalArgumentException("a selector that is none of the six: " + selector);
+  }
+
+  private static List<BindingKey> findByClient(
+      PinnedSnapshot pinned, BindingSelector.ByClient selector) {
+    List<BindingKey> found = new ArrayList<>();
+    if (selector.links().isEmpty()) {
+      byte[] prefix = Keys.clientPrefix(Keys.GLOBAL_SPACE, selector.client());
+      try (RowIterator range = pinned.reader().prefix(ColumnFamily.CLIENT, prefix)) {
+        while (range.next()) {
+          found.add(Keys.parseClient(range.key()).binding());
+        }
+      }
+    } else {
+      for (int link : KeyRange.inKeyOrder(selector.links())) {
+        found.add(new BindingKey(link, selector.client()));
+      }
+    }
+    return found;
+  }
+
+  private static List<BindingKey> findByAddress(
+      PinnedSnapshot pinned, Ipv6Address address, List<Integer> links, long now) {
+    BindingKey holder = new AddressSearch(pinned, now).findHolder(address);
+    boolean matches = holder != null && (links.isEmpty() || links.contains(holder.link()));
+    return matches ? List.of(holder) : List.of();
+  }
+
+  /**
+   * Moves to the next binding.
+   *
+   * @return false at the end and on every later call
+   * @throws StoreException if RocksDB fails or a row is corrupt
+   * @throws IllegalStateException if the cursor is closed
+   */
+  public boolean next() {
+    if (closed) {
+      throw new IllegalStateException("a closed cursor");
+    }
+    hasCurrent = !exhausted && source.next(row);
+    exhausted = !hasCurrent;
+    return hasCurrent;
+  }
+
+  /** Returns the link of the current binding, or 0 if unknown. */
+  public int linkId() {
+    checkCurrent();
+    return source.linkId();
+  }
+
+  /** Returns the current row. The object is reused. */
+  public EncodedClientData row() {
+    checkCurrent();
+    return row;
+  }
+
+  private void checkCurrent() {
+    if (!hasCurrent || closed) {
+      throw new IllegalStateException("a cursor without a current binding");
+    }
+  }
+
+  /**
+   * Releases the iterators, and with them the memtables and files that RocksDB has since replaced.
+   * The current row stays valid. The next move costs one seek and continues in the same snapshot.
+   */
+  public void suspend() {
+    if (!closed) {
+      source.suspend();
+    }
+  }
+
+  /** Releases the iterators and the snapshot. Idempotent. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      source.close();
+      pinned.release();
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package bindery.store.scan;
+
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Reads a short list of bindings by key, for queries by client and by address. Skips keys without a
+ * row.
+ */
+final class PointRowSource implements BindingRowSource {
+  private final RowReader reader;
+  private final Iterator<BindingKey> keys;
+  private int linkId;
+
+  PointRowSource(RowReader reader, List<BindingKey> keys) {
+    this.reader = reader;
+    this.keys = keys.iterator();
+  }
+
+  @Override
+  public boolean next(EncodedClientData row) {
+    while (keys.hasNext()) {
+      BindingKey key = keys.next();
+      byte[] value = reader.get(ColumnFamily.BINDING, key.toBytes());
+      if (value != null) {
+        linkId = key.link();
+        row.wrap(value, 0, value.length);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public int linkId() {
+    return linkId;
+  }
+
+  @Override
+  public void suspend() {}
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,61 @@
+package bindery.store.scan;
+
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.row.BigEndian;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
+import bindery.store.row.KeyRange;
+import bindery.store.row.Keys;
+import java.util.List;
+
+/** Reads bindings from contiguous key ranges, for queries by link and by relay-ID. */
+final class RangeRowSource implements BindingRowSource {
+  private final RangeScan scan;
+  private final int linkOffset;
+
+  /**
+   * Scans ranges of a column family whose values start with client data.
+   *
+   * @param linkOffset offset of the link id in the keys
+   */
+  RangeRowSource(
+      PinnedSnapshot pinned,
+      ColumnFamily family,
+      boolean bulk,
+      List<KeyRange> ranges,
+      int linkOffset) {
+    scan = new RangeScan(pinned, family, bulk, bulk ? RangeScan.READAHEAD_BYTES : 0, ranges);
+    this.linkOffset = linkOffset;
+  }
+
+  @Override
+  public boolean next(EncodedClientData row) {
+    if (!scan.next()) {
+      return false;
+    }
+    int size = scan.readValue(); // may replace the array
+    row.wrap(scan.value(), 0, size);
+    return true;
+  }
+
+  @Override
+  public int linkId() {
+    int size = scan.readKey();
+    if (size < linkOffset + BindingKey.LINK_SIZE) {
+      throw Keys.corrupt("key", scan.copyKey(), "a link id");
+    }
+    return BigEndian.getInt(scan.key(), linkOffset);
+  }
+
+  @Override
+  public void suspend() {
+    scan.suspend();
+  }
+
+  @Override
+  public void close() {
+    scan.close();
+  }
+}

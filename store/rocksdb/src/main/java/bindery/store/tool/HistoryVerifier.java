@@ -1,0 +1,66 @@
+package bindery.store.tool;
+
+import bindery.model.Bytes;
+import bindery.model.LeaseKey;
+import bindery.store.history.HistoryEntry;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HistoryKeys;
+import bindery.store.row.KeyRange;
+import java.util.Arrays;
+import java.util.List;
+
+/** Checks that every history record is readable and that the index by lease matches the records. */
+final class HistoryVerifier {
+  private HistoryVerifier() {}
+
+  static void verify(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
+    long indexed = 0;
+    try (RangeScan scan = scan(pinned, HistoryKeys.RECORDS)) {
+      while (scan.next()) {
+        byte[] key = scan.copyKey();
+        int size = scan.readValue(); // may replace the array
+        byte[] row = Arrays.copyOf(scan.value(), size);
+        hasher.addHistory(key, row);
+        indexed += verifyRecord(pinned.reader(), key, row, errors);
+      }
+    }
+    long indexRows = 0;
+    try (RangeScan scan = scan(pinned, HistoryKeys.INDEX_ROWS)) {
+      while (scan.next()) {
+        indexRows++;
+      }
+    }
+    if (indexRows != indexed) {
+      errors.add("history: " + (indexRows - indexed) + " index rows belong to no record");
+    }
+  }
+
+  /** Returns how many index rows of the record exist. */
+  private static int verifyRecord(
+      RowReader reader, byte[] key, byte[] row, VerificationErrors errors) {
+    int indexed = 0;
+    try {
+      HistoryEntry entry = HistoryEntry.decode(row);
+      var unused = entry.formerBinding(); // decodes every field
+      for (LeaseKey lease : entry.leases()) {
+        if (reader.get(ColumnFamily.HISTORY, HistoryKeys.index(lease, key)) != null) {
+          indexed++;
+        } else {
+          errors.add("history row " + Bytes.wrap(key) + ": no index row for " + lease);
+        }
+      }
+    } catch (StoreException e) {
+      errors.add("history row " + Bytes.wrap(key) + ": " + e.getMessage());
+    }
+    return indexed;
+  }
+
+  private static RangeScan scan(PinnedSnapshot pinned, KeyRange range) {
+    return new RangeScan(
+        pinned, ColumnFamily.HISTORY, true, RangeScan.READAHEAD_BYTES, List.of(range));
+  }
+}

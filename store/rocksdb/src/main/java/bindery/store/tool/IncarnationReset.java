@@ -1,0 +1,96 @@
+package bindery.store.tool;
+
+import bindery.log.v1.Identity;
+import bindery.log.v1.Source;
+import bindery.model.Bytes;
+import bindery.store.apply.FeederSessions;
+import bindery.store.history.HistoryCoverage;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RocksDbHandle;
+import bindery.store.rocks.RocksDbOptions;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreDirectory;
+import bindery.store.rocks.StoreOptions;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.MetaKey;
+import bindery.store.row.Schema;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import org.rocksdb.Cache;
+
+/**
+ * Gives a restored store a new cluster incarnation, so that it can bootstrap a new cluster. Every
+ * feeder must then resync, and no source counts as complete until it has. The cluster's DUID is
+ * kept, because requestors rely on it.
+ */
+public final class IncarnationReset {
+  private IncarnationReset() {}
+
+  /**
+   * Durably resets a closed store.
+   *
+   * @param incarnation 16 bytes that no cluster has used before
+   * @return the store's applied index
+   * @throws StoreException if the store has no cluster identity, is open or corrupt, or its level
+   *     is too new
+   */
+  public static AppliedIndex reset(
+      Path directory, StoreOptions options, String cluster, Bytes incarnation) {
+    Path store =
+        StoreDirectory.currentDatabase(directory)
+            .orElseThrow(() -> new StoreException("no store in " + directory + " (expected one)"));
+    try (StoreDirectory storeDirectory = StoreDirectory.open(directory);
+        Cache cache = RocksDbOptions.newCache(options.cacheBytes())) {
+      storeDirectory.deleteDatabasesExcept(store);
+      RocksDbHandle database = new RocksDbHandle(store, cache, options);
+      try {
+        return reset(database, options, cluster, incarnation);
+      } finally {
+        database.release();
+      }
+    }
+  }
+
+  private static AppliedIndex reset(
+      RocksDbHandle database, StoreOptions options, String cluster, Bytes incarnation) {
+    RowReader store = database.reader();
+    options.checkLevel(
+        "the store in " + database.directory(), MetaRowCodec.readNumber(store, MetaKey.LEVEL));
+    byte[] before = store.get(MetaKey.IDENTITY);
+    if (before == null) {
+      throw new StoreException(
+          "the store in "
+              + database.directory()
+              + " is no cluster's yet (expected one that was fed)");
+    }
+    RowBatch batch = database.newBatch();
+    Identity identity =
+        MetaRowCodec.parseIdentity(before).toBuilder()
+            .setCluster(cluster)
+            .setIncarnation(ByteString.copyFrom(incarnation.toArray()))
+            .build();
+    batch.put(ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
+    for (Source source : FeederSessions.readSources(store)) {
+      Source incomplete =
+          source.toBuilder()
+              .setPartlyFed(source.getFed() || source.getPartlyFed())
+              .setFed(false)
+              .build();
+      batch.put(
+          ColumnFamily.SOURCE,
+          Keys.source(source.getName()),
+          MetaRowCodec.encodeMessage(incomplete));
+    }
+    batch.delete(ColumnFamily.META, MetaKey.PART.toBytes()); // the new log does not have that entry
+    if (MetaRowCodec.readNumber(store, MetaKey.LEVEL) >= Schema.LEVEL_OF_HISTORY) {
+      HistoryCoverage.openGap(store, batch);
+    }
+    database.write(batch);
+    database.flush();
+    return MetaRowCodec.readApplied(store);
+  }
+}

@@ -1,0 +1,186 @@
+package bindery.store.tool;
+
+import bindery.model.Bytes;
+import bindery.model.LeaseKey;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.Tombstone;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds index rows that have no matching binding or tombstone. This is the second pass of {@link
+ * StoreVerifier}, which supplies the expected row count of each index.
+ */
+final class IndexVerifier {
+  private final PinnedSnapshot pinned;
+  private final RowReader reader;
+  private final VerificationErrors errors;
+  private final ContentHasher hasher;
+
+  /**
+   * Verifies a snapshot that the caller holds.
+   *
+   * @param hasher receives every tombstone
+   */
+  IndexVerifier(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
+    this.pinned = pinned;
+    this.reader = pinned.reader();
+    this.errors = errors;
+    this.hasher = hasher;
+  }
+
+  void verify(long relay, long remote, long client, long owned, long scheduled) {
+    if (count(ColumnFamily.RELAY) != relay) {
+      reportErrors(ColumnFamily.RELAY, this::checkRelayRow);
+    }
+    if (count(ColumnFamily.REMOTE) != remote) {
+      reportErrors(ColumnFamily.REMOTE, this::checkRemoteRow);
+    }
+    if (count(ColumnFamily.CLIENT) != client) {
+      reportErrors(ColumnFamily.CLIENT, this::checkClientRow);
+    }
+    verifyLeases(owned, scheduled);
+  }
+
+  // Tombstones can only be found through their rows in the lease column family.
+  private void verifyLeases(long owned, long scheduled) {
+    long ownedRows = 0;
+    long tombstones = 0;
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LEASE)) {
+      while (scan.next()) {
+        byte[] key = scan.copyKey();
+        int size = scan.readValue(); // may replace the array
+        byte[] row = Arrays.copyOf(scan.value(), size);
+        try {
+          LeaseKey lease = Keys.parseLease(key);
+          Tombstone tombstone = LeaseOwnerRow.decode(row).tombstone();
+          if (tombstone == null) {
+            ownedRows++;
+            continue;
+          }
+          hasher.add(Keys.space(key), lease, tombstone);
+          byte[] expiry = Keys.expiry(Math.max(0, tombstone.end()), Keys.space(key), lease);
+          if (reader.get(ColumnFamily.EXPIRY, expiry) == null) {
+            errors.add("tombstone of " + lease + ": no row in expiry at " + tombstone.end());
+          } else {
+            tombstones++;
+          }
+        } catch (StoreException e) {
+          errors.add("lease row " + Bytes.wrap(key) + ": " + e.getMessage());
+        }
+      }
+    }
+    if (ownedRows != owned) {
+      reportErrors(ColumnFamily.LEASE, this::checkLeaseRow);
+    }
+    if (count(ColumnFamily.EXPIRY) != scheduled + tombstones) {
+      reportErrors(ColumnFamily.EXPIRY, this::checkExpiryRow);
+    }
+  }
+
+  private long count(ColumnFamily family) {
+    long count = 0;
+    try (RangeScan scan = RangeScan.scanAll(pinned, family)) {
+      while (scan.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Returns the error in an index row, or null if it is correct. */
+  private interface RowCheck {
+    @Nullable String findError(byte[] key);
+  }
+
+  private void reportErrors(ColumnFamily family, RowCheck check) {
+    try (RangeScan scan = RangeScan.scanAll(pinned, family)) {
+      while (scan.next()) {
+        byte[] key = scan.copyKey();
+        String error;
+        try {
+          error = check.findError(key);
+        } catch (StoreException e) {
+          error = e.getMessage();
+        }
+        if (error != null) {
+          errors.add(family.label() + " row " + Bytes.wrap(key) + ": " + error);
+        }
+      }
+    }
+  }
+
+  private @Nullable BindingRecord readBinding(BindingKey key) {
+    byte[] row = reader.get(ColumnFamily.BINDING, key.toBytes());
+    return row == null ? null : BindingCodec.decode(key, row);
+  }
+
+  private @Nullable String checkRelayRow(byte[] key) {
+    Keys.RelayKey parsed = Keys.parseRelay(key);
+    BindingRecord binding = readBinding(parsed.binding());
+    boolean matches =
+        binding != null
+            && binding.space() == parsed.space()
+            && binding.relayIds().contains(parsed.relay());
+    return matches ? null : "no such relay-ID of " + parsed.binding();
+  }
+
+  private @Nullable String checkRemoteRow(byte[] key) {
+    Keys.RemoteKey parsed = Keys.parseRemote(key);
+    BindingRecord binding = readBinding(parsed.binding());
+    boolean matches =
+        binding != null
+            && binding.space() == parsed.space()
+            && binding.remoteIds().contains(parsed.remote());
+    return matches ? null : "no such remote-ID of " + parsed.binding();
+  }
+
+  private @Nullable String checkClientRow(byte[] key) {
+    Keys.ClientKey parsed = Keys.parseClient(key);
+    BindingRecord binding = readBinding(parsed.binding());
+    boolean matches = binding != null && binding.space() == parsed.space();
+    return matches ? null : "no binding of " + parsed.binding();
+  }
+
+  private @Nullable String checkLeaseRow(byte[] key) {
+    byte[] row = reader.get(ColumnFamily.LEASE, key);
+    BindingKey owner = row == null ? null : LeaseOwnerRow.decode(row).owner();
+    if (owner == null) {
+      return null;
+    }
+    BindingRecord binding = readBinding(owner);
+    LeaseKey lease = Keys.parseLease(key);
+    boolean matches =
+        binding != null
+            && binding.space() == Keys.space(key)
+            && binding.leases().containsKey(lease);
+    return matches ? null : "no lease " + lease + " of its owner, " + owner;
+  }
+
+  private @Nullable String checkExpiryRow(byte[] key) {
+    Keys.ExpiryKey parsed = Keys.parseExpiry(key);
+    BindingKey binding = parsed.binding();
+    LeaseKey lease = parsed.lease();
+    if (binding != null) {
+      BindingRecord stored = readBinding(binding);
+      boolean isScheduled = stored != null && stored.scheduledExpiry() == parsed.time();
+      return isScheduled ? null : "not the instant for which " + binding + " is armed";
+    }
+    if (lease == null) {
+      return "neither of a binding nor of a tombstone";
+    }
+    byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(parsed.space(), lease));
+    Tombstone tombstone = row == null ? null : LeaseOwnerRow.decode(row).tombstone();
+    boolean ended = tombstone != null && Math.max(0, tombstone.end()) == parsed.time();
+    return ended ? null : "no tombstone of " + lease + " that ended then";
+  }
+}

@@ -1,0 +1,136 @@
+package bindery.store.tool;
+
+import bindery.log.v1.Link;
+import bindery.log.v1.Source;
+import bindery.model.Bytes;
+import bindery.store.StoreView;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HistoryKeys;
+import bindery.store.row.KeyRange;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.Tombstone;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Summarizes the store at one revision as row counts and a content hash, for comparing replicas.
+ * The hash covers decoded bindings, tombstones, links, sources, history, level, settings and jobs,
+ * so it is independent of row formats. It does not cover indexes, which {@link StoreVerifier}
+ * checks.
+ *
+ * @param leases the leases in all bindings, excluding tombstones
+ * @param hash 32 bytes
+ */
+public record StoreDigest(
+    long revision, long bindings, long leases, long links, long sources, Bytes hash) {
+  // Takes a few milliseconds.
+  private static final int ROWS_PER_CANCEL_CHECK = 1 << 12;
+
+  /**
+   * Scans the whole store in constant memory. The view may be closed meanwhile; its snapshot is
+   * held until this returns.
+   *
+   * @param isCancelled polled every few thousand rows
+   * @throws CancellationException if it was cancelled
+   * @throws StoreException if RocksDB fails or a row is corrupt
+   * @throws IllegalStateException if the view is already closed
+   */
+  public static StoreDigest read(StoreView view, BooleanSupplier isCancelled) {
+    PinnedSnapshot pinned = view.pin();
+    try {
+      return new DigestScan(pinned, isCancelled).run(view.revision());
+    } finally {
+      pinned.release();
+    }
+  }
+
+  private static final class DigestScan {
+    private final PinnedSnapshot pinned;
+    private final BooleanSupplier isCancelled;
+    private final ContentHasher hash = new ContentHasher();
+    private long rowsRead;
+
+    DigestScan(PinnedSnapshot pinned, BooleanSupplier isCancelled) {
+      this.pinned = pinned;
+      this.isCancelled = isCancelled;
+    }
+
+    StoreDigest run(long revision) {
+      long bindings = 0;
+      long leases = 0;
+      try (RangeScan scan = scan(ColumnFamily.BINDING)) {
+        while (next(scan)) {
+          BindingRecord binding = BindingCodec.decode(BindingKey.parse(key(scan), 0), row(scan));
+          hash.add(binding);
+          bindings++;
+          leases += binding.leases().size();
+        }
+      }
+      try (RangeScan scan = scan(ColumnFamily.LEASE)) {
+        while (next(scan)) {
+          byte[] row = row(scan);
+          Tombstone tombstone =
+              LeaseOwnerRow.isOwned(row) ? null : LeaseOwnerRow.decode(row).tombstone();
+          if (tombstone != null) {
+            byte[] key = key(scan);
+            hash.add(Keys.space(key), Keys.parseLease(key), tombstone);
+          }
+        }
+      }
+      long links = 0;
+      try (RangeScan scan = scan(ColumnFamily.LINK)) {
+        for (; next(scan); links++) {
+          Link link = MetaRowCodec.parseLink(row(scan));
+          hash.add(link);
+        }
+      }
+      long sources = 0;
+      try (RangeScan scan = scan(ColumnFamily.SOURCE)) {
+        for (; next(scan); sources++) {
+          Source source = MetaRowCodec.parseSource(row(scan));
+          hash.add(source);
+        }
+      }
+      try (RangeScan scan = scan(ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
+        while (next(scan)) {
+          hash.addHistory(key(scan), row(scan));
+        }
+      }
+      hash.addCluster(pinned.reader());
+      return new StoreDigest(revision, bindings, leases, links, sources, hash.finish());
+    }
+
+    private RangeScan scan(ColumnFamily family) {
+      return scan(family, KeyRange.ALL);
+    }
+
+    private RangeScan scan(ColumnFamily family, KeyRange range) {
+      return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(range));
+    }
+
+    private boolean next(RangeScan scan) {
+      if (rowsRead++ % ROWS_PER_CANCEL_CHECK == 0 && isCancelled.getAsBoolean()) {
+        throw new CancellationException("the reading of the store was ended");
+      }
+      return scan.next();
+    }
+
+    private static byte[] key(RangeScan scan) {
+      return scan.copyKey();
+    }
+
+    private static byte[] row(RangeScan scan) {
+      int size = scan.readValue(); // may replace the array
+      return Arrays.copyOf(scan.value(), size);
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package bindery.store.tool;
+
+import bindery.log.v1.Link;
+import bindery.log.v1.Source;
+import bindery.model.Bytes;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.StoreView;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.rocks.RowIterator;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.MetaKey;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Checks that the store's bindings and indexes are consistent: every index row has its binding,
+ * every binding has its index rows, and keys and client data match the decoded content.
+ *
+ * <p>The first pass decodes each binding and looks up its index rows. These are all distinct, so an
+ * index with no more rows than were found has no orphans. Only an index with more is checked row by
+ * row.
+ */
+public final class StoreVerifier {
+  public static final int ERRORS_MAX = 100;
+
+  private final RowReader reader;
+  private final PinnedSnapshot pinned;
+  private final long now;
+  private final VerificationErrors errors = new VerificationErrors(ERRORS_MAX);
+  private final ContentHasher hasher = new ContentHasher();
+  private long bindings;
+  private long leases;
+  private long relayRows;
+  private long remoteRows;
+  private long clientRows;
+  private long ownedRows;
+  private long scheduledRows;
+
+  private StoreVerifier(PinnedSnapshot pinned, long now) {
+    this.pinned = pinned;
+    this.now = now;
+    reader = pinned.reader();
+  }
+
+  /**
+   * Holds the result of a verification.
+   *
+   * @param errors at most {@link #ERRORS_MAX} messages; empty if the store is consistent
+   * @param contentHash the same 32 bytes as in {@link StoreDigest}
+   */
+  public record Report(
+      long revision, long bindings, long leases, List<String> errors, Bytes contentHash) {
+    public Report {
+      errors = List.copyOf(errors);
+    }
+  }
+
+  /**
+   * Scans the whole store in constant memory. A corrupt row is an error in the report.
+   *
+   * @throws StoreException if RocksDB fails
+   */
+  public static Report verify(StoreView view) {
+    PinnedSnapshot pinned = view.pin();
+    try {
+      StoreVerifier verifier =
+          new StoreVerifier(pinned, DhcpTime.ofUnixMillis(view.clusterTimeMillis()));
+      verifier.verifyBindings();
+      new IndexVerifier(pinned, verifier.errors, verifier.hasher)
+          .verify(
+              verifier.relayRows,
+              verifier.remoteRows,
+              verifier.clientRows,
+              verifier.ownedRows,
+              verifier.scheduledRows);
+      verifier.verifyLinks();
+      verifier.verifySources();
+      HistoryVerifier.verify(pinned, verifier.errors, verifier.hasher);
+      verifier.hasher.addCluster(verifier.reader);
+      return new Report(
+          view.revision(),
+          verifier.bindings,
+          verifier.leases,
+          verifier.errors.messages(),
+          verifier.hasher.finish());
+    } finally {
+      pinned.release();
+    }
+  }
+
+  private void verifyBindings() {
+    boolean relaysCarried = false;
+    boolean remotesCarried = false;
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
+      while (scan.next()) {
+        bindings++;
+        byte[] key = scan.copyKey();
+        int size = scan.readValue();
+        byte[] row = Arrays.copyOf(scan.value(), size);
+        try {
+          BindingRecord binding = BindingCodec.decode(BindingKey.parse(key, 0), row);
+          leases += binding.leases().size();
+          hasher.add(binding);
+          verify(binding, row);
+          relaysCarried |= !binding.relayIds().isEmpty();
+          remotesCarried |= !binding.remoteIds().isEmpty();
+        } catch (StoreException e) {
+          errors.add("binding row " + Bytes.wrap(key) + ": " + e.getMessage());
+        }
+      }
+    }
+    if (relaysCarried && reader.get(MetaKey.CARRIED_RELAY_ID) == null) {
+      errors.add("there is a binding with a relay-ID, but meta says that none ever had one");
+    }
+    if (remotesCarried && reader.get(MetaKey.CARRIED_REMOTE_ID) == null) {
+      errors.add("there is a binding with a remote-ID, but meta says that none ever had one");
+    }
+  }
+
+  private void verify(BindingRecord binding, byte[] row) {
+    BindingKey key = binding.key();
+    if (!Arrays.equals(BindingCodec.encode(binding, row[0]), row)) {
+      errors.add(key + ": the row is not what its content gives");
+    }
+    if (reader.get(ColumnFamily.CLIENT, Keys.client(binding.space(), key)) != null) {
+      clientRows++;
+    } else {
+      errors.add(key + ": no row in client");
+    }
+    verifyRelays(binding, row[0]);
+    for (RemoteId remote : binding.remoteIds()) {
+      if (reader.get(ColumnFamily.REMOTE, Keys.remote(binding.space(), remote, key)) != null) {
+        remoteRows++;
+      } else {
+        errors.add(key + ": no row in remote for " + remote);
+      }
+    }
+    for (LeaseKey lease : binding.leases().keySet()) {
+      verifyLease(binding, lease);
+    }
+    verifyScheduledExpiry(binding);
+  }
+
+  private void verifyRelays(BindingRecord binding, int format) {
+    for (Duid relay : binding.relayIds()) {
+      byte[] copy =
+          reader.get(ColumnFamily.RELAY, Keys.relay(binding.space(), relay, binding.key()));
+      if (copy == null) {
+        errors.add(binding.key() + ": no row in relay for " + relay);
+        continue;
+      }
+      relayRows++;
+      if (!Arrays.equals(BindingCodec.encodeClientData(binding, format), copy)) {
+        errors.add(binding.key() + ": the row in relay for " + relay + " is not its stream part");
+      }
+    }
+  }
+
+  private void verifyLease(BindingRecord binding, LeaseKey lease) {
+    byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(binding.space(), lease));
+    if (row == null) {
+      errors.add(binding.key() + ": no row in lease for " + lease);
+      return;
+    }
+    BindingKey owner = LeaseOwnerRow.decode(row).owner();
+    if (owner == null) {
+      errors.add(binding.key() + ": a tombstone in lease for " + lease);
+    } else if (!owner.equals(binding.key())) {
+      errors.add(binding.key() + ": holds " + lease + ", which lease says is of " + owner);
+    } else {
+      ownedRows++;
+    }
+  }
+
+  private void verifyScheduledExpiry(BindingRecord binding) {
+    long earliest = binding.earliestEnd();
+    boolean isScheduled = binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
+    // The purge may have kept an expired lease for a silent source and rescheduled the binding.
+    boolean isKept = isScheduled && earliest < now;
+    boolean isLate = !isScheduled || binding.scheduledExpiry() > Math.max(0, earliest);
+    if (earliest != Long.MAX_VALUE && isLate && !isKept) {
+      errors.add(
+          binding.key()
+              + ": a lease ends at "
+              + earliest
+              + (isScheduled
+                  ? ", but the purge looks at " + binding.scheduledExpiry()
+                  : ", but is not armed"));
+    }
+    if (isScheduled) {
+      if (reader.get(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()))
+          != null) {
+        scheduledRows++;
+      } else {
+        errors.add(binding.key() + ": no row in expiry at " + binding.scheduledExpiry());
+      }
+    }
+  }
+
+  private void verifyLinks() {
+    try (RowIterator range = reader.all(ColumnFamily.LINK)) {
+      while (range.next()) {
+        try {
+          Link link = MetaRowCodec.parseLink(range.value());
+          hasher.add(link);
+          if (!Arrays.equals(range.key(), Keys.link(link.getId()))) {
+            errors.add("link " + link.getName() + ": the key is not its id " + link.getId());
+          }
+        } catch (StoreException e) {
+          errors.add("link row " + Bytes.wrap(range.key()) + ": " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private void verifySources() {
+    try (RowIterator range = reader.all(ColumnFamily.SOURCE)) {
+      while (range.next()) {
+        try {
+          Source source = MetaRowCodec.parseSource(range.value());
+          hasher.add(source);
+          if (!Arrays.equals(range.key(), Keys.source(source.getName()))) {
+            errors.add("source " + source.getName() + ": the key is not its name");
+          }
+        } catch (StoreException e) {
+          errors.add("source row " + Bytes.wrap(range.key()) + ": " + e.getMessage());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Operations on a whole store: verification, hashing, compaction and restore. */
+@NullMarked
+package bindery.store.tool;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,51 @@
+package bindery.store;
+
+import bindery.store.rocks.RocksDbHandle;
+import bindery.store.rocks.RocksDbOptions;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.StoreOptions;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.rocksdb.Cache;
+import org.rocksdb.RocksDB;
+
+/** Opens a database to which a test writes rows directly, without log entries. */
+public final class RocksDbFixture implements AutoCloseable {
+  static final long MEMTABLE_BYTES = 4L << 20;
+
+  private final Cache cache;
+  private final RocksDbHandle database;
+
+  public RocksDbFixture(Path directory) {
+    RocksDB.loadLibrary();
+    cache = RocksDbOptions.newCache(8L << 20);
+    database = new RocksDbHandle(directory, cache, new StoreOptions(8L << 20, MEMTABLE_BYTES));
+  }
+
+  RocksDbHandle database() {
+    return database;
+  }
+
+  public void write(Consumer<RowBatch> changes) {
+    RowBatch batch = database.newBatch();
+    changes.accept(batch);
+    database.write(batch);
+  }
+
+  public void flush() {
+    database.flush();
+  }
+
+  public StoreView view() {
+    if (!database.acquire()) {
+      throw new IllegalStateException("closed");
+    }
+    return new StoreView(database);
+  }
+
+  @Override
+  public void close() {
+    database.release();
+    cache.close();
+  }
+}

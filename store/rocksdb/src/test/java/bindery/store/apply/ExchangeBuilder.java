@@ -1,0 +1,126 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import com.google.protobuf.ByteString;
+
+/** Builds a log exchange for a test. Times are seconds after {@link ApplyFixture#START}. */
+public final class ExchangeBuilder {
+  static final int PREFERRED = 500_000;
+  static final int VALID = 1_000_000;
+
+  private final Exchange.Builder exchange = Exchange.newBuilder();
+  private final long clt;
+
+  private ExchangeBuilder(long clt) {
+    this.clt = clt;
+    exchange.setCltt(ApplyFixture.START + clt);
+  }
+
+  public static ExchangeBuilder of(Duid client, long clt) {
+    ExchangeBuilder builder = new ExchangeBuilder(clt);
+    builder.exchange.setClient(toByteString(client));
+    return builder;
+  }
+
+  static ExchangeBuilder withoutClient(long clt) {
+    return new ExchangeBuilder(clt);
+  }
+
+  private static ByteString toByteString(Duid duid) {
+    return ByteString.copyFrom(duid.octets().toArray());
+  }
+
+  private Lease.Builder lease(Lease.Operation operation, LeaseKey key) {
+    return Lease.newBuilder()
+        .setOperation(operation)
+        .setKind(key.kind().code())
+        .setAddress(ApplyFixture.toByteString(key.prefix().address()))
+        .setPrefixLength(key.prefix().length())
+        .setIaid(1)
+        .setGranted(ApplyFixture.START + clt);
+  }
+
+  public ExchangeBuilder put(LeaseKey key) {
+    return put(key, PREFERRED, VALID);
+  }
+
+  public ExchangeBuilder put(LeaseKey key, int preferred, int valid) {
+    exchange.addLeases(lease(Lease.Operation.PUT, key).setPreferred(preferred).setValid(valid));
+    return this;
+  }
+
+  public ExchangeBuilder end(LeaseKey key) {
+    return end(key, Lease.EndReason.RELEASED);
+  }
+
+  public ExchangeBuilder end(LeaseKey key, Lease.EndReason reason) {
+    exchange.addLeases(lease(Lease.Operation.END, key).setEndReason(reason));
+    return this;
+  }
+
+  ExchangeBuilder seen(LeaseKey key) {
+    exchange.addLeases(lease(Lease.Operation.SEEN, key));
+    return this;
+  }
+
+  ExchangeBuilder copy() {
+    exchange.setCopy(true);
+    return this;
+  }
+
+  ExchangeBuilder link(String name) {
+    exchange.setLink(name);
+    return this;
+  }
+
+  ExchangeBuilder subnet(long id) {
+    exchange.setSubnetId(id);
+    return this;
+  }
+
+  public ExchangeBuilder linkAddress(String address) {
+    exchange.setLinkAddress(ApplyFixture.toByteString(address));
+    return this;
+  }
+
+  /** Marks the exchange as relayed, with placeholder relay data. */
+  public ExchangeBuilder relayed(String data) {
+    exchange.setRelayed(true).setRelayData(ByteString.copyFromUtf8("peer address 16o" + data));
+    return this;
+  }
+
+  public ExchangeBuilder relay(Duid id) {
+    exchange.addRelayIds(toByteString(id));
+    return this;
+  }
+
+  ExchangeBuilder remote(RemoteId id) {
+    exchange.addRemoteIds(ByteString.copyFrom(id.octets().toArray()));
+    return this;
+  }
+
+  ExchangeBuilder options(String data) {
+    exchange.setOptions(option(data));
+    return this;
+  }
+
+  /** Encodes option 39 with this data. */
+  static ByteString option(String data) {
+    ByteString bytes = ByteString.copyFromUtf8(data);
+    byte[] head = {0, 39, 0, (byte) bytes.size()};
+    return ByteString.copyFrom(head).concat(bytes);
+  }
+
+  Exchange build() {
+    return exchange.build();
+  }
+
+  public Item item() {
+    return Item.newBuilder().setExchange(exchange).build();
+  }
+}

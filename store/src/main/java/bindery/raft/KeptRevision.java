@@ -1,8 +1,0 @@
-package bindery.raft;
-
-/**
- * A revision that every node was told to keep a snapshot of.
- *
- * @param token the number under which it is kept; not 0
- */
-public record KeptRevision(long token, long revision) {}
