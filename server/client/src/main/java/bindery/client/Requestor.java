@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Memory does not grow with queries or answers: at most {@value #BATCH_MAX} queries are held.
  * {@link #fetch} and {@link #ask} are for one thread at a time; any thread may call {@link #close}.
+ *
+ * <p>Bulk leasequery has no order and no resume point, so a repeated query returns the whole answer
+ * again.
  */
 public final class Requestor implements AutoCloseable {
   /** The maximum number of queries that are read from the iterator before the first is sent. */

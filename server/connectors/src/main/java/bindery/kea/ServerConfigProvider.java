@@ -15,6 +15,9 @@ import java.util.function.LongSupplier;
  * <pre>{@code
  * { "result": 0, "arguments": { "Dhcp6": { ... }, "hash": "..." } }
  * }</pre>
+ *
+ * <p>A refusal is not a failure: newer Kea versions restrict the commands of their HA listener, and
+ * links can be configured in other ways.
  */
 public final class ServerConfigProvider implements KeaConfigProvider {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);

@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Probes run one at a time on a dedicated thread, within the barrier timeout. {@value
  * #WAITING_MAX} may wait; more are rejected.
+ *
+ * <p>Each probe costs a log entry, so the readiness checks do not use it. They read only what the
+ * node already knows.
  */
 final class CommitReadProbe implements AutoCloseable {
   static final int WAITING_MAX = 16;

@@ -21,6 +21,9 @@ import java.util.Optional;
 /**
  * Serves the {@code ChangeLinks} call, which puts and deletes many links. Each change is its own
  * log entry, so all are checked in a dry run first, and none is proposed if one would be refused.
+ *
+ * <p>One entry for all changes would need a new cluster level. So the call is not atomic: after a
+ * concurrent link change, only some of its changes may be applied.
  */
 final class ChangeLinksHandler {
   private static final int LISTED_ERRORS_MAX = 10;

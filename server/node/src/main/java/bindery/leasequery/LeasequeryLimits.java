@@ -38,7 +38,10 @@ public record LeasequeryLimits(
     Duration idleTimeout,
     Duration maxAnswerTime,
     WaitLimits waiting) {
-  /** The most pages that an answer buffers. */
+  /**
+   * The most pages that an answer buffers. With one, the scan and the socket would wait for each
+   * other. With two, each page would cost both threads a wake-up.
+   */
   static final int PAGES_PER_ANSWER = 3;
 
   /** The largest frame rounded up to whole KiB, plus 1 KiB for the final message. */

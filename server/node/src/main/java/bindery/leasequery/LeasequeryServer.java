@@ -57,6 +57,8 @@ public final class LeasequeryServer implements AutoCloseable {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
   // A slow requestor must read the kernel buffer before it sees the end of its answer. By default
   // Linux buffers 2.6 MB or more, which takes longer than a stopping node waits.
+  // Linux doubles this value. By calculation, that limits a connection with a round trip of 100 ms
+  // to about 1.2 MB/s. On loopback a larger buffer is no faster.
   private static final int SEND_BUFFER_BYTES = 64 << 10;
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration EVENT_LOOP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);

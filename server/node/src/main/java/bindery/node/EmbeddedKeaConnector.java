@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Runs the Kea high-availability connector inside a node, feeding the node's own API like any other
  * feeder. If the cluster rejects it permanently, the connector stops and the node keeps running.
  * Thread-safe.
+ *
+ * <p>Using the API costs a trip over loopback, but leaves only one path into the log, and lets the
+ * node and the command share one connector.
  */
 final class EmbeddedKeaConnector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKeaConnector.class);

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It periodically scans all bindings and queues those that expire before the next scan. These
  * are few, because clients renew long before expiry; if there are many, the next scan comes sooner.
  * The caller reports changes between scans. Times are seconds since 2000. Thread-safe.
+ *
+ * <p>Expiry is measured in cluster time, which an idle cluster advances every 5 s. So a report can
+ * be up to 6 s late.
  */
 final class LeaseExpiryTracker {
   private static final long SCAN_INTERVAL_SECONDS = 600;

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps this node's most recent lease changes in a ring buffer, in log order, for watch streams. It
  * holds at most {@value #CHANGES_MAX} changes, about 70 MiB. Thread-safe; readers block for new
  * changes.
+ *
+ * <p>The Raft log reaches further back, but contains the requested updates and not their results.
  */
 final class LeaseChangeBuffer implements ChangeListener {
   static final int CHANGES_MAX = 100_000;

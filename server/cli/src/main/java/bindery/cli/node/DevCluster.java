@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 /**
  * Runs the node processes of a local development cluster. Stops them all on close or JVM shutdown.
  * A node that exits by itself is reported and not restarted.
+ *
+ * <p>Each node has its own process, as in production, so that killing one has the same effect.
  */
 final class DevCluster implements AutoCloseable {
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);

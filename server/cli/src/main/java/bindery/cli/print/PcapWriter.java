@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>Thread-safe; uses one fixed buffer. Closing flushes the stream but leaves it open.
+ *
+ * <p>Recording messages instead of packets needs no privileges and no capture library, but shows no
+ * retransmissions.
  */
 public final class PcapWriter implements AutoCloseable {
   private static final int MAGIC = 0xa1b2c3d4;

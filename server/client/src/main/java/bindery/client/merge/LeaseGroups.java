@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * newest version (by CLT) of each lease.
  *
  * <p>Not thread-safe. Holds one row of each underlying file in memory.
+ *
+ * <p>Servers send leases in any order, so no lease can be compared until every server has finished
+ * its answer.
  */
 public final class LeaseGroups implements Closeable {
   private final List<CollectedLeases> answers;

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * Sends heartbeats ({@code Hello}) to the other members and keeps their latest replies. A reply
  * shows that the member is alive, and carries its log progress, its wall clock and whether it
  * recognizes this node's data directory. Thread-safe.
+ *
+ * <p>A reply that rejects this node stops it only if the sender is a known member with a known data
+ * directory. Otherwise a warning is logged. A node that is not yet admitted stops at any rejection.
  */
 public final class PeerHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(PeerHeartbeats.class);

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * Holds store snapshots that were requested through the log, so that all nodes can hash the same
  * revision. At most two are held, for a minute each, because a snapshot keeps deleted rows on disk.
  * Thread-safe, except for {@link #pin}.
+ *
+ * <p>A restart or the installation of a checkpoint loses the snapshots.
  */
 public final class HashSnapshotCache implements AutoCloseable {
   static final int SNAPSHOTS_MAX = 2;

@@ -33,6 +33,9 @@ import org.apache.ratis.util.AutoCloseableLock;
  *
  * <p>Neither has a public API, so this class uses reflection. If a Ratis version lacks one of the
  * members, the class fails to load and no node starts.
+ *
+ * <p>With eviction, a follower holds about five segments, whatever its lag, and an index of a few
+ * hundred bytes per entry. A lagging follower reads each segment once more.
  */
 final class LogEntryEvictor {
   // Besides the open segment. Followers that keep up read only these.

@@ -18,6 +18,9 @@ import org.apache.ratis.server.RaftServer;
  * <p>Ratis's own snapshot requests are not used. They run on the apply thread, so queries wait for
  * the flush, and a lagging follower takes no snapshot until it has applied its backlog. They also
  * purge the log by entry count only.
+ *
+ * <p>A snapshot can overlap with the installation of a checkpoint, so the state machine must keep
+ * the newer of the two.
  */
 final class SnapshotExecutor {
   private static final long IDLE_SECONDS = 1;

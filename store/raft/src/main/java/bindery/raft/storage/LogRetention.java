@@ -5,6 +5,9 @@ package bindery.raft.storage;
  * from the end of the log, and the one that is reached first applies. Only whole segments are
  * deleted, so the log can exceed a limit by one segment. Entries that the store has not flushed are
  * always kept.
+ *
+ * <p>A starting node keeps less. If it then becomes the leader, a member that was already down
+ * needs a checkpoint.
  */
 public record LogRetention(int entries, long bytes) {
   // About the size of an entry of a full-speed feed.

@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * any order. Such a write was never acknowledged, so it is safe to cut off; Ratis would refuse to
  * start. It is recognized by a sector of zeros, or by a last entry that extends past the file. Any
  * other unreadable data is damage to entries that may have been acknowledged.
+ *
+ * <p>Damage that happens to look like a partial write is truncated too.
  */
 final class TornTailRepair {
   private static final Logger LOG = LoggerFactory.getLogger(TornTailRepair.class);

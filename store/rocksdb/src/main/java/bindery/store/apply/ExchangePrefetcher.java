@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExchangePrefetcher {
   /**
-   * Kept small because a row can take 4 MiB, on top of the bindings that the entry already holds.
+   * Kept small because a row can take 4 MiB, on top of the bindings that the entry already holds. A
+   * window of 32 is no faster.
    */
   static final int WINDOW_SIZE = 8;
 

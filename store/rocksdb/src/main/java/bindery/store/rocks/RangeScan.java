@@ -23,6 +23,7 @@ import org.rocksdb.Slice;
  * one every {@value #ROWS_PER_ITERATOR} rows.
  */
 public final class RangeScan implements AutoCloseable {
+  // Each answer holds a buffer of this size. A larger one is no faster for rows in the page cache.
   public static final long READAHEAD_BYTES = 256L << 10;
 
   /** Large enough that the extra seek for a new iterator is negligible. */

@@ -31,6 +31,8 @@ import org.rocksdb.TickerType;
  */
 public final class RocksDbOptions implements AutoCloseable {
   private static final int TABLE_FORMAT = 6;
+  // Blocks of 4 or 8 KiB take 7 to 14 % more disk and save no CPU time. Blocks of 32 KiB, or a hash
+  // index in each block, gain nothing measurable.
   private static final int BLOCK_BYTES = 16 << 10;
   private static final int FILTER_BITS_PER_KEY = 10;
   private static final double MEMTABLE_FILTER_SHARE = 0.03;
@@ -108,7 +110,10 @@ public final class RocksDbOptions implements AutoCloseable {
     ColumnFamilyOptions family =
         new ColumnFamilyOptions()
             .setTableFormatConfig(table)
+            // Without compression, scans are 8 % faster but need four times the disk.
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
+            // The level-0 trigger stays at four files. Eight would save 3 to 10 % of the CPU time
+            // of an update, but each answer would read more files.
             .setLevelCompactionDynamicLevelBytes(true)
             .setWriteBufferSize(options.memtableBytes())
             .setArenaBlockSize(

@@ -8,6 +8,9 @@ import java.util.List;
  * Records the link and ids of the binding that held an ended lease, so that a query for ended
  * leases can match it.
  *
+ * <p>History has replaced this record. It is still written at level 3, because released programs of
+ * that level write and hash it.
+ *
  * @param link the link id; 0 if unknown
  * @param relayIds from the newest relayed exchange
  * @param remoteIds from the same exchange
