@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 final class MarkdownPackager {
   /** Pages that only concern the source code. */
-  private static final Set<String> INTERNALS = Set.of("conformance.md", "traps.md");
+  private static final Set<String> INTERNALS = Set.of("conformance.md", "design.md", "traps.md");
 
   private static final Pattern SOURCES =
       Pattern.compile("<!-- sources -->\n.*?<!-- /sources -->\n\n?", Pattern.DOTALL);
