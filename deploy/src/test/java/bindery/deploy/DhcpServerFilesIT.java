@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -396,5 +397,31 @@ final class DhcpServerFilesIT {
     assertThat(found.exitCode()).isZero();
     assertThat(failed.err()).contains("QueryFailedException");
     assertThat(failed.exitCode()).isEqualTo(1);
+
+    // Maven has built examples/java against the artifacts in target/repository.
+    assertThat(Path.of("examples/java/src/main/java/LinkLeases.java"))
+        .hasContent(codeBlocks("query.md", "java").get(0));
+    String version = program.runSuccessfully("--version").out().strip().split(" ", -1)[1];
+    for (List<Path> jars :
+        List.of(
+            List.of(
+                installedJar("bindery-client", version), installedJar("bindery-model", version)),
+            // The class path that released versions documented.
+            List.of(
+                program.lib().resolve("server-" + version + ".jar"),
+                program.lib().resolve("store-" + version + ".jar")))) {
+      String classPath =
+          Stream.concat(jars.stream(), Stream.of(Path.of("target/examples/java/target/classes")))
+              .map(path -> path.toAbsolutePath().toString())
+              .collect(Collectors.joining(":"));
+      CommandResult built =
+          execute("java", "-cp", classPath, "LinkLeases", leasequery, "2001:db8:a::1");
+      assertThat(built.out()).as(built.err()).isEqualTo(found.out());
+    }
+  }
+
+  private static Path installedJar(String artifact, String version) {
+    return Path.of(
+        "target/repository/bindery", artifact, version, artifact + "-" + version + ".jar");
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ProtocolKeptIT {
   private static final Path RELEASED =
       Path.of("..", "server", "src", "test", "resources", "released");
-  private static final Path CURRENT = Path.of("..", "proto", "src", "main", "protobuf");
+  private static final Path CURRENT = Path.of("..", "proto", "api", "src", "main", "protobuf");
 
   @TempDir private Path directory = Path.of("");
 
