@@ -131,7 +131,8 @@ final class UdpDropTest {
                 requestor.send(byAddress(7, ANY, ON_A)).send(byAddress(8, ANY, ON_A));
                 return fixture.stats().udp().dropped(UdpDropReason.TOO_MANY) > 0;
               });
-      assertThat(fixture.stats().udp().queries().count(1, QueryOutcome.ANSWERED)).isPositive();
+      // The drop is counted at once, but the admitted query is answered on another thread.
+      await().until(() -> fixture.stats().udp().queries().count(1, QueryOutcome.ANSWERED) > 0);
     }
   }
 
