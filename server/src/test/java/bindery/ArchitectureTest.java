@@ -79,7 +79,7 @@ final class ArchitectureTest {
           uses("admin", "model store raft metric http grpc leasequery"),
           uses(
               "node",
-              "model base store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),
+              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),
           // server/cli
           uses("bench", "model store wire feed client apiclient feeder argument"),
           uses(

@@ -6,8 +6,8 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 
 /**
- * Represents one lease in CLIENT_DATA: an IAADDR or IAPREFIX option without an enclosing IA (RFC
- * 5007 4.4.2).
+ * Holds one lease decoded from a reply's CLIENT_DATA: an IAADDR or IAPREFIX option without an
+ * enclosing IA (RFC 5007 4.4.2).
  *
  * <pre>{@code
  * IAADDR   := 0005 len(2) address(16) preferred(4) valid(4) IAaddr-option*

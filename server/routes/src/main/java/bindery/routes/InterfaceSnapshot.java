@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds an immutable snapshot of this host's network interfaces, indexed by name, index and
- * address.
+ * Holds an immutable snapshot of this host's network interfaces, and finds the interface for a
+ * name, an index or a link-address.
  */
 final class InterfaceSnapshot {
   private final List<HostInterface> devices;

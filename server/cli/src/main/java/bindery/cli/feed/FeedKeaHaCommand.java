@@ -33,6 +33,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -85,8 +86,26 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
 
   public static CommandLine create(Invocation invocation) {
     CommandLine command = new CommandLine(new FeedKeaHaCommand(invocation));
-    KeaHaOption.flags().values().forEach(command.getCommandSpec()::addOption);
+    for (KeaHaOption option : KeaHaOption.values()) {
+      command.getCommandSpec().addOption(flag(option));
+    }
     return command;
+  }
+
+  private static OptionSpec flag(KeaHaOption option) {
+    OptionSpec.Builder flag =
+        OptionSpec.builder(option.flag())
+            .type(option.type())
+            .paramLabel(option.label())
+            .required(option == KeaHaOption.KEA)
+            .description(
+                option.description(KeaHaOption::flag).replaceFirst("\\.?$", ".")
+                    + (option.defaultValue().isEmpty() ? "" : " Default: ${DEFAULT-VALUE}."));
+    if (option.type().isArray()) {
+      flag.splitRegex(",");
+    }
+    option.defaultValue().ifPresent(flag::defaultValue);
+    return flag.build();
   }
 
   private <T> Optional<T> find(KeaHaOption option, Class<T> type) {

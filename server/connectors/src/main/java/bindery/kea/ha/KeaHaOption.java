@@ -2,12 +2,9 @@ package bindery.kea.ha;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Defines the options of the Kea HA connector, each of which is both a flag of {@code bindery feed
@@ -166,6 +163,14 @@ public enum KeaHaOption {
     return key;
   }
 
+  public Class<?> type() {
+    return type;
+  }
+
+  public String label() {
+    return label;
+  }
+
   public Optional<String> defaultValue() {
     return Optional.ofNullable(defaultValue);
   }
@@ -181,27 +186,5 @@ public enum KeaHaOption {
       text = text.replace("{" + option.name() + "}", names.apply(option));
     }
     return text;
-  }
-
-  public static Map<KeaHaOption, OptionSpec> flags() {
-    Map<KeaHaOption, OptionSpec> flags = new EnumMap<>(KeaHaOption.class);
-    for (KeaHaOption option : values()) {
-      OptionSpec.Builder flag =
-          OptionSpec.builder(option.flag)
-              .type(option.type)
-              .paramLabel(option.label)
-              .required(option == KEA)
-              .description(
-                  option.description(KeaHaOption::flag).replaceFirst("\\.?$", ".")
-                      + (option.defaultValue == null ? "" : " Default: ${DEFAULT-VALUE}."));
-      if (option.type.isArray()) {
-        flag.splitRegex(",");
-      }
-      if (option.defaultValue != null) {
-        flag.defaultValue(option.defaultValue);
-      }
-      flags.put(option, flag.build());
-    }
-    return flags;
   }
 }

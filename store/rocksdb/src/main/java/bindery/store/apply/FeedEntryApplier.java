@@ -29,8 +29,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a log entry of feed items: checks each group's session, then applies its items in order
- * and exactly once.
+ * Applies one Raft log entry of feed items (exchanges, resync markers and heartbeats): checks each
+ * group's session, then applies its items in order and exactly once.
  *
  * <p>The changes go into one write, or several if they are too large. A snapshot may then see only
  * the earlier writes, as if the items had come in separate entries.

@@ -1,11 +1,10 @@
-package bindery.store.apply;
+package bindery.store.model;
 
 import bindery.log.v1.DeleteLink;
 import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.SourceSubnet;
-import bindery.store.model.EntryLimits;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public final class LinkRules {
 
     private final transient Refusal refusal;
 
-    RefusedException(Refusal.Code code, String message) {
+    public RefusedException(Refusal.Code code, String message) {
       super(message, null, false, false);
       refusal = Refusal.newBuilder().setCode(code).setMessage(message).build();
     }
