@@ -1,5 +1,5 @@
-# Three nodes on one host, to try a cluster in containers on mutual TLS; production wants three hosts.
-# Beforehand, beside this file (docs/containers.md):
+# Runs a three-node test cluster with mutual TLS on one host. In production, use three hosts.
+# First create the certificates in the directory of this file (see docs/containers.md):
 #   bindery cert ca --cluster edge-north --dir tls
 #   for n in n1 n2 n3; do bindery cert node $n --address $n --dir tls; done
 x-node: &node
@@ -10,7 +10,7 @@ x-node: &node
   tmpfs: [ /tmp ]
   cap_drop: [ ALL ]
   security_opt: [ "no-new-privileges:true" ]
-  # So that who is not root may listen on 547.
+  # Lets a non-root user listen on port 547.
   sysctls: [ "net.ipv4.ip_unprivileged_port_start=0" ]
   mem_limit: 2g
   healthcheck:
@@ -26,7 +26,7 @@ x-environment: &environment
   BINDERY_RAFT_LISTEN: "[::]:5471"
   BINDERY_API_LISTEN: "[::]:5470"
   BINDERY_LEASEQUERY_TLS_LISTEN: "[::]:5473"
-  # Who may ask: relays, and the network of this compose file, by which the host comes.
+  # Addresses that may send leasequeries; add your relays. Queries from the host arrive from the network defined below.
   BINDERY_LEASEQUERY_REQUESTORS: "::1,127.0.0.1,172.29.47.0/24"
   BINDERY_TLS_CA: /etc/bindery/tls/ca.crt
   BINDERY_TLS_CERT: /etc/bindery/tls/node.crt
@@ -73,7 +73,7 @@ volumes:
   n2:
   n3:
 
-# Of its own, so that its addresses can stand among the requestors.
+# A fixed subnet, so that it can be listed as a requestor.
 networks:
   default:
     ipam:

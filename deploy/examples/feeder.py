@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Feeds what a DHCPv6 server tells, a JSON object a line, into Bindery: an example (README.md beside it)."""
+"""Example feeder: sends a DHCPv6 server's lease events, one JSON object per line, to Bindery. See README.md."""
 from __future__ import annotations
 
 import argparse
@@ -19,10 +19,10 @@ from bindery.v1 import feed_pb2 as pb
 
 from feedstream import Anew, Ended, State, Stream, credentials, say
 
-ITEM_OCTETS_MAX = 255 << 10  # with the batch around it an item alone may have 256 KiB
+ITEM_OCTETS_MAX = 255 << 10  # a batch with a single item may be 256 KiB, including the batch's own fields
 PUTS = ("grant", "renew")
 ENDS = {"release": pb.RELEASED, "decline": pb.DECLINED, "expire": pb.EXPIRED, "remove": pb.REMOVED}
-SEENS = ("confirm", "moved")  # the client was heard of; nothing of its leases changed
+SEENS = ("confirm", "moved")  # the client was seen, but its leases did not change
 UNREADABLE = (ValueError, KeyError, TypeError, AttributeError)
 
 
@@ -43,32 +43,32 @@ def lease(told: dict[str, Any], event: str) -> pb.LeaseUpdate:
 
 
 def exchange(told: dict[str, Any], copy: bool = False) -> pb.Item:
-    """The item of one line. What cannot be put into it is unreadable; what the cluster does not take it rejects by name."""
+    """Converts one input line to an item. Raises one of UNREADABLE if that fails; the cluster validates the rest."""
     event = told["event"]
     if event not in (*PUTS, *ENDS, *SEENS):
-        raise ValueError(f"event {event!r} (expected {', '.join((*PUTS, *ENDS, *SEENS))} or resync)")
+        raise ValueError(f"unknown event {event!r} (expected {', '.join((*PUTS, *ENDS, *SEENS))} or resync)")
     made = pb.Exchange(client=bytes.fromhex(told.get("client", "")), cltt=told["cltt"], copy=copy, link=told.get("link", ""),
                        options=bytes.fromhex(told.get("options", "")))
     if "subnet" in told:
         made.subnet_id = told["subnet"]
-    for hop in told.get("relays", ()):  # the outermost, which is nearest to the server, first
+    for hop in told.get("relays", ()):  # outermost relay (nearest to the server) first
         made.relays.add(hop_count=hop.get("hop", 0), link_address=IPv6Address(hop["link"]).packed,
                         peer_address=IPv6Address(hop["peer"]).packed, options=bytes.fromhex(hop.get("options", "")))
     made.leases.extend(lease(one, event) for one in told.get("leases", ()))
     item = pb.Item(exchange=made)
     if item.ByteSize() > ITEM_OCTETS_MAX:
-        raise ValueError(f"an item of {item.ByteSize()} octets (expected at most {ITEM_OCTETS_MAX})")
+        raise ValueError(f"the item has {item.ByteSize()} bytes (expected at most {ITEM_OCTETS_MAX})")
     return item
 
 
 class Feeder:
-    """Tells a server's events as they happen, and all that it holds whenever the cluster has to be told of all."""
+    """Sends a server's events as they happen, and all its leases whenever the cluster needs a full resync."""
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
         self.unreadable = 0
         state = State.load(options.state)
-        self.anew = state.resync or options.events == "-"  # a pipe does not say again what it said
+        self.anew = state.resync or options.events == "-"  # a pipe cannot be replayed
         if self.anew:
             state.next_epoch()
         self.offset = 0 if options.events == "-" else state.offset
@@ -77,7 +77,7 @@ class Feeder:
                              options.alive, options.alive_every, partial(credentials, *files) if options.ca else None,
                              is_service=options.follow)
         self.pending: deque[tuple[pb.Item, int]] = deque()  # events that are not numbered yet
-        self.lines: queue.Queue[tuple[str, int] | None] = queue.Queue(1)  # its end is None
+        self.lines: queue.Queue[tuple[str, int] | None] = queue.Queue(1)  # None marks the end of the input
 
     def run(self) -> int:
         threading.Thread(target=self.read, daemon=True).start()
@@ -95,7 +95,7 @@ class Feeder:
                     break
                 ended = not self.next_event()
             except Anew as reason:
-                say(f"anew: {reason}")
+                say(f"starting a full resync: {reason}")
                 self.pending.extendleft(reversed(self.stream.begin_anew()))
                 due = True
         self.stream.close()
@@ -104,7 +104,7 @@ class Feeder:
         return 8 if counts["rejected"] or self.unreadable else 0
 
     def read(self) -> None:
-        """Whole lines of the input, each with the offset behind it."""
+        """Queues each complete input line, with the offset after it."""
         offset = self.offset
         with sys.stdin.buffer if self.options.events == "-" else open(self.options.events, "rb") as events:
             if offset:
@@ -115,14 +115,14 @@ class Feeder:
                     offset += len(line)
                     self.lines.put((line.decode(errors="replace"), offset))
                 elif self.options.follow:
-                    events.seek(offset)  # half a line at the end is still being written
+                    events.seek(offset)  # the last line is incomplete and still being written
                     time.sleep(0.1)
                 else:
                     self.lines.put(None)
                     return
 
     def next_event(self) -> bool:
-        """Takes the next event, if one comes soon; returns whether there may be more."""
+        """Waits briefly for the next event and queues it. Returns False at the end of the input."""
         try:
             next_line = self.lines.get(timeout=0.2)
         except queue.Empty:
@@ -134,14 +134,14 @@ class Feeder:
         try:
             told = json.loads(line)
             if told["event"] == "resync":
-                raise Anew("the server asks for a resync")
+                raise Anew("the DHCPv6 server requested it")
             self.pending.append((exchange(told), after))
         except UNREADABLE as fault:
             self.unread(line, fault)
         return True
 
     def resync(self) -> None:
-        """Tells of every lease that the server holds, so that the others are let go of."""
+        """Sends every lease that the server holds, so that the cluster removes all others from this source."""
         stream, told = self.stream, 0
         unreadable, rejected = self.unreadable, stream.counts["rejected"]
         stream.put(pb.Item(begin_sync=pb.BeginSync()))
@@ -150,7 +150,7 @@ class Feeder:
                 try:
                     grant = json.loads(line)
                     live = [one for one in grant["leases"] if one["valid"] == 0xFFFFFFFF or grant["cltt"] + one["valid"] > time.time()]
-                    item = exchange(grant | {"event": "grant", "leases": live}, copy=True)  # of one CLT it changes nothing
+                    item = exchange(grant | {"event": "grant", "leases": live}, copy=True)  # a copy with an equal CLT changes nothing
                 except UNREADABLE as fault:
                     self.unread(line, fault)
                     continue
@@ -158,53 +158,53 @@ class Feeder:
                     stream.put(item)
                     told += 1
         stream.flush()
-        # Who could not tell everything says so, and nothing is let go of.
+        # If any lease was unreadable or rejected, mark the resync as incomplete. The cluster then removes nothing.
         incomplete = self.unreadable > unreadable or stream.counts["rejected"] > rejected
         stream.put(pb.Item(end_sync=pb.EndSync(incomplete=incomplete)))
         stream.flush()
         stream.resynced()
-        say(f"resync {'incomplete' if incomplete else 'complete'}: {told} told")
+        say(f"resync {'incomplete' if incomplete else 'complete'}; bindings sent: {told}")
 
     def unread(self, line: str, fault: Exception) -> None:
         self.unreadable += 1
-        say(f"unreadable: {type(fault).__name__}: {fault}: {line.strip()[:200]}")
+        say(f"skipping an unreadable line: {type(fault).__name__}: {fault}: {line.strip()[:200]}")
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Feeds what a DHCPv6 server tells, a JSON object a line, into Bindery.")
+    parser = argparse.ArgumentParser(description="Sends a DHCPv6 server's lease events, one JSON object per line, to Bindery.")
     option = parser.add_argument
-    option("--node", action="append", required=True, metavar="HOST:PORT", help="API of a node; given several times, the next is tried")
-    option("--source", required=True, help="the DHCPv6 server, or the pair of servers with one view")
-    option("--feeder", default="example", help="this program, among those that feed for the source")
-    option("--state", type=Path, required=True, help="file that keeps the epoch, and how far this feeder is")
-    option("--held", type=Path, required=True, help="file with all that the server holds, as grants; read at each full resync")
+    option("--node", action="append", required=True, metavar="HOST:PORT", help="API address of a node; repeat for failover")
+    option("--source", required=True, help="name of the DHCPv6 server, or of the HA pair that shares its leases")
+    option("--feeder", default="example", help="name of this feeder, unique within the source")
+    option("--state", type=Path, required=True, help="file in which the feeder saves its epoch and input position")
+    option("--held", type=Path, required=True, help="file with all of the server's leases, as grant events; read at each full resync")
     option("--events", default="-", help="file that the server appends its events to; - is standard input")
-    option("--follow", action="store_true", help="wait for more at the end of that file")
-    option("--alive", metavar="COMMAND", help="ends with 0 while the server answers its clients")
-    option("--alive-every", type=float, default=300, metavar="SECONDS", help="a third of the cluster's source-silent-after")
-    option("--ca", type=Path, metavar="FILE", help="the cluster's authority (PEM); with --cert and --key, TLS is spoken")
-    option("--cert", type=Path, metavar="FILE", help="the feeder's certificate (PEM), as bindery cert client makes it")
-    option("--key", type=Path, metavar="FILE", help="its key (PEM)")
-    option("--window-items", type=int, default=4_096, help="the most items that are not acknowledged")
-    option("--window-octets", type=int, default=1 << 20, help="the most octets of them")
+    option("--follow", action="store_true", help="wait for new events at the end of the --events file")
+    option("--alive", metavar="COMMAND", help="health check that exits with 0 while the DHCPv6 server is serving clients")
+    option("--alive-every", type=float, default=300, metavar="SECONDS", help="heartbeat interval; use a third of the cluster's source-silent-after")
+    option("--ca", type=Path, metavar="FILE", help="the cluster's CA certificate (PEM); enables TLS, with --cert and --key")
+    option("--cert", type=Path, metavar="FILE", help="the feeder's certificate (PEM), created by bindery cert client")
+    option("--key", type=Path, metavar="FILE", help="the feeder's private key (PEM)")
+    option("--window-items", type=int, default=4_096, help="maximum number of unacknowledged items")
+    option("--window-octets", type=int, default=1 << 20, help="maximum total size of unacknowledged items, in bytes")
     options = parser.parse_args()
     if not options.state.absolute().parent.is_dir():
-        parser.error(f"--state: no folder {options.state.absolute().parent} (make it first)")
+        parser.error(f"--state: directory {options.state.absolute().parent} does not exist; create it first")
     files = {"--ca": options.ca, "--cert": options.cert, "--key": options.key}
     missing = [name for name, file in files.items() if file is None]
     if 0 < len(missing) < len(files):
-        parser.error(f"without {' and '.join(missing)} (expected --ca, --cert and --key together)")
+        parser.error(f"missing {' and '.join(missing)} (expected --ca, --cert and --key together)")
     for name, file in files.items():
         if file is not None and not os.access(file, os.R_OK):
-            parser.error(f"{name}: {file} cannot be read (expected a PEM file, as bindery cert makes it)")
+            parser.error(f"{name}: cannot read {file} (expected a PEM file created by bindery cert)")
     try:
         return Feeder(options).run()
     except Ended as ended:
-        say(f"ended: {ended}")
+        say(f"exiting: {ended}")
         return 5
 
 
 if __name__ == "__main__":
     code = main()
     sys.stdout.flush()
-    os._exit(code)  # Python does not end by itself while a thread waits for input
+    os._exit(code)  # Python cannot exit normally while a thread is blocked on input

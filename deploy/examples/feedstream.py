@@ -1,7 +1,8 @@
-"""A feeder's numbered items on their way into Bindery, from feed.proto alone: what any program that feeds has to get right.
+"""Implements the client side of Bindery's feed protocol (feed.proto), as every feeder must.
 
-Items are kept until they are acknowledged and sent again, at the next node if need be, under the same numbers. The thread of
-the caller numbers them, one thread talks to a node, one looks after time; all meet at `Stream.changed`.
+Items are kept until they are acknowledged. After a failure they are resent with the same sequence numbers, to the next node if
+necessary. The caller's thread numbers the items, one thread talks to a node, and one handles timeouts and heartbeats. They
+synchronize on `Stream.changed`.
 """
 from __future__ import annotations
 
@@ -23,28 +24,28 @@ import grpc
 from bindery.v1 import feed_pb2 as pb  # protoc --python_out=. bindery/v1/feed.proto
 
 BATCH_ITEMS_MAX = 1_000
-BATCH_OCTETS_MAX = 96 << 10  # the API takes 128 KiB, of an item alone 256 KiB
-ANSWER_SECONDS_MAX = 20.0  # when an answer has been due for so long, the next node is tried
+BATCH_OCTETS_MAX = 96 << 10  # the API accepts 128 KiB, or 256 KiB for a single item
+ANSWER_SECONDS_MAX = 20.0  # response timeout; the next node is then tried
 PAUSE_SECONDS_MAX = 2.0
 CHANNEL = [("grpc.keepalive_time_ms", 15_000), ("grpc.keepalive_timeout_ms", 10_000), ("grpc.http2.max_pings_without_data", 0)]
 CODE = grpc.StatusCode
-# What the next call will not mend. FAILED_PRECONDITION is the fence: another program feeds under this name now, unless the held epoch is ours
-# (then an opening of our own came through late).
+# Errors that a retry does not fix. FAILED_PRECONDITION means that this feeder is fenced: another process now uses its name.
+# The exception is when the held epoch is ours: then one of our own earlier Open requests arrived late.
 FINAL = {CODE.FAILED_PRECONDITION, CODE.INVALID_ARGUMENT, CODE.UNIMPLEMENTED, CODE.NOT_FOUND, CODE.PERMISSION_DENIED}
-TOO_LARGE = "bindery-message-octets-max"  # a trailer: RESOURCE_EXHAUSTED by the message's own size, which no pause mends
-SAME_NODE = {CODE.ABORTED, CODE.RESOURCE_EXHAUSTED}  # a gap, to be filled, and overload: the node itself is well
+TOO_LARGE = "bindery-message-octets-max"  # this trailer marks RESOURCE_EXHAUSTED for an oversized message; do not retry
+SAME_NODE = {CODE.ABORTED, CODE.RESOURCE_EXHAUSTED}  # a sequence gap or overload: the node is healthy, so retry there
 
 
 class Ended(Exception):
-    """The feeder may not, or cannot, go on."""
+    """The feeder must stop because of a permanent error."""
 
 
 class Unreadable(Exception):
-    """A file of TLS cannot be read now."""
+    """A TLS file cannot be read at the moment."""
 
 
 class Anew(Exception):
-    """Everything has to be told anew, after `begin_anew`: the cluster may have lost what it acknowledged."""
+    """A full resync is needed, for example because the cluster lost acknowledged items. Call `begin_anew` first."""
 
 
 def say(text: str) -> None:
@@ -53,15 +54,15 @@ def say(text: str) -> None:
 
 @dataclass
 class State:
-    """What outlives the process. The event at `offset` of the input is item `sequence` + 1, and behind it there are events
-    alone; so those that a process had sent when it was lost get the same numbers from the next one."""
+    """The state that survives a restart. The event at input `offset` is item `sequence` + 1, and only events follow it.
+    So after a crash, the next process gives the same numbers to the events that were already sent."""
 
     path: Path
     epoch: int = 0
     sequence: int = 0
     offset: int = 0
     incarnation: str = ""
-    resync: bool = True  # a full resync is due, or was under way
+    resync: bool = True  # a full resync is needed, or was in progress
 
     @staticmethod
     def load(path: Path) -> State:
@@ -79,23 +80,23 @@ class State:
         os.close(folder)
 
     def next_epoch(self) -> None:
-        """For who cannot resume: numbers begin at 1 again, and a sync that was under way is over."""
+        """Starts a new epoch when the feeder cannot resume. Sequence numbers restart at 1, and a running sync is aborted."""
         self.epoch = max(self.epoch + 1, time.time_ns() // 1_000_000)
         self.sequence, self.incarnation, self.resync = 0, "", True
         self.save()
 
 
 class Held(NamedTuple):
-    """An item that is not acknowledged."""
+    """An unacknowledged item."""
 
     sequence: int
     item: pb.Item
     octets: int
-    after: int | None  # where the input stands behind it; None for what is no event
+    after: int | None  # the input offset after this event; None if the item is not an event
 
 
 def credentials(ca: Path, cert: Path, key: Path) -> grpc.ChannelCredentials:
-    """What a feeder knows the nodes by, and they know it by: PEM files, as `bindery cert client` makes them."""
+    """Loads the mutual TLS credentials from the PEM files that `bindery cert client` creates."""
     return grpc.ssl_channel_credentials(ca.read_bytes(), key.read_bytes(), cert.read_bytes())
 
 
@@ -104,20 +105,20 @@ class Call:
 
     def __init__(self, node: str) -> None:
         self.node = node
-        self.sent = 0  # how many of the held items, from the oldest on
+        self.sent = 0  # how many of the held items this call has sent, oldest first
         self.opened = self.over = False
         self.responses: Any = None
-        self.due_since = time.monotonic()  # since when an answer has been due
+        self.due_since = time.monotonic()  # when the wait for a response began
 
 
 class Stream:
-    """Sends to one node at a time, as many items at a time as the window takes."""
+    """Sends items to one node at a time, with a bounded window of unacknowledged items."""
 
     def __init__(self, nodes: list[str], source: str, feeder: str, state: State, window_items: int, window_octets: int,
                  alive: str | None, alive_seconds: float, security: Callable[[], grpc.ChannelCredentials] | None = None,
                  is_service: bool = False) -> None:
         self.is_service = is_service  # runs unattended, so it waits for a refused certificate to be renewed
-        self.security = security  # asked for each call, so that renewed files are taken; None for no TLS
+        self.security = security  # invoked for each call, to pick up renewed files; None disables TLS
         self.nodes, self.source, self.feeder, self.state = nodes, source, feeder, state
         self.window_items, self.window_octets = window_items, window_octets
         self.alive, self.alive_seconds, self.alive_due, self.alive_waits = alive, alive_seconds, 0.0, False
@@ -125,7 +126,7 @@ class Stream:
         self.held: deque[Held] = deque()
         self.octets = self.most_items = self.most_octets = 0
         self.acked = max(0, state.sequence - 1)  # the last may be an alive item that was numbered and never sent
-        self.highest = 0  # what this program may have sent, under this epoch
+        self.highest = 0  # the highest sequence that this process may have sent in this epoch
         self.next = 0  # the sequence of the next item; 0 until a session was opened under this epoch
         self.counts = {"items": 0, "rejected": 0, "stale": 0, "seen_before": 0, "sessions": 0}
         self.call: Call | None = None
@@ -136,7 +137,7 @@ class Stream:
         self.talker.start()
         threading.Thread(target=self._look_after_time, daemon=True).start()
 
-    # ---- for the caller; each raises Anew or Ended
+    # ---- methods for the caller; put, flush and check raise Anew or Ended
 
     def put(self, item: pb.Item, after: int | None = None) -> None:
         """Numbers an item. Waits while the window is full, so that the input is read no faster than the cluster commits."""
@@ -145,7 +146,7 @@ class Stream:
             while self.failure is None and not self._has_room(octets):
                 self.changed.wait(1)
                 if not told and self.held and time.monotonic() - since > 1:
-                    say(f"waiting, window full: {len(self.held)} items, {self.octets} octets")
+                    say(f"window full, waiting for the cluster; unacknowledged items: {len(self.held)}, bytes: {self.octets}")
                     told = True
             self.check()
             self._append(item, octets, after)
@@ -163,7 +164,7 @@ class Stream:
             raise self.failure
 
     def begin_anew(self) -> list[tuple[pb.Item, int]]:
-        """Goes on under a higher epoch. Returns the events that were not acknowledged, which are to be told again."""
+        """Continues with a higher epoch. Returns the unacknowledged events, which the caller must send again."""
         with self.changed:
             events = [(held.item, held.after) for held in self.held if held.after is not None]
             self.held.clear()
@@ -176,7 +177,7 @@ class Stream:
             return events
 
     def resynced(self) -> None:
-        """From here on there are events alone, but for alive items."""
+        """Records that the resync is finished. Only events and alive items follow."""
         with self.changed:
             self.state.resync = False
             self.state.save()
@@ -200,7 +201,7 @@ class Stream:
 
     @staticmethod
     def _drop(call: Call) -> None:
-        call.over = True  # whatever it may still bring
+        call.over = True  # ignore any further responses
         if call.responses is not None:
             call.responses.cancel()
 
@@ -215,7 +216,7 @@ class Stream:
                 if self.closed:
                     return
                 call = self.call = Call(self.nodes[at % len(self.nodes)])
-            status, text = CODE.UNAVAILABLE, "the node ended the stream"
+            status, text = CODE.UNAVAILABLE, "the node closed the stream"
             failure: Exception | None = None
             try:
                 self._converse(call)
@@ -226,19 +227,19 @@ class Stream:
             except grpc.RpcError as error:
                 status, text = error.code(), error.details()
                 is_too_large = any(name == TOO_LARGE for name, _ in error.trailing_metadata() or ())
-                # A certificate that has had a session has only expired. The next call reads the files again.
+                # If the certificate was accepted before, it has probably expired. The next call reloads the files.
                 is_wrong_certificate = status == CODE.UNAUTHENTICATED and not (self.is_service or self.counts["sessions"])
                 if is_too_large or is_wrong_certificate or status in FINAL and not str(text).endswith(f"held epoch {self.state.epoch}"):
                     failure = Ended(f"{status.name}: {text}")
             if self.closed:
                 return
-            say(f"lost {call.node}: {status.name}: {text}")
+            say(f"lost connection to {call.node}: {status.name}: {text}")
             with self.changed:
                 self.failure = failure
                 self.changed.notify_all()
             at += status not in SAME_NODE
             failures = 0 if call.opened else failures + 1
-            # Every node once without much ado, then ever longer pauses.
+            # Try each node once with a short delay, then back off exponentially.
             time.sleep(min(PAUSE_SECONDS_MAX, 0.05 * 2 ** min(10, failures // len(self.nodes))))
 
     def _channel(self, node: str) -> grpc.Channel:
@@ -247,7 +248,7 @@ class Stream:
         try:
             credentials = self.security()
         except OSError as unreadable:
-            raise Unreadable(f"a file of TLS cannot be read: {unreadable}") from unreadable
+            raise Unreadable(f"cannot read a TLS file: {unreadable}") from unreadable
         return grpc.secure_channel(node, credentials, CHANNEL)
 
     def _converse(self, call: Call) -> None:
@@ -273,7 +274,7 @@ class Stream:
                 call.responses.cancel()
 
     def _requests(self, call: Call) -> Iterator[pb.FeedRequest]:
-        """What gRPC sends. It asks for the next only when the node's flow control has taken the one before."""
+        """Yields the requests to send. gRPC takes the next one only after flow control has accepted the previous one."""
         yield pb.FeedRequest(open=pb.Open(source=self.source, feeder=self.feeder, epoch=self.state.epoch))
         while True:
             with self.changed:
@@ -296,19 +297,19 @@ class Stream:
 
     def _opened(self, call: Call, opened: pb.Opened) -> None:
         last, incarnation = opened.last_sequence, opened.incarnation.hex()
-        say(f"opened at {call.node}: epoch {self.state.epoch}, session {opened.session}, last sequence {last}")
+        say(f"session opened at {call.node}: epoch {self.state.epoch}, session {opened.session}, last sequence {last}")
         self.counts["sessions"] += 1
         if self.state.incarnation not in ("", incarnation) or last < self.acked:
-            raise Anew(f"restored: incarnation {incarnation}, was {self.state.incarnation}; sequence {last}, was {self.acked}")
+            raise Anew(f"the cluster was restored: incarnation {incarnation}, was {self.state.incarnation}; sequence {last}, was {self.acked}")
         if not self.next:
             self.state.incarnation, self.highest = incarnation, last
-            # Numbered from where the state stands, though more may be held: that is told again and passed over.
+            # Continue from the saved state, even if the cluster has more. It skips the items that it already has.
             self.next = min(last, self.state.sequence) + 1
             if self.next == self.state.sequence:
                 self._append(pb.Item(alive=pb.Alive()), 2, None)
         elif last > self.highest:
-            raise Ended(f"another program feeds as {self.source}/{self.feeder} under epoch {self.state.epoch}")
-        call.opened = True  # nothing was sent by this call: it begins with the oldest that is not acknowledged
+            raise Ended(f"another process is feeding as {self.source}/{self.feeder} with epoch {self.state.epoch}")
+        call.opened = True  # this call has sent nothing yet, so it starts with the oldest unacknowledged item
 
     def _acked(self, call: Call, ack: pb.Ack) -> None:
         while self.held and self.held[0].sequence <= ack.through_sequence:
@@ -322,12 +323,12 @@ class Stream:
         for result in ack.results:
             self.counts[pb.ItemResult.Outcome.Name(result.outcome).lower()] += 1
             if result.outcome == pb.ItemResult.REJECTED:
-                say(f"rejected {result.sequence}: {pb.RejectReason.Name(result.reason)}: {result.message}")
-        if time.monotonic() - self.saved_at > 1:  # how often does not matter, see State
+                say(f"the cluster rejected item {result.sequence}: {pb.RejectReason.Name(result.reason)}: {result.message}")
+        if time.monotonic() - self.saved_at > 1:  # the interval does not affect correctness; see State
             self.state.save()
             self.saved_at = time.monotonic()
 
-    # ---- the thread that looks after time
+    # ---- the thread for timeouts and heartbeats
 
     def _look_after_time(self) -> None:
         while not self.closed:
@@ -336,7 +337,7 @@ class Stream:
                 call = self.call
                 is_due = call is not None and not call.over and (not call.opened or call.sent > 0)
                 if is_due and time.monotonic() - call.due_since > ANSWER_SECONDS_MAX:
-                    say(f"{call.node} does not answer")
+                    say(f"timeout waiting for a response from {call.node}")
                     self._drop(call)
             if self.alive and time.monotonic() >= self.alive_due and self.next > 0:
                 self._tell_alive(self.alive)
@@ -352,9 +353,9 @@ class Stream:
         except subprocess.TimeoutExpired:
             return
         with self.changed:
-            self.alive_waits = True  # what is put waits meanwhile, for a place between the events
+            self.alive_waits = True  # blocks put, so that the alive item goes between two events
             if self.changed.wait_for(self._is_idle, timeout=5):
-                self.state.sequence = self.next  # kept first: a number that no event gets, whatever becomes of this process
+                self.state.sequence = self.next  # save first, so that no event reuses this number after a crash
                 self.state.save()
                 self._append(pb.Item(alive=pb.Alive()), 2, None)
                 say("alive")

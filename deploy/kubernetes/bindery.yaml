@@ -1,13 +1,13 @@
-# Three nodes, each with a volume of its own and on a machine of its own, on mutual TLS.
-# Beforehand (docs/containers.md): the image, and the secret bindery-tls with ca.crt, ca.crl and, of each
-# pod, its certificate and key.
+# Runs three Bindery nodes with mutual TLS, each on a separate machine with its own volume.
+# First build the image and create the secret bindery-tls, with ca.crt, ca.crl and each pod's certificate
+# and key (see docs/containers.md).
 apiVersion: v1
 kind: Service
 metadata:
   name: bindery
   labels: { app.kubernetes.io/name: bindery }
 spec:
-  # Headless: each member has a name that stays, also before it is ready, since none is without the others.
+  # Headless: each member needs a stable DNS name before it is ready, because readiness requires a quorum.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: bindery }
@@ -21,7 +21,7 @@ metadata:
   name: bindery-leasequery
   labels: { app.kubernetes.io/name: bindery }
 spec:
-  # Relays are known by their addresses, so these must arrive as they are.
+  # The access list identifies relays by source address, so the load balancer must preserve it.
   type: LoadBalancer
   externalTrafficPolicy: Local
   selector: { app.kubernetes.io/name: bindery }
@@ -48,7 +48,7 @@ data:
   bindery.yaml: |
     cluster: edge-north
     members: { bindery-0: "bindery-0.bindery:5471", bindery-1: "bindery-1.bindery:5471", bindery-2: "bindery-2.bindery:5471" }
-    data: /var/lib/bindery # as the image has it
+    data: /var/lib/bindery # the same as in the image
     raft: { listen: "[::]:5471" }
     api: { listen: "[::]:5470" }
     http: { listen: "[::]:5472" }
@@ -64,10 +64,10 @@ metadata:
 spec:
   serviceName: bindery
   replicas: 3
-  # All at once: none is ready without a second one.
+  # Start all pods at once: a pod is not ready until there is a quorum.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  # A pod that is ready for that long is taken for well before the next one is restarted.
+  # A rolling update waits until a pod has been ready this long before it restarts the next one.
   minReadySeconds: 15
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   selector:
@@ -77,9 +77,9 @@ spec:
       labels: { app.kubernetes.io/name: bindery }
     spec:
       automountServiceAccountToken: false
-      # Kubernetes would tell of the service by variables that begin with BINDERY_, as those of options do.
+      # Service links would set variables that begin with BINDERY_, the prefix of the node's own options.
       enableServiceLinks: false
-      # Longer than a node takes to hand over, finish its answers and close its store.
+      # Enough time for a node to transfer leadership, finish its answers and close its store.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -87,7 +87,7 @@ spec:
         runAsGroup: 10547
         fsGroup: 10547
         seccompProfile: { type: RuntimeDefault }
-        # So that who is not root may listen on 547.
+        # Lets a non-root user listen on port 547.
         sysctls: [ { name: net.ipv4.ip_unprivileged_port_start, value: "0" } ]
       affinity:
         podAntiAffinity:
@@ -118,7 +118,7 @@ spec:
             - { name: raft, containerPort: 5471 }
             - { name: http, containerPort: 5472 }
             - { name: leasequery-tls, containerPort: 5473 }
-          # Rows that were lost are fetched from the others before a node is ready: health answers meanwhile.
+          # A node that lost its store fetches a checkpoint from a peer before it is ready. /livez responds meanwhile.
           startupProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 2
@@ -141,7 +141,7 @@ spec:
             capabilities: { drop: [ ALL ] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/bindery }
-            # The folder: a file mounted alone would stay as it was when the list of requestors changes.
+            # Mount the directory: a file mounted with subPath is not updated when the list of requestors changes.
             - { name: config, mountPath: /etc/bindery/config, readOnly: true }
             - { name: tls, mountPath: /etc/bindery/tls, readOnly: true }
             - { name: tmp, mountPath: /tmp }

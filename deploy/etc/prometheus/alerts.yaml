@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. What to do about each stands in docs/monitor.md, under its name.
+# Prometheus alert rules. docs/monitor.md has a runbook for each alert.
 # Scrape every node's HTTP port as the job "bindery".
 groups:
   - name: bindery
@@ -9,7 +9,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot be scraped"
+          summary: "Prometheus cannot scrape node {{ $labels.instance }}"
           runbook: docs/monitor.md#binderynodedown
       - alert: BinderyNotReady
         expr: bindery_ready == 0
@@ -17,7 +17,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot serve"
+          summary: "node {{ $labels.instance }} is not ready to serve"
           runbook: docs/monitor.md#binderynotready
       - alert: BinderyNoLeader
         expr: max by (job) (bindery_raft_has_leader) == 0
@@ -25,7 +25,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "no node knows a leader: no update is taken, linearizable queries are not answered"
+          summary: "the cluster has no leader; updates and linearizable queries fail"
           runbook: docs/monitor.md#binderynoleader
       - alert: BinderyVoterMissing
         expr: bindery_raft_voters_heard < bindery_raft_voters
@@ -33,7 +33,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} hears {{ $value }} voters only"
+          summary: "node {{ $labels.instance }} cannot reach all voters (only {{ $value }} reachable)"
           runbook: docs/monitor.md#binderyvotermissing
       - alert: BinderyLeaderChanges
         expr: increase(bindery_raft_leader_changes_total[15m]) > 5
@@ -41,7 +41,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "leadership changed {{ $value }} times in 15 minutes"
+          summary: "the leader changed {{ $value }} times in 15 minutes"
           runbook: docs/monitor.md#binderyleaderchanges
       - alert: BinderyApplyLag
         expr: bindery_raft_apply_lag_seconds > 2
@@ -57,7 +57,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "one in a hundred commits asked for by {{ $labels.instance }} takes {{ $value }} s or more"
+          summary: "the 99th percentile of commit latency on {{ $labels.instance }} is {{ $value }} s"
           runbook: docs/monitor.md#binderycommitslow
       - alert: BinderyProposalsFail
         expr: rate(bindery_raft_proposals_failed_total[5m]) > 0.1
@@ -65,7 +65,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "proposals of {{ $labels.instance }} fail"
+          summary: "Raft proposals are failing on {{ $labels.instance }}"
           runbook: docs/monitor.md#binderyproposalsfail
       - alert: BinderySnapshotOld
         expr: bindery_raft_snapshot_age_seconds > 3600
@@ -81,7 +81,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the Raft log of {{ $labels.instance }} has grown to {{ $value }} octets"
+          summary: "the Raft log of {{ $labels.instance }} has grown to {{ $value }} bytes"
           runbook: docs/monitor.md#binderyloglarge
       - alert: BinderyDiskFault
         expr: bindery_disk_fault == 1
@@ -89,7 +89,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the disk of {{ $labels.instance }} is slow, takes no writes or has too little room"
+          summary: "the disk of {{ $labels.instance }} is slow, fails writes or is low on space"
           runbook: docs/monitor.md#binderydiskfault
       - alert: BinderyDiskFilling
         expr: predict_linear(bindery_disk_usable_bytes[6h], 86400) < 0 and bindery_disk_usable_bytes < 50e9
@@ -105,7 +105,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the store of {{ $labels.instance }} takes no writes"
+          summary: "RocksDB on {{ $labels.instance }} has stopped writes until compaction catches up"
           runbook: docs/monitor.md#binderywritestopped
       - alert: BinderyCompactionBehind
         expr: bindery_store_compaction_pending_bytes > 32e9
@@ -113,7 +113,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "compaction of {{ $labels.instance }} is {{ $value }} octets behind"
+          summary: "RocksDB compaction on {{ $labels.instance }} is {{ $value }} bytes behind"
           runbook: docs/monitor.md#binderycompactionbehind
       - alert: BinderyClockOff
         expr: abs(bindery_clock_offset_seconds) >= 2
@@ -121,7 +121,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the clock of {{ $labels.instance }} is {{ $value }} s off the median of the members'"
+          summary: "the clock of {{ $labels.instance }} differs from the median of the members' clocks by {{ $value }} s"
           runbook: docs/monitor.md#binderyclockoff
       - alert: BinderyCertificateEnds
         expr: min by (job, instance) (label_replace(bindery_tls_certificate_end_seconds, "of", "certificate", "", "") or label_replace(bindery_tls_authority_end_seconds, "of", "authority", "", "")) - time() < 30 * 86400
@@ -129,7 +129,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the certificate of {{ $labels.instance }}, or its authority, ends in {{ $value | humanizeDuration }}"
+          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderycertificateends
       - alert: BinderyCertificateEndsSoon
         expr: min by (job, instance) (label_replace(bindery_tls_certificate_end_seconds, "of", "certificate", "", "") or label_replace(bindery_tls_authority_end_seconds, "of", "authority", "", "")) - time() < 7 * 86400
@@ -137,7 +137,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the certificate of {{ $labels.instance }}, or its authority, ends in {{ $value | humanizeDuration }}"
+          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderycertificateendssoon
       - alert: BinderySourceSilent
         expr: max by (job, source) (bindery_source_silent) == 1
@@ -145,7 +145,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "source {{ $labels.source }} tells nothing any more"
+          summary: "source {{ $labels.source }} has stopped sending updates"
           runbook: docs/monitor.md#binderysourcesilent
       - alert: BinderySourceWarning
         expr: max by (job, source, warning) (bindery_source_warning{warning!~"silent|sweep-held"}) == 1
@@ -153,7 +153,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.source }}: {{ $labels.warning }}"
+          summary: "source {{ $labels.source }} has the warning {{ $labels.warning }}; run bindery status for details"
           runbook: docs/monitor.md#binderysourcewarning
       - alert: BinderySweepHeld
         expr: max by (job) (bindery_jobs{kind="sweep_held"}) > 0
@@ -161,7 +161,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a resync would end more leases than it may unasked"
+          summary: "a resync is on hold because it would remove more leases than sweep-limit allows"
           runbook: docs/monitor.md#binderysweepheld
       - alert: BinderyFeedRejects
         expr: sum by (job, instance, reason) (rate(bindery_feed_rejects_total[10m])) > 0
@@ -169,7 +169,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "updates are rejected: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} is rejecting lease updates: {{ $labels.reason }}"
           runbook: docs/monitor.md#binderyfeedrejects
       - alert: BinderyFeedSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(bindery_feed_acknowledge_seconds_bucket[5m]))) > 2
@@ -177,7 +177,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "one in a hundred batches waits {{ $value }} s or more for its acknowledgement"
+          summary: "the 99th percentile of feed acknowledgement latency on {{ $labels.instance }} is {{ $value }} s"
           runbook: docs/monitor.md#binderyfeedslow
       - alert: BinderyAnswersWithheld
         expr: sum by (job, instance, reason) (rate(bindery_leasequery_withheld_total[5m])) > 0
@@ -185,7 +185,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "answers are withheld: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} is withholding empty answers because its data may be incomplete: {{ $labels.reason }}"
           runbook: docs/monitor.md#binderyanswerswithheld
       - alert: BinderyAnswersTerminated
         expr: sum by (job, instance) (rate(bindery_leasequery_queries_total{outcome="terminated"}[5m])) > 0
@@ -193,7 +193,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} ends answers with QueryTerminated"
+          summary: "{{ $labels.instance }} is ending queries with QueryTerminated"
           runbook: docs/monitor.md#binderyanswersterminated
       - alert: BinderyStaleReads
         expr: increase(bindery_leasequery_stale_reads_total[5m]) > 0
@@ -201,7 +201,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} answers from what it has, without a majority"
+          summary: "{{ $labels.instance }} has no quorum and is answering from data that may be stale"
           runbook: docs/monitor.md#binderystalereads
       - alert: BinderyStalls
         expr: increase(bindery_leasequery_stalled_total[15m]) > 3 or increase(bindery_leasequery_over_time_total[15m]) > 3
@@ -209,7 +209,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "requestors of {{ $labels.instance }} take their answers too slowly"
+          summary: "{{ $labels.instance }} is disconnecting requestors that read answers too slowly"
           runbook: docs/monitor.md#binderystalls
       - alert: BinderyConnectionsOverCap
         expr: increase(bindery_leasequery_over_cap_total[15m]) > 0 or increase(bindery_leasequery_over_requestor_cap_total[15m]) > 0 or increase(bindery_leasequery_kept_for_others_total[15m]) > 0 or increase(bindery_leasequery_wait_timeouts_total[15m]) > 0
@@ -217,7 +217,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} turns requestors away, since there are too many connections"
+          summary: "{{ $labels.instance }} is refusing requestors because of its connection limits"
           runbook: docs/monitor.md#binderyconnectionsovercap
       - alert: BinderyUnknownRequestor
         expr: increase(bindery_leasequery_turned_away_total[15m]) > 0
@@ -225,7 +225,7 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "somebody who is not listed asks {{ $labels.instance }}"
+          summary: "{{ $labels.instance }} refused a requestor that is not listed in leasequery.requestors"
           runbook: docs/monitor.md#binderyunknownrequestor
       - alert: BinderyHeapFull
         expr: jvm_memory_used_bytes{area="heap"} / jvm_memory_max_bytes{area="heap"} > 0.95

@@ -1,8 +1,8 @@
-# What the rules say over days. Apart from the others, since a file has one interval for all its tests.
+# Tests alert rules over several days. Kept separate because a file has only one evaluation interval.
 rule_files: [ ../../../etc/prometheus/alerts.yaml ]
 evaluation_interval: 10m
 tests:
-  - name: a certificate ends, then its authority
+  - name: a node certificate and a CA certificate expire
     interval: 2m
     input_series:
       - { series: 'bindery_tls_certificate_end_seconds{job="bindery", instance="n1"}', values: '2678400x1100' }
@@ -17,7 +17,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n2, severity: warning }
             exp_annotations:
-              summary: "the certificate of n2, or its authority, ends in 7d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 7d 12h 0m 0s"
               runbook: docs/monitor.md#binderycertificateends
       - { eval_time: 12h, alertname: BinderyCertificateEndsSoon }
       - eval_time: 36h
@@ -25,16 +25,16 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n1, severity: warning }
             exp_annotations:
-              summary: "the certificate of n1, or its authority, ends in 29d 12h 0m 0s"
+              summary: "the node or CA certificate of n1 expires in 29d 12h 0m 0s"
               runbook: docs/monitor.md#binderycertificateends
           - exp_labels: { job: bindery, instance: n2, severity: warning }
             exp_annotations:
-              summary: "the certificate of n2, or its authority, ends in 6d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s"
               runbook: docs/monitor.md#binderycertificateends
       - eval_time: 36h
         alertname: BinderyCertificateEndsSoon
         exp_alerts:
           - exp_labels: { job: bindery, instance: n2, severity: critical }
             exp_annotations:
-              summary: "the certificate of n2, or its authority, ends in 6d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s"
               runbook: docs/monitor.md#binderycertificateendssoon

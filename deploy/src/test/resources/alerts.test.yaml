@@ -1,4 +1,4 @@
-# What the rules say of a cluster of which one node, then two, are lost.
+# Tests the alert rules for node failures, silent sources, lag and relay routes.
 rule_files: [ ../../../etc/prometheus/alerts.yaml ]
 evaluation_interval: 30s
 tests:
@@ -16,13 +16,13 @@ tests:
         alertname: BinderyNodeDown
         exp_alerts:
           - exp_labels: { job: bindery, instance: n3, severity: critical }
-            exp_annotations: { summary: n3 cannot be scraped, runbook: docs/monitor.md#binderynodedown }
+            exp_annotations: { summary: Prometheus cannot scrape node n3, runbook: docs/monitor.md#binderynodedown }
       - { eval_time: 5m, alertname: BinderyVoterMissing }
       - eval_time: 10m
         alertname: BinderyVoterMissing
         exp_alerts:
           - exp_labels: { job: bindery, instance: n1, severity: warning }
-            exp_annotations: { summary: n1 hears 2 voters only, runbook: docs/monitor.md#binderyvotermissing }
+            exp_annotations: { summary: node n1 cannot reach all voters (only 2 reachable), runbook: docs/monitor.md#binderyvotermissing }
       - { eval_time: 10m, alertname: BinderyNoLeader }
   - name: a majority is lost
     interval: 30s
@@ -36,9 +36,9 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: critical }
             exp_annotations:
-              summary: "no node knows a leader: no update is taken, linearizable queries are not answered"
+              summary: "the cluster has no leader; updates and linearizable queries fail"
               runbook: docs/monitor.md#binderynoleader
-  - name: a source that every node calls silent is told of once
+  - name: a source that is silent on every node raises one alert
     interval: 30s
     input_series:
       - { series: 'bindery_source_silent{job="bindery", instance="n1", source="kea1"}', values: '0x4 1x16' }
@@ -48,7 +48,7 @@ tests:
         alertname: BinderySourceSilent
         exp_alerts:
           - exp_labels: { job: bindery, source: kea1, severity: critical }
-            exp_annotations: { summary: source kea1 tells nothing any more, runbook: docs/monitor.md#binderysourcesilent }
+            exp_annotations: { summary: source kea1 has stopped sending updates, runbook: docs/monitor.md#binderysourcesilent }
   - name: a node that lags by a few hundred entries, and one that only stalls for a moment
     interval: 30s
     input_series:
@@ -73,7 +73,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n1, severity: warning }
             exp_annotations:
-              summary: one in a hundred commits asked for by n1 takes 0.99 s or more
+              summary: the 99th percentile of commit latency on n1 is 0.99 s
               runbook: docs/monitor.md#binderycommitslow
   - name: relays without any route, without some routes, healthy, and without a server
     interval: 30s

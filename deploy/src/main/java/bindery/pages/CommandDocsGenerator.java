@@ -44,7 +44,7 @@ public final class CommandDocsGenerator {
         ManPageGenerator.generateManPage(
             pages.toFile(), null, new boolean[0], true, root.getCommandSpec());
     if (exit != 0) {
-      throw new IOException("the manual's pages could not be made: " + exit);
+      throw new IOException("cannot generate the manual pages: exit code " + exit);
     }
   }
 

@@ -76,7 +76,13 @@ final class HelpTextGenerator {
     StringWriter other = exitCode == 0 ? err : out;
     if (exit != exitCode || expected.toString().isEmpty() || !other.toString().isEmpty()) {
       throw new IOException(
-          "bindery " + String.join(" ", arguments) + ": " + exit + ", " + out + err);
+          "unexpected result from bindery "
+              + String.join(" ", arguments)
+              + ": exit code "
+              + exit
+              + ", output: "
+              + out
+              + err);
     }
     Files.writeString(directory.resolve(name + suffix), expected.toString());
   }

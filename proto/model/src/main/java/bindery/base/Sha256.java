@@ -7,12 +7,11 @@ import java.security.NoSuchAlgorithmException;
 public final class Sha256 {
   private Sha256() {}
 
-  /** Returns a new digest. */
   public static MessageDigest newDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("a Java runtime without SHA-256", e);
+      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
     }
   }
 }

@@ -59,17 +59,17 @@ public final class Bytes implements Comparable<Bytes> {
     String digits = text.indexOf(':') < 0 ? text : joinGroups(text);
     if (isOddHex(text)) {
       throw new IllegalArgumentException(
-          "not hexadecimal octets: \""
+          "invalid hexadecimal value \""
               + text
-              + "\" has an odd number of digits, "
+              + "\": the number of digits, "
               + text.length()
-              + " (expected two for each octet)");
+              + ", is odd (expected two digits per octet)");
     }
     try {
       return new Bytes(HEX.parseHex(digits));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not hexadecimal octets: \"" + text + "\" (expected an even number of digits 0-9, a-f)",
+          "invalid hexadecimal value \"" + text + "\" (expected an even number of digits 0-9, a-f)",
           e);
     }
   }
@@ -87,7 +87,9 @@ public final class Bytes implements Comparable<Bytes> {
     for (String group : text.split(":", -1)) {
       if (group.isEmpty() || group.length() > 2) {
         throw new IllegalArgumentException(
-            "not hexadecimal octets: \"" + text + "\" (expected one or two digits between colons)");
+            "invalid hexadecimal value \""
+                + text
+                + "\" (expected one or two digits between colons)");
       }
       if (group.length() == 1) {
         joined.append('0');

@@ -47,6 +47,8 @@ public final class DevPorts {
     int distance = port - BASE;
     int offset = distance % STRIDE;
     boolean isDevPort = offset >= LEASEQUERY && offset <= HTTP && distance < NODES_MAX * STRIDE;
-    return isDevPort ? Optional.of("port " + (port - offset + role) + " here") : Optional.empty();
+    return isDevPort
+        ? Optional.of("port " + (port - offset + role) + " of the same host")
+        : Optional.empty();
   }
 }

@@ -22,7 +22,13 @@ public record Duid(Bytes octets) implements Comparable<Duid> {
   public Duid {
     if (!isValidSize(octets.size())) {
       throw new IllegalArgumentException(
-          "a DUID of " + octets.size() + " octets (expected " + SIZE_MIN + ".." + SIZE_MAX + ")");
+          "invalid DUID length "
+              + octets.size()
+              + " (expected "
+              + SIZE_MIN
+              + ".."
+              + SIZE_MAX
+              + " octets)");
     }
   }
 

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class FileShortage {
   /** The advice on raising the file descriptor limit. */
   public static final String RAISE =
-      "raise the limit (LimitNOFILE of the service, or ulimit -Hn before the start)";
+      "raise the open file limit (LimitNOFILE in the systemd unit, or ulimit -Hn before starting"
+          + " the process)";
 
   /** The cause and the advice, for the end of an error message. */
   public static final String REMEDY =
-      "this process has too many open files: " + RAISE + ", then start this node again";
+      "this process has too many open files: " + RAISE + ", then restart this node";
 
   // Matches both the per-process and the system-wide error.
   private static final String OS_MESSAGE = "too many open files";

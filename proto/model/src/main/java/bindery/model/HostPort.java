@@ -14,10 +14,11 @@ public record HostPort(String host, int port) {
   private static final int PORT_DIGITS_MAX = 5;
   private static final int NO_PORT = 0;
   private static final String NAME_RULE =
-      "a name has letters a to z, digits, hyphens and dots, its last part begins with a letter";
+      "a host name contains only letters a to z, digits, hyphens and dots, and its last label"
+          + " starts with a letter";
   private static final String UNDERSCORE_ADVICE =
-      "host names have no underscore, and no certificate can hold one; give it a second name, or"
-          + " write its address";
+      "underscores are not allowed in host names or certificates; use a DNS alias without one, or"
+          + " the IP address";
 
   /**
    * Validates host and port.
@@ -27,17 +28,17 @@ public record HostPort(String host, int port) {
    */
   public HostPort {
     if (host.isEmpty()) {
-      throw new IllegalArgumentException("without a host");
+      throw new IllegalArgumentException("the host is missing");
     }
     if (host.indexOf(':') >= 0 ? !isIpv6(host) : !isName(host)) {
       throw new IllegalArgumentException(
           "\""
               + host
-              + "\" is no host: "
+              + "\" is not a valid host: "
               + (host.indexOf('_') >= 0 ? UNDERSCORE_ADVICE : NAME_RULE));
     }
     if (port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException("a port of " + port + " is none");
+      throw new IllegalArgumentException("port " + port + " is out of range");
     }
   }
 
@@ -63,13 +64,13 @@ public record HostPort(String host, int port) {
       return read(text, defaultPort);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not a host and port: \""
+          "invalid address \""
               + text
-              + "\", "
+              + "\": "
               + e.getMessage()
               + " (expected "
               + (defaultPort == NO_PORT ? "" : "HOST, ")
-              + "HOST:PORT or [IPV6]:PORT, the port 1.."
+              + "HOST:PORT or [IPV6]:PORT, with a port in 1.."
               + PORT_MAX
               + ")",
           e);
@@ -96,7 +97,7 @@ public record HostPort(String host, int port) {
     }
     String rest = text.substring(hostEnd);
     if (rest.isEmpty() && defaultPort == NO_PORT) {
-      throw new IllegalArgumentException("without a port");
+      throw new IllegalArgumentException("the port is missing");
     }
     return new HostPort(host, rest.isEmpty() ? defaultPort : port(rest));
   }
@@ -110,11 +111,13 @@ public record HostPort(String host, int port) {
     String port = text.substring(colon + 1);
     if (port.length() <= PORT_DIGITS_MAX && isNumber(port)) {
       throw new IllegalArgumentException(
-          "an IPv6 address and a port without brackets: write ["
+          "an IPv6 address with a port needs brackets: write ["
               + text.substring(0, colon)
               + "]:"
               + port
-              + (isIpv6(text) ? ", or [" + text + "] if all of it is the address" : ""));
+              + (isIpv6(text)
+                  ? ", or [" + text + "] if the last group is part of the address"
+                  : ""));
     }
   }
 
@@ -162,7 +165,7 @@ public record HostPort(String host, int port) {
   private static int port(String colonAndPort) {
     String digits = colonAndPort.substring(1);
     if (colonAndPort.charAt(0) != ':' || !isNumber(digits) || digits.length() > PORT_DIGITS_MAX) {
-      throw new IllegalArgumentException("no port in \"" + colonAndPort + "\"");
+      throw new IllegalArgumentException("no valid port in \"" + colonAndPort + "\"");
     }
     return Integer.parseInt(digits);
   }

@@ -30,7 +30,7 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
   public static Ipv6Address of(byte[] octets) {
     if (octets.length != SIZE) {
       throw new IllegalArgumentException(
-          "an IPv6 address of " + octets.length + " octets (expected 16)");
+          "invalid IPv6 address length " + octets.length + " (expected 16 octets)");
     }
     return of(octets, 0);
   }

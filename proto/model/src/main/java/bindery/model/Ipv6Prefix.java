@@ -18,15 +18,15 @@ public record Ipv6Prefix(Ipv6Address address, int length) implements Comparable<
    */
   public Ipv6Prefix {
     if (length < 0 || length > 128) {
-      throw new IllegalArgumentException("a prefix length of " + length + " (expected 0..128)");
+      throw new IllegalArgumentException("invalid prefix length " + length + " (expected 0..128)");
     }
     if (!address.masked(length).equals(address)) {
       throw new IllegalArgumentException(
-          "bits set beyond the length of "
+          "prefix "
               + address
               + "/"
               + length
-              + " (expected "
+              + " has bits set beyond its length (expected "
               + address.masked(length)
               + "/"
               + length

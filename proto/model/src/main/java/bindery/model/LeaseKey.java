@@ -40,7 +40,7 @@ public record LeaseKey(Kind kind, Ipv6Prefix prefix) implements Comparable<Lease
         case 2 -> PREFIX;
         default ->
             throw new IllegalArgumentException(
-                "a lease kind of " + code + " (expected 1 for an address or 2 for a prefix)");
+                "invalid lease kind " + code + " (expected 1 for an address or 2 for a prefix)");
       };
     }
   }
@@ -53,10 +53,11 @@ public record LeaseKey(Kind kind, Ipv6Prefix prefix) implements Comparable<Lease
   public LeaseKey {
     if (kind == Kind.ADDRESS && prefix.length() != 128) {
       throw new IllegalArgumentException(
-          "an address with prefix length " + prefix.length() + " (expected 128)");
+          "invalid prefix length " + prefix.length() + " for an address lease (expected 128)");
     }
     if (prefix.length() == 0) {
-      throw new IllegalArgumentException("a delegated prefix of length 0 (expected 1..128)");
+      throw new IllegalArgumentException(
+          "invalid prefix length 0 for a delegated prefix (expected 1..128)");
     }
   }
 

@@ -54,6 +54,11 @@ public final class LineLimit {
   /** Returns {@link #takeLeftOut} as a suffix for a log line; empty if it is 0. */
   public String countedOnly() {
     long suppressedCount = takeLeftOut();
-    return suppressedCount == 0 ? "" : " (" + suppressedCount + " more since were counted only)";
+    return suppressedCount == 0
+        ? ""
+        : " ("
+            + suppressedCount
+            + (suppressedCount == 1 ? " similar message" : " similar messages")
+            + " suppressed)";
   }
 }

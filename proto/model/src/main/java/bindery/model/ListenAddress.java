@@ -42,7 +42,7 @@ public final class ListenAddress {
       return new InetSocketAddress(hostPort.port());
     }
     throw new IllegalArgumentException(
-        "this host has no IPv6 (net.ipv6.conf.all.disable_ipv6 is 1, or Java has"
+        "IPv6 is disabled on this host (net.ipv6.conf.all.disable_ipv6 is 1, or Java runs with"
             + " java.net.preferIPv4Stack)");
   }
 }

@@ -13,7 +13,7 @@ public record Member(String name, String address, boolean isLearner) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   /** The syntax of member names, for error messages. */
-  public static final String NAME_WORDS = PlainName.WORDS + ", the first a letter or digit";
+  public static final String NAME_WORDS = PlainName.WORDS + ", starting with a letter or digit";
 
   /** Returns whether the text is a valid member or cluster name. */
   public static boolean isName(String text) {

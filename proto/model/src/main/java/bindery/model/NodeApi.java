@@ -13,7 +13,7 @@ public final class NodeApi {
 
   /**
    * Precedes the last number in the status description that fences a feeder. That number is the
-   * source's current epoch, or 0 if the source no longer exists.
+   * feeder's current epoch, or 0 if the feeder or its source no longer exists.
    */
   public static final String HELD_EPOCH = "held epoch ";
 

@@ -11,7 +11,7 @@ public final class PlainName {
   public static final String REGEX = "[A-Za-z0-9._-]{1,64}";
 
   /** The syntax for error messages. */
-  public static final String WORDS = "1..64 of A-Z a-z 0-9 . _ -";
+  public static final String WORDS = "1..64 characters from A-Z a-z 0-9 . _ -";
 
   private static final Pattern PATTERN = Pattern.compile(REGEX);
 

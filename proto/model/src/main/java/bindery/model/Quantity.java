@@ -76,13 +76,13 @@ public final class Quantity<T> {
       return read(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not "
-              + name
-              + ": \""
+          "\""
               + text
-              + "\", "
+              + "\" is not valid: "
               + e.getMessage()
-              + " (expected for example "
+              + " (expected "
+              + name
+              + " such as "
               + examples
               + ")",
           e);
@@ -97,7 +97,7 @@ public final class Quantity<T> {
   public T read(String text) {
     Matcher matcher = syntax.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("not of that form");
+      throw new IllegalArgumentException("wrong format");
     }
     return converter.apply(matcher);
   }
@@ -105,7 +105,7 @@ public final class Quantity<T> {
   private static Duration duration(Matcher matcher) {
     long amount = Long.parseLong(matcher.group(1));
     if (amount == 0) {
-      throw new IllegalArgumentException("zero");
+      throw new IllegalArgumentException("must be greater than zero");
     }
     return switch (matcher.group(2)) {
       case "ms" -> Duration.ofMillis(amount);

@@ -21,13 +21,13 @@ public record RemoteId(Bytes octets) implements Comparable<RemoteId> {
   public RemoteId {
     if (octets.size() < SIZE_MIN || octets.size() > SIZE_MAX) {
       throw new IllegalArgumentException(
-          "a remote-ID of "
+          "invalid remote-ID length "
               + octets.size()
-              + " octets with its enterprise number (expected "
+              + " (expected "
               + SIZE_MIN
               + ".."
               + SIZE_MAX
-              + ")");
+              + " octets, including the 4-octet enterprise number)");
     }
   }
 
@@ -53,7 +53,7 @@ public record RemoteId(Bytes octets) implements Comparable<RemoteId> {
     }
     if (enterprise < 0 || enterprise > 0xffff_ffffL) {
       throw new IllegalArgumentException(
-          "an enterprise number of " + enterprise + " (expected 0..4294967295)");
+          "enterprise number " + enterprise + " is out of range (expected 0..4294967295)");
     }
     Bytes id = Bytes.parse(text.substring(colon + 1));
     byte[] octets = new byte[4 + id.size()];

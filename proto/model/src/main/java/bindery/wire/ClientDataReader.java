@@ -51,7 +51,7 @@ final class ClientDataReader {
     }
   }
 
-  /** Returns the result; empty if there is a {@link #error}. */
+  /** Returns the result; empty if there is an {@link #error}. */
   Optional<ClientData> clientData() {
     Duid clientId = client;
     if (clientId == null || cltAge.isEmpty()) {

@@ -18,11 +18,11 @@ public record DhcpOption(int code, Bytes data) {
    */
   public DhcpOption {
     if (code < 0 || code > 0xffff) {
-      throw new IllegalArgumentException("an option code of " + code + " (expected 0..65535)");
+      throw new IllegalArgumentException("invalid option code " + code + " (expected 0..65535)");
     }
     if (data.size() > 0xffff) {
       throw new IllegalArgumentException(
-          "an option of " + data.size() + " octets (expected at most 65535)");
+          "option data too long: " + data.size() + " octets (expected at most 65535)");
     }
   }
 

@@ -51,11 +51,11 @@ public record LeaseQuery(
   public LeaseQuery {
     if (transactionId < 0 || transactionId > TRANSACTION_ID_MAX) {
       throw new IllegalArgumentException(
-          "a transaction-id of " + transactionId + " (expected 0..16777215)");
+          "invalid transaction-id " + transactionId + " (expected 0..16777215)");
     }
     if (key instanceof QueryKey.ByLink && linkAddress.isUnspecified()) {
       throw new IllegalArgumentException(
-          "a query by link with link-address :: (expected an address of the link)");
+          "a query by link cannot use link-address :: (expected an address on the link)");
     }
     checkTime("start-time", startTime);
     checkTime("end-time", endTime);
@@ -63,15 +63,13 @@ public record LeaseQuery(
         && endTime.isPresent()
         && startTime.getAsLong() > endTime.getAsLong()) {
       throw new IllegalArgumentException(
-          "a start-time of "
-              + startTime.getAsLong()
-              + " after the end-time of "
-              + endTime.getAsLong());
+          "start-time " + startTime.getAsLong() + " is later than end-time " + endTime.getAsLong());
     }
     TreeSet<Integer> codes = new TreeSet<>(requestedOptions);
     baseTimeRequested |= codes.remove(OptionCode.LQ_BASE_TIME);
     if (!codes.isEmpty() && (codes.first() < 0 || codes.last() > 0xffff)) {
-      throw new IllegalArgumentException("option codes " + codes + " (expected 0..65535)");
+      throw new IllegalArgumentException(
+          "an option code in " + codes + " is out of range (expected 0..65535)");
     }
     requestedOptions = Collections.unmodifiableSortedSet(codes);
   }
@@ -79,7 +77,7 @@ public record LeaseQuery(
   private static void checkTime(String name, OptionalLong time) {
     if (time.isPresent() && (time.getAsLong() < 0 || time.getAsLong() > TIME_MAX)) {
       throw new IllegalArgumentException(
-          "a " + name + " of " + time.getAsLong() + " (expected 0..4294967295)");
+          name + " " + time.getAsLong() + " is out of range (expected 0..4294967295)");
     }
   }
 

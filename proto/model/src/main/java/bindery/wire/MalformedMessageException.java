@@ -14,7 +14,7 @@ public final class MalformedMessageException extends Exception {
    * @param actual what was found
    */
   public MalformedMessageException(int offset, String expected, String actual) {
-    super("at octet " + offset + ": " + actual + " (expected " + expected + ")");
+    super("at octet " + offset + ": found " + actual + " (expected " + expected + ")");
     this.offset = offset;
   }
 

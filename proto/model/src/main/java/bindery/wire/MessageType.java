@@ -41,7 +41,7 @@ public record MessageType(int code) {
    */
   public MessageType {
     if (code < 0 || code > 0xff) {
-      throw new IllegalArgumentException("a message type of " + code + " (expected 0..255)");
+      throw new IllegalArgumentException("invalid message type " + code + " (expected 0..255)");
     }
   }
 

@@ -95,7 +95,7 @@ public final class OctetReader {
   public Duid duid(String name) throws MalformedMessageException {
     if (!Duid.isValidSize(remaining())) {
       throw new MalformedMessageException(
-          offset(), "3..130 octets of " + name, remaining() + " octets");
+          offset(), "3..130 octets of " + name, formatOctets(remaining()));
     }
     return new Duid(rest());
   }
@@ -130,7 +130,7 @@ public final class OctetReader {
   void requireExactly(int size, String name) throws MalformedMessageException {
     if (remaining() != size) {
       throw new MalformedMessageException(
-          offset(), size + " octets of " + name, remaining() + " octets");
+          offset(), formatOctets(size) + " of " + name, formatOctets(remaining()));
     }
   }
 
@@ -140,10 +140,14 @@ public final class OctetReader {
     }
   }
 
+  static String formatOctets(int count) {
+    return count + (count == 1 ? " octet" : " octets");
+  }
+
   private void require(int size, String name) throws MalformedMessageException {
     if (end - position < size) {
       throw new MalformedMessageException(
-          offset(), size + " octets of " + name, remaining() + " left");
+          offset(), formatOctets(size) + " of " + name, formatOctets(remaining()));
     }
   }
 }

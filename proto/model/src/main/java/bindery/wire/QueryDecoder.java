@@ -58,12 +58,14 @@ public final class QueryDecoder {
   private static Incoming decode(byte[] message, Duid serverId, Mode mode) {
     if (message.length < Frame.MESSAGE_SIZE_MIN) { // V-01
       return new Incoming.Discard(
-          "a message of " + message.length + " octets (expected at least 4)");
+          "message too short: "
+              + OctetReader.formatOctets(message.length)
+              + " (expected at least 4)");
     }
     try {
       return decodeFrom(OctetReader.of(message, 0, message.length), serverId, mode);
     } catch (MalformedMessageException e) { // V-05, V-06
-      return new Incoming.Discard("a message that cannot be read: " + e.getMessage());
+      return new Incoming.Discard("malformed message: " + e.getMessage());
     }
   }
 
@@ -77,7 +79,7 @@ public final class QueryDecoder {
     }
     boolean isActive = isBulk && type.equals(MessageType.ACTIVELEASEQUERY);
     if (!isActive && !type.equals(MessageType.LEASEQUERY)) { // V-18
-      return new Incoming.Discard("a message of type " + type + " (expected LEASEQUERY(14))");
+      return new Incoming.Discard("unexpected message type " + type + " (expected LEASEQUERY(14))");
     }
     OctetReader clientId = null;
     OctetReader lqQuery = null;
@@ -85,7 +87,7 @@ public final class QueryDecoder {
     while (options.next()) {
       if (options.code() == OptionCode.CLIENT_ID) {
         if (clientId != null) { // V-17
-          return new Incoming.Discard("a " + type + " with two CLIENTID options (expected one)");
+          return new Incoming.Discard(type + " has two CLIENTID options (expected one)");
         }
         clientId = options.data();
       } else if (options.code() == OptionCode.SERVER_ID) {
@@ -95,30 +97,37 @@ public final class QueryDecoder {
           String other =
               Duid.isValidSize(requestedServerId.size())
                   ? requestedServerId.toString()
-                  : requestedServerId.size() + " octets";
+                  : "of " + OctetReader.formatOctets(requestedServerId.size());
           return new Incoming.Discard(
-              "a " + type + " for SERVERID " + other + " (expected " + serverId + " or none)");
+              type
+                  + " is addressed to another server, SERVERID "
+                  + other
+                  + " (expected "
+                  + serverId
+                  + " or none)");
         }
       } else if (options.code() == OptionCode.LQ_QUERY && lqQuery == null) {
         lqQuery = options.data();
       }
     }
     if (clientId == null) { // V-04
-      return new Incoming.Discard("a " + type + " without CLIENTID (expected one)");
+      return new Incoming.Discard(type + " has no CLIENTID option (expected one)");
     }
     Duid requestor = clientId.duid("CLIENTID");
     if (isActive && mode == Mode.ACTIVE) {
       return decodeActiveQuery(message, lqQuery, transactionId, requestor);
     }
     if (isActive) { // V-19
-      Status status = new Status(StatusCode.NOT_SUPPORTED, "active leasequery is not offered here");
+      Status status =
+          new Status(
+              StatusCode.NOT_SUPPORTED, "active leasequery is not enabled for this connection");
       boolean baseTimeRequested = QueryReader.requestsBaseTime(message, lqQuery);
       int queryType = QueryReader.queryType(lqQuery);
       return new Incoming.Refused(
           transactionId, queryType, requestor, status, true, baseTimeRequested);
     }
     if (lqQuery == null) { // V-04
-      return new Incoming.Discard("a LEASEQUERY without LQ_QUERY (expected one)");
+      return new Incoming.Discard("LEASEQUERY has no LQ_QUERY option (expected one)");
     }
     boolean baseTimeRequested = isBulk && QueryReader.requestsBaseTime(message, lqQuery);
     int queryType = QueryReader.queryType(lqQuery);

@@ -75,7 +75,8 @@ public final class QueryEncoder {
   private byte[] frame() {
     int size = position - Frame.PREFIX_SIZE;
     if (size > Frame.MESSAGE_SIZE_MAX) {
-      throw new IllegalArgumentException("a query of " + size + " octets (expected at most 65535)");
+      throw new IllegalArgumentException(
+          "query too large: " + size + " octets (expected at most 65535)");
     }
     setUint16(0, size);
     return Arrays.copyOf(frame, position);

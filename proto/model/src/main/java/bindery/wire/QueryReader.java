@@ -64,12 +64,15 @@ final class QueryReader {
       throws MalformedMessageException, RefusalException {
     if (lqQuery.remaining() < LQ_QUERY_SIZE_MIN) { // V-07
       throw new MalformedMessageException(
-          lqQuery.offset(), "at least 17 octets of LQ_QUERY", lqQuery.remaining() + " octets");
+          lqQuery.offset(),
+          "at least 17 octets of LQ_QUERY",
+          OctetReader.formatOctets(lqQuery.remaining()));
     }
     QueryType type = new QueryType(lqQuery.uint8("query-type"));
     if (!isBulk && type.isBulk()) { // U-02
       throw new RefusalException(
-          StatusCode.NOT_ALLOWED, "query-type " + type.code() + " by UDP (expected it by TCP)");
+          StatusCode.NOT_ALLOWED,
+          "query-type " + type.code() + " is not allowed over UDP; send it over TCP");
     }
     Ipv6Address linkAddress = lqQuery.address("link-address");
     QueryKey key = readQueryOptions(type, linkAddress);
@@ -127,7 +130,7 @@ final class QueryReader {
 
   private void checkNoEndTime() throws RefusalException {
     if (endTime.isPresent()) {
-      throw malformed("an ACTIVELEASEQUERY with LQ_END_TIME (expected none: it has no end)");
+      throw malformed("ACTIVELEASEQUERY must not contain LQ_END_TIME");
     }
   }
 
@@ -177,11 +180,15 @@ final class QueryReader {
     if (assigned == null) { // V-08
       throw new RefusalException(
           StatusCode.UNKNOWN_QUERY_TYPE,
-          "query-type " + type.code() + " in LQ_QUERY (expected 1.." + Assigned.CODE_MAX + ")");
+          "unknown query-type "
+              + type.code()
+              + " in LQ_QUERY (expected 1.."
+              + Assigned.CODE_MAX
+              + ")");
     }
     int required = assigned.option();
     if (assigned == Assigned.BY_LINK_ADDRESS && linkAddress.isUnspecified()) { // V-11
-      throw malformed(type + " with link-address :: (expected an address of the link)");
+      throw malformed(type + " cannot use link-address :: (expected an address on the link)");
     }
     QueryKey key = required == QueryType.NO_OPTION ? assigned.read(lqQuery) : null;
     OptionReader options = new OptionReader(lqQuery);
@@ -250,7 +257,9 @@ final class QueryReader {
       throws MalformedMessageException {
     if (data.remaining() % 2 != 0) { // V-10
       throw new MalformedMessageException(
-          data.offset(), "an even number of octets of ORO", data.remaining() + " octets");
+          data.offset(),
+          "an even number of octets of ORO",
+          OctetReader.formatOctets(data.remaining()));
     }
     while (data.remaining() > 0) {
       int code = data.uint16("requested-option-code");
@@ -283,7 +292,9 @@ final class QueryReader {
     if (octets.at(0) != VSS_TYPE_GLOBAL) {
       throw new RefusalException(
           StatusCode.NOT_ALLOWED,
-          "VSS names the VPN " + octets + " (expected none, or the global one)");
+          "the VSS option selects VPN "
+              + octets
+              + ", which is not supported (expected no VSS option, or the global VPN)");
     }
     if (octets.size() > 1) {
       throw new MalformedMessageException(

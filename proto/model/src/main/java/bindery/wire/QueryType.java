@@ -73,7 +73,9 @@ public record QueryType(int code) {
     private static QueryKey address(OctetReader data) throws MalformedMessageException {
       if (data.remaining() < IA_ADDRESS_SIZE_MIN) { // V-10
         throw new MalformedMessageException(
-            data.offset(), "at least 24 octets of IAADDR", data.remaining() + " octets");
+            data.offset(),
+            "at least 24 octets of IAADDR",
+            OctetReader.formatOctets(data.remaining()));
       }
       return new QueryKey.ByAddress(data.address("IAADDR"));
     }
@@ -81,7 +83,9 @@ public record QueryType(int code) {
     private static QueryKey remote(OctetReader data) throws MalformedMessageException {
       if (data.remaining() < RemoteId.SIZE_MIN || data.remaining() > RemoteId.SIZE_MAX) {
         throw new MalformedMessageException(
-            data.offset(), "5..1024 octets of REMOTE_ID", data.remaining() + " octets");
+            data.offset(),
+            "5..1024 octets of REMOTE_ID",
+            OctetReader.formatOctets(data.remaining()));
       }
       return new QueryKey.ByRemoteId(new RemoteId(data.rest()));
     }
@@ -132,7 +136,7 @@ public record QueryType(int code) {
    */
   public QueryType {
     if (code < 0 || code > 0xff) {
-      throw new IllegalArgumentException("a query type of " + code + " (expected 0..255)");
+      throw new IllegalArgumentException("invalid query type " + code + " (expected 0..255)");
     }
   }
 

@@ -48,7 +48,7 @@ public record RelayData(Ipv6Address source, Bytes message) {
     OctetReader relay = OctetReader.of(octets, 0, octets.length);
     while (relay != null) {
       if (hops.size() == HOPS_MAX) {
-        throw new MalformedMessageException(relay.offset(), "at most 32 relays", "one more");
+        throw new MalformedMessageException(relay.offset(), "at most 32 relays", "a 33rd relay");
       }
       RelayHop.Parsed parsed = RelayHop.parse(relay);
       hops.add(parsed.hop());

@@ -48,7 +48,7 @@ public record RelayPath(List<RelayHop> hops, Bytes message) {
     List<RelayHop> hops = new ArrayList<>();
     while (inner.remaining() > 0 && isRelayed(inner.copy())) {
       if (hops.size() == RelayData.HOPS_MAX) {
-        throw new MalformedMessageException(inner.offset(), "at most 32 relays", "one more");
+        throw new MalformedMessageException(inner.offset(), "at most 32 relays", "a 33rd relay");
       }
       int offset = inner.offset();
       RelayHop.Parsed parsed = RelayHop.parse(inner);
@@ -59,7 +59,7 @@ public record RelayPath(List<RelayHop> hops, Bytes message) {
               .orElseThrow(
                   () ->
                       new MalformedMessageException(
-                          offset, "a RELAY-FORW with RELAY_MSG", "one without"));
+                          offset, "one RELAY_MSG option", "a RELAY-FORW without RELAY_MSG"));
     }
     return new RelayPath(hops, inner.rest());
   }

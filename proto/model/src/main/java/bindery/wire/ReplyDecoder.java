@@ -73,7 +73,9 @@ public final class ReplyDecoder {
       return new ServerMessage.Done(transactionId, decoder.statusOrSuccess(), decoder.baseTime);
     }
     return new ServerMessage.Discarded(
-        transactionId, type, "a message of type " + type + " from a server (expected 15..17)");
+        transactionId,
+        type,
+        "unexpected message type " + type + " from the server (expected 15..17)");
   }
 
   private void readOptions(OctetReader message) throws MalformedMessageException {
@@ -134,7 +136,9 @@ public final class ReplyDecoder {
       decoded = reader.clientData();
       error = reader.error();
     } else if (hasClientLink) { // ignoring it would make the reply look empty
-      error = Optional.of("LQ_CLIENT_LINK in place of CLIENT_DATA (expected none over TCP)");
+      error =
+          Optional.of(
+              "the reply has LQ_CLIENT_LINK instead of CLIENT_DATA, which is not allowed over TCP");
     }
     Status reported = statusOrSuccess();
     boolean endsAnswer = clientData == null || !reported.isSuccess();

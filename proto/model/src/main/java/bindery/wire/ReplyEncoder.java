@@ -78,7 +78,7 @@ public final class ReplyEncoder {
   public ReplyEncoder(Duid serverId, Duid requestor, int transactionId, OptionalLong baseTime) {
     if (transactionId < 0 || transactionId > LeaseQuery.TRANSACTION_ID_MAX) {
       throw new IllegalArgumentException(
-          "a transaction-id of " + transactionId + " (expected 0..16777215)");
+          "invalid transaction-id " + transactionId + " (expected 0..16777215)");
     }
     this.transactionId = transactionId;
     this.ids = new byte[2 * Frame.OPTION_HEADER_SIZE + size(serverId) + size(requestor)];
@@ -103,7 +103,7 @@ public final class ReplyEncoder {
   private static byte[] baseTimeOption(long time) {
     if (time < 0 || time > 0xffff_ffffL) {
       throw new IllegalArgumentException(
-          "a base-time of " + time + " (expected 0..4294967295 seconds since 2000)");
+          "invalid base-time " + time + " (expected 0..4294967295 seconds since 2000)");
     }
     byte[] option = new byte[Frame.OPTION_HEADER_SIZE + 4];
     putUint16(option, 0, OptionCode.LQ_BASE_TIME);
@@ -166,7 +166,11 @@ public final class ReplyEncoder {
     int room = isReply ? replyRoom() : dataRoom();
     if (size <= 0 || size > room) {
       throw new IllegalArgumentException(
-          size + " octets of client-options in one message (expected 1.." + room + ")");
+          "invalid size of client-options in one message: "
+              + size
+              + " (expected 1.."
+              + room
+              + " octets)");
     }
     putUint16(page, frameStart, frameEnd - frameStart - Frame.PREFIX_SIZE);
     putUint16(page, optionsAt - 2, size);
@@ -323,7 +327,7 @@ public final class ReplyEncoder {
   private static void checkError(Status status) {
     if (status.isSuccess()) {
       throw new IllegalArgumentException(
-          "a failure with status " + status + " (expected an error status)");
+          "cannot report a failure with status " + status + " (expected an error status)");
     }
   }
 

@@ -46,7 +46,7 @@ public record StatusCode(int code) {
    */
   public StatusCode {
     if (code < 0 || code > 0xffff) {
-      throw new IllegalArgumentException("a status code of " + code + " (expected 0..65535)");
+      throw new IllegalArgumentException("invalid status code " + code + " (expected 0..65535)");
     }
   }
 

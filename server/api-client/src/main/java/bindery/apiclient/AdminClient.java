@@ -172,7 +172,7 @@ public final class AdminClient {
             }
             // Do not fail over: another server cannot continue this transfer.
             throw Status.ABORTED
-                .withDescription("the snapshot broke off: " + e.getMessage())
+                .withDescription("the snapshot download was interrupted: " + e.getMessage())
                 .withCause(e)
                 .asRuntimeException();
           }

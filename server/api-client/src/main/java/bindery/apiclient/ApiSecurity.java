@@ -32,7 +32,8 @@ public record ApiSecurity(ReloadingTls tls, X509ExtendedTrustManager trust) {
           .trustManager(trust)
           .build();
     } catch (SSLException e) {
-      throw new IllegalStateException("this Java runtime cannot do TLS: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "this Java runtime does not support TLS: " + e.getMessage(), e);
     }
   }
 

@@ -24,11 +24,11 @@ final class ProxyHint {
       URI uri = new URI("https", null, server.host(), server.port(), null, null, null);
       Proxy proxy = selector.select(uri).get(0);
       return proxy.address() instanceof InetSocketAddress address
-          ? " (by the proxy "
+          ? " (Java is configured to use the proxy "
               + address.getHostString()
               + ":"
               + address.getPort()
-              + ", as Java is told; without it: BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts="
+              + "; to bypass it, set BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts="
               + uri.getHost()
               + ")"
           : "";

@@ -107,7 +107,7 @@ public final class ServerList implements AutoCloseable {
       Diagnoser diagnoser,
       boolean isLocalNode) {
     if (addresses.isEmpty()) {
-      throw new IllegalArgumentException("no server named (expected at least one HOST:PORT)");
+      throw new IllegalArgumentException("no server given (expected at least one HOST:PORT)");
     }
     this.addresses = List.copyOf(addresses);
     this.security = security;
@@ -173,7 +173,7 @@ public final class ServerList implements AutoCloseable {
 
   public synchronized Server current() {
     if (closed) {
-      throw new IllegalStateException("a closed list of servers");
+      throw new IllegalStateException("the server list is closed");
     }
     if (tls != null && tls.refreshCertificate()) {
       reconnect();
@@ -357,7 +357,7 @@ public final class ServerList implements AutoCloseable {
       reauthenticate(); // for a caller that tries again
     }
     if (text.startsWith(TOO_LARGE) && !MessageLimit.isExceeded(e)) {
-      text = "the answer is larger than this program takes: " + text;
+      text = "the response exceeds this client's size limit: " + text;
     }
     return new ApiException(kind(status.getCode()), server.address() + ": " + text, e);
   }
@@ -417,7 +417,7 @@ public final class ServerList implements AutoCloseable {
       }
     }
     if (cause instanceof Http2Exception) {
-      return "what answers there is not the API of a node (that is at "
+      return "this port is not a node's API (the API is at "
           + DevPorts.apiBeside(server.address().port())
           + ")";
     }
@@ -427,12 +427,13 @@ public final class ServerList implements AutoCloseable {
     String text = status.getDescription();
     if (status.getCode() == Status.Code.UNIMPLEMENTED && text != null) {
       return text
-          + " (that is the port of Raft, or a node of another version; the API is at "
+          + " (this is the Raft port, or the node runs a different version; the API is at "
           + DevPorts.apiBeside(server.address().port())
           + ")";
     }
     if (security == null && CLOSED_IMMEDIATELY.equals(text)) {
-      return "the connection is closed at once (if that node speaks TLS: --ca, --cert and --key)";
+      return "the server closed the connection immediately (if the node uses TLS, specify --ca,"
+          + " --cert and --key)";
     }
     return text == null ? status.getCode().toString() : text;
   }

@@ -40,7 +40,7 @@ public final class SourceClient {
   }
 
   /**
-   * Removes a source and releases all its leases.
+   * Removes a source and the leases that no other source holds.
    *
    * @throws ApiException {@code NOT_FOUND} if the source does not exist
    */

@@ -1,5 +1,6 @@
 package bindery.bench;
 
+import bindery.base.Plural;
 import bindery.model.HostPort;
 import bindery.wire.Frame;
 import bindery.wire.LeaseQuery;
@@ -61,10 +62,10 @@ final class AnswerCounter {
         if (channel.read(buffer) < 0) {
           throw new EOFException(
               server
-                  + " closed without DONE, behind "
-                  + messages
-                  + " messages (is it fed by bindery bench feed with as many --clients? bindery"
-                  + " query says why it answers nothing)");
+                  + " closed the connection without LEASEQUERY-DONE after "
+                  + Plural.of(messages, "message")
+                  + " (run bindery bench feed with the same --clients first; bindery query shows"
+                  + " the server's status)");
         }
         firstByteNanos = firstByteNanos == 0 ? System.nanoTime() : firstByteNanos;
       } while (!consumeMessages());

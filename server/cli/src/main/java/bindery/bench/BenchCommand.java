@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "bench",
-    description = "Measures a cluster; prints a JSON object for each figure.",
+    description = "Runs benchmarks and prints each result as a JSON object.",
     footer = {"", "Example: bindery bench feed --clients 10000 --server n1"},
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

@@ -1,5 +1,6 @@
 package bindery.bench;
 
+import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -49,13 +50,14 @@ record BenchData(int clients, int clientsPerRelay) {
 
   BenchData {
     if (clients < 1 || clients > CLIENTS_MAX) {
-      throw new IllegalArgumentException(clients + " clients (expected 1.." + CLIENTS_MAX + ")");
+      throw new IllegalArgumentException(
+          Plural.of(clients, "client") + " (expected 1.." + CLIENTS_MAX + ")");
     }
     int minPerRelay = (clients + RELAYS_MAX - 1) / RELAYS_MAX;
     if (clientsPerRelay < minPerRelay || clientsPerRelay > CLIENTS_PER_RELAY) {
       throw new IllegalArgumentException(
-          clientsPerRelay
-              + " clients per relay (expected "
+          Plural.of(clientsPerRelay, "client")
+              + " per relay (expected "
               + minPerRelay
               + ".."
               + CLIENTS_PER_RELAY

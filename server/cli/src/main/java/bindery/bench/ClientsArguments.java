@@ -1,5 +1,6 @@
 package bindery.bench;
 
+import bindery.base.Plural;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -16,7 +17,7 @@ final class ClientsArguments {
       names = "--clients",
       paramLabel = "N",
       defaultValue = "500000",
-      description = "How many clients, of two leases each. Default: ${DEFAULT-VALUE}.")
+      description = "Number of generated clients, with two leases each. Default: ${DEFAULT-VALUE}.")
   private int clients;
 
   int count() {
@@ -27,10 +28,14 @@ final class ClientsArguments {
   BenchData dataWithOffset(int first) {
     long last = (long) first + clients;
     if (first < 0 || clients < 1 || last > BenchData.CLIENTS_MAX) {
-      String before = first == 0 ? "" : " behind " + first + " others";
+      String before = first == 0 ? "" : " starting at client number " + first;
       throw new ParameterException(
           spec.commandLine(),
-          clients + " clients" + before + " (expected 1.." + BenchData.CLIENTS_MAX + " in all)");
+          Plural.of(clients, "client")
+              + before
+              + " (expected 1.."
+              + BenchData.CLIENTS_MAX
+              + " in total)");
     }
     return new BenchData((int) last);
   }

@@ -47,7 +47,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "feed",
-    description = "Feeds generated clients with one address and one delegated prefix each.",
+    description =
+        "Measures feed throughput. Feeds generated clients, each with one address and one delegated"
+            + " prefix.",
     mixinStandardHelpOptions = true)
 final class FeedBench implements Callable<Integer> {
   private static final int FEEDERS_MAX = 1_000;
@@ -62,43 +64,43 @@ final class FeedBench implements Callable<Integer> {
       names = "--first",
       paramLabel = "N",
       defaultValue = "0",
-      description = "The first client's number.")
+      description = "Number of the first generated client.")
   private int first;
 
   @Option(
       names = "--clients-per-relay",
       paramLabel = "N",
       defaultValue = "" + BenchData.CLIENTS_PER_RELAY,
-      description = "Put this many clients behind each relay. Default: ${DEFAULT-VALUE}.")
+      description = "Number of clients behind each relay. Default: ${DEFAULT-VALUE}.")
   private int clientsPerRelay;
 
   @Option(
       names = "--renew",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Instead of each client once, feed so many of them, chosen at random.")
+      description = "Feeds N renewals of random clients instead of each client once.")
   private int renewals;
 
   @Option(
       names = "--feeders",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How many feeders share the work, each with a stream of its own.")
+      description = "Number of parallel feeders, each with its own stream.")
   private int feeders;
 
   @Option(
       names = "--one-by-one",
-      description = "Each feeder sends one update at a time, and the next when it is acknowledged.")
+      description = "Waits for each update's acknowledgement before sending the next.")
   private boolean isOneByOne;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "0",
-      description = "How many clients a second at most, each feeder; 0 for as many as are taken.")
+      description = "Maximum clients per second for each feeder; 0 is unlimited.")
   private int rate;
 
-  @Option(names = "--without-links", description = "Put no links.")
+  @Option(names = "--without-links", description = "Does not create the links.")
   private boolean isWithoutLinks;
 
   @Option(
@@ -108,8 +110,8 @@ final class FeedBench implements Callable<Integer> {
       split = ",",
       converter = ServerAddressConverters.ApiAddress.class,
       description =
-          "API endpoint; repeated, each feeder begins with another, and the next is tried when one"
-              + " cannot be reached.")
+          "API address of a node. Repeatable: feeders are spread over the nodes and fail over"
+              + " between them.")
   private List<HostPort> servers = List.of();
 
   @Mixin private TlsArguments tls = new TlsArguments();
@@ -124,7 +126,11 @@ final class FeedBench implements Callable<Integer> {
     if (feeders < 1 || feeders > FEEDERS_MAX || renewals < 0) {
       throw new ParameterException(
           spec.commandLine(),
-          feeders + " feeders, " + renewals + " renewals (expected 1..1000, 0 or more)");
+          "--feeders "
+              + feeders
+              + ", --renew "
+              + renewals
+              + " (expected --feeders 1..1000 and --renew 0 or more)");
     }
     BenchData data = data();
     ApiSecurity security = tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
@@ -181,9 +187,9 @@ final class FeedBench implements Callable<Integer> {
       if (System.nanoTime() - startNanos > REHOME_TIMEOUT.toNanos()) {
         throw new ApiException(
             ApiException.Kind.REFUSED,
-            "leases still move to the links after "
+            "leases are still being moved to the new links after "
                 + REHOME_TIMEOUT.toMinutes()
-                + " minutes (see bindery status; --without-links feeds meanwhile)");
+                + " minutes (see bindery status; use --without-links to feed without waiting)");
       }
       Thread.sleep(REHOME_POLL_MILLIS);
     }

@@ -40,7 +40,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "follow",
-    description = "Measures from the acknowledgement of an update to the change at requestors.",
+    description =
+        "Measures the delay from an update's acknowledgement to its arrival at active leasequery"
+            + " requestors.",
     mixinStandardHelpOptions = true)
 final class FollowBench implements Callable<Integer> {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");
@@ -55,7 +57,7 @@ final class FollowBench implements Callable<Integer> {
       defaultValue = "127.0.0.1:5470",
       split = ",",
       converter = ServerAddressConverters.ApiAddress.class,
-      description = "API endpoint; repeated, the next is tried when one cannot be reached.")
+      description = "API address of a node. Repeatable, for failover.")
   private List<HostPort> servers = List.of();
 
   @Option(
@@ -64,14 +66,14 @@ final class FollowBench implements Callable<Integer> {
       defaultValue = "127.0.0.1:547",
       split = ",",
       converter = ServerAddressConverters.LeasequeryAddress.class,
-      description = "Leasequery endpoint; repeated, a requestor follows changes at each.")
+      description = "Leasequery address at which to subscribe to changes. Repeatable.")
   private List<HostPort> requestors = List.of();
 
   @Option(
       names = "--updates",
       paramLabel = "N",
       defaultValue = "500",
-      description = "How many updates, 50 a second. Default: ${DEFAULT-VALUE}.")
+      description = "Number of updates, sent at 50 per second. Default: ${DEFAULT-VALUE}.")
   private int updates;
 
   private final Map<Duid, Long> ackNanos = new ConcurrentHashMap<>();
@@ -104,7 +106,9 @@ final class FollowBench implements Callable<Integer> {
     private boolean onMessage(ServerMessage message) {
       if (message instanceof ServerMessage.Reply reply) {
         if (!reply.status().isSuccess()) {
-          spec.commandLine().getErr().println("Error: " + server + " says " + reply.status());
+          spec.commandLine()
+              .getErr()
+              .println("Error: " + server + " refused the active leasequery: " + reply.status());
           return false;
         }
         subscribed.countDown();

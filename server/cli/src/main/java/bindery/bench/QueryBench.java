@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "query",
-    description = "Asks for generated bindings in several ways, and counts them.",
+    description = "Measures bulk leasequery speed on the bindings from bindery bench feed.",
     mixinStandardHelpOptions = true)
 final class QueryBench implements Callable<Integer> {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");
@@ -42,7 +42,7 @@ final class QueryBench implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:547",
       converter = ServerAddressConverters.LeasequeryAddress.class,
-      description = "Leasequery endpoint.")
+      description = "Leasequery address of a node.")
   private HostPort server = new HostPort("127.0.0.1", LeasequeryClient.PORT);
 
   @Mixin private ClientsArguments clients = new ClientsArguments();
@@ -60,22 +60,22 @@ final class QueryBench implements Callable<Integer> {
       names = "--by",
       split = ",",
       paramLabel = "KIND",
-      description =
-          "What to ask for, one after the other: ${COMPLETION-CANDIDATES}. All if left out.")
+      description = "Query types to measure: ${COMPLETION-CANDIDATES}. Default: all.")
   private @Nullable List<By> by;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many ask at the same time, each for a relay of its own, by relays.")
+      description =
+          "With --by relays: number of concurrent connections, each querying a different relay.")
   private int connections;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = BenchSamples.DEFAULT_RUNS,
-      description = "How often; the median is told.")
+      description = "Number of runs; the median is reported.")
   private int runs;
 
   private final AnswerCounter counter = new AnswerCounter();

@@ -24,20 +24,19 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "scan",
-    description =
-        "Iterates the rows that answer a query, straight off the store of a node that is stopped.",
+    description = "Measures how fast a query's rows are read directly from a stopped node's store.",
     mixinStandardHelpOptions = true)
 final class ScanBench implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "STORE", description = "The node's folder data/store.")
+  @Parameters(paramLabel = "STORE", description = "The node's store directory, data/store.")
   private Path store = Path.of("");
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = BenchSamples.DEFAULT_RUNS,
-      description = "How often; the median is told.")
+      description = "Number of runs; the median is reported.")
   private int runs;
 
   @Override

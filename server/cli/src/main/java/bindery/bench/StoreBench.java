@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
  */
 @picocli.CommandLine.Command(
     name = "store",
-    description = "Applies generated log entries to a new store, and measures only that.",
+    description =
+        "Measures a new store alone, without Raft or network, by applying generated log entries.",
     mixinStandardHelpOptions = true)
 final class StoreBench implements Callable<Integer> {
   private static final String NAME = "bench";
@@ -46,7 +47,9 @@ final class StoreBench implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FOLDER", description = "Where the store is made; must not exist.")
+  @Parameters(
+      paramLabel = "DIR",
+      description = "Directory to create for the store. Must not exist.")
   private Path directory = Path.of("");
 
   @Mixin private ClientsArguments clients = new ClientsArguments();
@@ -55,14 +58,14 @@ final class StoreBench implements Callable<Integer> {
       names = "--renewals",
       paramLabel = "N",
       defaultValue = "500000",
-      description = "How many of them, chosen at random, are renewed afterwards.")
+      description = "Number of renewals of random clients to apply afterwards.")
   private int renewals;
 
   @Option(
       names = "--entry",
       paramLabel = "N",
       defaultValue = "256",
-      description = "Updates in one log entry.")
+      description = "Number of updates per log entry.")
   private int perEntry;
 
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -75,11 +78,15 @@ final class StoreBench implements Callable<Integer> {
   @Override
   public Integer call() throws InvalidProtocolBufferException {
     if (Files.exists(directory)) {
-      throw usageError(directory + " is there already (expected a folder that is to be made)");
+      throw usageError(directory + " already exists (expected a new directory)");
     }
     if (perEntry < 1 || renewals < 0) {
       throw usageError(
-          "--entry " + perEntry + ", --renewals " + renewals + " (expected 1 or more, 0 or more)");
+          "--entry "
+              + perEntry
+              + ", --renewals "
+              + renewals
+              + " (expected --entry 1 or more and --renewals 0 or more)");
     }
     BenchData data = clients.dataWithOffset(0);
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {

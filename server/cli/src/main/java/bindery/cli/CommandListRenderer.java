@@ -22,15 +22,14 @@ final class CommandListRenderer implements IHelpSectionRenderer {
   private static final Map<String, List<String>> TASKS = new LinkedHashMap<>();
 
   static {
-    TASKS.put("To try it, and to run it:", List.of("dev", "node", "cert"));
-    TASKS.put("To fill it:", List.of("feed", "link", "source"));
-    TASKS.put("To ask it:", List.of("query", "routes"));
-    TASKS.put("To see how it is:", List.of("status", "health", "hash"));
+    TASKS.put("Set up and run:", List.of("dev", "node", "cert"));
+    TASKS.put("Load data:", List.of("feed", "link", "source"));
+    TASKS.put("Query:", List.of("query", "routes"));
+    TASKS.put("Monitor:", List.of("status", "health", "hash"));
     TASKS.put(
-        "To change the cluster:",
-        List.of("member", "move-leader", "settings", "snapshot", "upgrade"));
-    TASKS.put("When no majority is left, or none can start:", List.of("recover", "skip-entry"));
-    TASKS.put("To measure it:", List.of("bench"));
+        "Manage the cluster:", List.of("member", "move-leader", "settings", "snapshot", "upgrade"));
+    TASKS.put("Disaster recovery:", List.of("recover", "skip-entry"));
+    TASKS.put("Benchmark:", List.of("bench"));
   }
 
   private CommandListRenderer() {}
@@ -52,7 +51,8 @@ final class CommandListRenderer implements IHelpSectionRenderer {
           present.forEach(others::remove);
           text.append(section(task, present, commands, help));
         });
-    return text.append(section("Others:", new ArrayList<>(others), commands, help)).toString();
+    return text.append(section("Other commands:", new ArrayList<>(others), commands, help))
+        .toString();
   }
 
   private static String section(

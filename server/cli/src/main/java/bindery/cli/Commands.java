@@ -169,13 +169,12 @@ public final class Commands {
       description = "A replicated store of DHCPv6 bindings that answers bulk leasequery.",
       footer = {
         "",
-        "An option that is left out is taken from the environment variable named beside it.",
-        "Data goes to standard output, everything else to standard error.",
+        "An omitted option is read from the environment variable shown next to it.",
+        "Data goes to standard output; messages go to standard error.",
         "Exit codes: 0 ok, 1 error, 2 usage, 3 unhealthy, 4 nothing found, 5 refused by the"
             + " server,",
-        "6 incomplete answer, or a change whose outcome is not known, 7 unreachable, 8 fed with"
-            + " rejects,",
-        "141 whoever read the output went away."
+        "6 incomplete answer or unknown result of a change, 7 unreachable, 8 some input rejected,",
+        "141 output pipe closed."
       },
       mixinStandardHelpOptions = true,
       versionProvider = CommandRunner.VersionProvider.class,

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Receives the answers to bulk leasequeries as they arrive. The querying thread calls it and reads
- * on only when the call returns, so a slow receiver slows the server down.
+ * Receives the answers to bulk leasequeries as they arrive. The querying thread calls it and
+ * continues reading only when the call returns, so a slow receiver slows the server down.
  *
  * <p>An exception from the receiver aborts the queries and closes the connection.
  */

@@ -107,7 +107,7 @@ public final class ChangeFollower implements AutoCloseable {
       throws FollowRefusedException, InterruptedException {
     if (query.startTime().isEmpty()) {
       throw new IllegalArgumentException(
-          "a query without start-time (expected the base-time of a bulk answer)");
+          "the query has no start-time (expected the base-time of a bulk answer)");
     }
     deliveredUntil = query.startTime();
     repeat(server -> subscribe(server, query, receiver, true), receiver);
@@ -180,7 +180,9 @@ public final class ChangeFollower implements AutoCloseable {
     if (status != null && isPermanent(status)) {
       throw new FollowRefusedException(server, status);
     }
-    return status == null ? endReason : server + " says " + status;
+    return status == null
+        ? endReason
+        : server + " ended the active leasequery with status " + status;
   }
 
   private static boolean isPermanent(Status status) {
@@ -207,14 +209,17 @@ public final class ChangeFollower implements AutoCloseable {
         if (isPermanent(result.status())) {
           throw new FollowRefusedException(server, result.status());
         }
-        return server + " says " + result.status();
+        return server + " refused the query with status " + result.status();
       }
       if (!result.reason().isEmpty()) {
         return result.reason();
       }
       if (result.baseTime().isEmpty()) {
         throw new FollowRefusedException(
-            server, new Status(StatusCode.NOT_SUPPORTED, "it does not tell its time"));
+            server,
+            new Status(
+                StatusCode.NOT_SUPPORTED,
+                "the server sends no base-time, which is required to follow changes"));
       }
       receiver.complete();
       deliveredUntil = result.baseTime();

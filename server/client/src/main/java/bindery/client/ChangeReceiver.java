@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Receives from a {@link ChangeFollower} first all matching bindings, then each change. The
- * following thread calls it and reads on only when the call returns.
+ * Receives from a {@link ChangeFollower} first all matching bindings, then each change. The thread
+ * that runs the follower calls it, and continues reading only when the call returns.
  */
 public interface ChangeReceiver {
   /**

@@ -36,18 +36,22 @@ public record ClientOptions(
    *     outside 1..64
    */
   public ClientOptions {
-    checkTimeout("connect time-out", connectTimeout);
-    checkTimeout("data time-out", dataTimeout);
+    checkTimeout("connect timeout", connectTimeout);
+    checkTimeout("data timeout", dataTimeout);
     if (outstandingMax < 1 || outstandingMax > OUTSTANDING_MAX) {
       throw new IllegalArgumentException(
-          outstandingMax + " outstanding queries (expected 1.." + OUTSTANDING_MAX + ")");
+          "invalid number of outstanding queries: "
+              + outstandingMax
+              + " (expected 1.."
+              + OUTSTANDING_MAX
+              + ")");
     }
   }
 
   private static void checkTimeout(String name, Duration timeout) {
     if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "a " + name + " of " + formatTimeout(timeout) + " (expected 1 ms to 1 day)");
+          name + " " + formatTimeout(timeout) + " is out of range (expected 1 ms to 1 day)");
     }
   }
 

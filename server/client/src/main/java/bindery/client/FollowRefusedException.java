@@ -14,7 +14,7 @@ public final class FollowRefusedException extends Exception {
   private final transient Status status;
 
   FollowRefusedException(HostPort server, Status status) {
-    super(server + " says " + status);
+    super("cannot follow changes at " + server + ": " + status);
     this.server = server;
     this.status = status;
   }

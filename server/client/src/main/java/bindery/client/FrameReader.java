@@ -69,7 +69,10 @@ final class FrameReader {
           return false;
         }
         observer.received(buffer, 0, end);
-        throw new EOFException("closed inside a message, behind " + end + " octets of it");
+        throw new EOFException(
+            "the server closed the connection in the middle of a message, after "
+                + end
+                + (end == 1 ? " byte" : " bytes"));
       }
       end += count;
     }
@@ -83,7 +86,7 @@ final class FrameReader {
     }
     int size = (buffer[start] & 0xff) << 8 | (buffer[start + 1] & 0xff);
     if (size < Frame.MESSAGE_SIZE_MIN) {
-      throw new ProtocolException("a message-size of " + size + " (expected 4..65535)");
+      throw new ProtocolException("invalid message-size " + size + " (expected 4..65535)");
     }
     if (end - start < Frame.PREFIX_SIZE + size) {
       return false;
@@ -107,7 +110,7 @@ final class FrameReader {
     // An HTTP/2 SETTINGS frame, which each end sends first; its type follows its size (RFC 9113
     // 4.1).
     if (first[0] == 0 && first[1] == 0 && first[3] == 4) {
-      return Optional.of("the API of a node (HTTP/2)");
+      return Optional.of("HTTP/2 (the gRPC API of a node)");
     }
     // An alert or any other TLS 1.x record (RFC 8446 5.1).
     if (first[0] >= 20 && first[0] <= 23 && first[1] == 3 && first[2] <= 4) {

@@ -40,9 +40,9 @@ import java.util.function.Predicate;
 public final class LeasequeryClient implements Closeable {
   /** The failure reason for a server that closes the connection before it sends anything. */
   public static final String CLOSED_AT_ONCE =
-      "closed the connection without a word (perhaps this host is not among its requestors:"
-          + " leasequery.requestors there; or the role of its certificate may not ask; or it has as"
-          + " many connections as it takes)";
+      "closed the connection without replying (possible causes: this host is not listed in the"
+          + " server's leasequery.requestors, the role in the client certificate is not allowed to"
+          + " query, or the server has reached its connection limit)";
 
   /** The number of messages matching no query that are ignored before the connection is closed. */
   public static final int STRAY_MESSAGES_MAX = 1_000;
@@ -54,8 +54,8 @@ public final class LeasequeryClient implements Closeable {
   public static final int TLS_PORT = 5_473;
 
   // The maximum total bytes of unanswered queries, unless a single query is larger. They fit in
-  // Connector.SEND_BUFFER_SIZE, so sending never blocks and needs no timeout of its own: a stalled
-  // server is detected by the missing answer.
+  // {@link ServerConnector#SEND_BUFFER_SIZE}, so sending never blocks and needs no timeout of its
+  // own: a stalled server is detected by the missing answer.
   private static final int UNANSWERED_SIZE_MAX = 64 * 1_024;
 
   private final HostPort server;
@@ -205,7 +205,7 @@ public final class LeasequeryClient implements Closeable {
       finished = true;
     } finally {
       if (!finished) { // the receiver threw, so the remaining answers cannot be delivered
-        abort("the receiver failed", results);
+        abort("the answer receiver threw an exception", results);
       }
     }
     return queries.stream()
@@ -218,7 +218,9 @@ public final class LeasequeryClient implements Closeable {
     for (LeaseQuery query : queries) {
       if (!used.add(query.transactionId())) {
         throw new IllegalArgumentException(
-            "two queries with transaction-id " + query.transactionId() + " (expected different)");
+            "two queries have the same transaction-id "
+                + query.transactionId()
+                + " (expected unique ids)");
       }
     }
   }
@@ -233,7 +235,9 @@ public final class LeasequeryClient implements Closeable {
       byte[] frame = QueryEncoder.encode(query);
       OutstandingQuery sent = new OutstandingQuery(query, frame.length, receiver);
       if (sendBlockedReason.isPresent()) {
-        results.put(query.transactionId(), sent.abort("not sent: " + sendBlockedReason.get()));
+        results.put(
+            query.transactionId(),
+            sent.abort("the query was not sent: " + sendBlockedReason.get()));
         waiting.remove();
         continue;
       }
@@ -248,11 +252,12 @@ public final class LeasequeryClient implements Closeable {
         unansweredSize += frame.length;
         if (waiting.isEmpty() && options.halfClose()) {
           socket.shutdownOutput();
-          sendBlockedReason = Optional.of("the sending end was closed behind the last query");
+          sendBlockedReason =
+              Optional.of("the connection was half-closed after the previous query");
         }
       } catch (IOException e) { // answers in flight can still be read
         sendBlockedReason =
-            Optional.of(server + " cannot be sent to: " + options.layer().explain(e));
+            Optional.of("cannot send to " + server + ": " + options.layer().explain(e));
       }
     }
   }
@@ -283,13 +288,13 @@ public final class LeasequeryClient implements Closeable {
         if (!handler.test(
             ReplyDecoder.decodeActive(
                 frames.buffer(), frames.offset(), frames.length(), query.requestor()))) {
-          return "the connection to " + server + " was closed at this end";
+          return "this client closed the connection to " + server;
         }
       }
     } catch (MalformedMessageException e) {
       return malformedMessageReason(e);
     } catch (IOException e) {
-      return server + " cannot be sent to: " + options.layer().explain(e);
+      return "cannot send to " + server + ": " + options.layer().explain(e);
     } finally {
       close();
     }
@@ -309,7 +314,7 @@ public final class LeasequeryClient implements Closeable {
   }
 
   private String malformedMessageReason(MalformedMessageException e) {
-    return "a message from " + server + " cannot be read: " + e.getMessage();
+    return "malformed message from " + server + ": " + e.getMessage();
   }
 
   /** Waits for the next message. Returns empty if one arrived, otherwise the reason. */
@@ -327,10 +332,11 @@ public final class LeasequeryClient implements Closeable {
         return Optional.of(otherProtocolMessage());
       }
       String within = ClientOptions.formatTimeout(options.dataTimeout());
-      return Optional.of("no whole message from " + server + " within " + within + wrongPortHint());
+      return Optional.of(
+          "timeout: no complete message from " + server + " within " + within + wrongPortHint());
     } catch (IOException e) {
       if (isClosed.get()) { // by another thread
-        return Optional.of("the connection to " + server + " was closed at this end");
+        return Optional.of("this client closed the connection to " + server);
       }
       if (isOtherProtocol()) {
         return Optional.of(otherProtocolMessage());
@@ -347,15 +353,14 @@ public final class LeasequeryClient implements Closeable {
 
   /** Returns a hint to check the port if no message has matched a query yet. */
   private String wrongPortHint() {
-    return hasAnswered ? "" : " (perhaps its port is not that of bulk leasequery)";
+    return hasAnswered ? "" : " (check that this is the bulk leasequery port)";
   }
 
   private String otherProtocolMessage() {
-    return "what answers at "
-        + server
-        + " is "
-        + frames.otherProtocol().orElse("something else")
-        + ", not bulk leasequery (a node has that at "
+    return server
+        + " speaks "
+        + frames.otherProtocol().orElse("another protocol")
+        + ", not bulk leasequery (a node serves leasequery at "
         + DevPorts.leasequeryBeside(server.port())
         + ")";
   }
@@ -396,12 +401,16 @@ public final class LeasequeryClient implements Closeable {
               + type
               + " with transaction-id "
               + transactionId
-              + ", not outstanding"
+              + ", which matches no outstanding query"
               + wrongPortHint(),
           results);
     } else if (strayMessages > STRAY_MESSAGES_MAX) {
       abort(
-          server + " sent " + strayMessages + " messages that answer no query" + wrongPortHint(),
+          server
+              + " sent "
+              + strayMessages
+              + " messages that match no outstanding query"
+              + wrongPortHint(),
           results);
     }
   }

@@ -63,7 +63,7 @@ final class OutstandingQuery {
 
   private Optional<QueryResult> acceptReply(ServerMessage.Reply reply) {
     if (replied) { // S-32
-      recordError("a second LEASEQUERY-REPLY (expected one)");
+      recordError("the server sent a second LEASEQUERY-REPLY (expected one)");
       return Optional.empty();
     }
     replied = true;
@@ -81,7 +81,7 @@ final class OutstandingQuery {
 
   private void acceptData(OptionalLong time, ClientData data) {
     if (!replied) { // S-35
-      recordError("LEASEQUERY-DATA before a usable LEASEQUERY-REPLY");
+      recordError("the server sent LEASEQUERY-DATA before a valid LEASEQUERY-REPLY");
       return;
     }
     recordBaseTime(time);
@@ -95,10 +95,13 @@ final class OutstandingQuery {
 
   private QueryResult resultOf(ServerMessage.Done done) {
     if (!replied) {
-      recordError("LEASEQUERY-DONE before a usable LEASEQUERY-REPLY");
+      recordError("the server sent LEASEQUERY-DONE before a valid LEASEQUERY-REPLY");
     }
     if (!done.status().isSuccess()) {
-      return result(Outcome.INCOMPLETE, done.status(), "broken off: " + done.status());
+      return result(
+          Outcome.INCOMPLETE,
+          done.status(),
+          "the server ended the answer early with status " + done.status());
     }
     return endedWith(Outcome.COMPLETE, done.status());
   }
@@ -106,13 +109,18 @@ final class OutstandingQuery {
   /** An answer that ended with success is still incomplete if one of its messages was unusable. */
   private QueryResult endedWith(Outcome outcome, Status status) {
     return firstError
-        .map(reason -> result(Outcome.INCOMPLETE, status, "a message could not be used: " + reason))
+        .map(
+            reason ->
+                result(
+                    Outcome.INCOMPLETE,
+                    status,
+                    "the answer contained an invalid message: " + reason))
         .orElseGet(() -> result(outcome, status, ""));
   }
 
   /** Returns the result for when no more messages can arrive. */
   QueryResult abort(String reason) {
-    String suffix = firstError.map(first -> "; before that, " + first).orElse("");
+    String suffix = firstError.map(first -> "; earlier error: " + first).orElse("");
     return result(Outcome.INCOMPLETE, Status.SUCCESS, reason + suffix);
   }
 

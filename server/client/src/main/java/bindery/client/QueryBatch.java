@@ -74,7 +74,9 @@ final class QueryBatch {
       Pending fresh = new Pending(query, Optional.empty(), Optional.empty(), Set.of());
       if (pending.put(query.transactionId(), fresh) != null) {
         throw new IllegalArgumentException(
-            "two queries numbered " + query.transactionId() + " (expected different)");
+            "two queries have the same transaction-id "
+                + query.transactionId()
+                + " (expected unique ids)");
       }
     }
   }

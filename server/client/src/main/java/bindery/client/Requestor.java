@@ -69,7 +69,7 @@ public final class Requestor implements AutoCloseable {
       ExchangeObserver observer) {
     if (servers.isEmpty() || servers.size() > SERVERS_MAX) {
       throw new IllegalArgumentException(
-          servers.size() + " servers (expected 1.." + SERVERS_MAX + ")");
+          "invalid number of servers: " + servers.size() + " (expected 1.." + SERVERS_MAX + ")");
     }
     this.servers = List.copyOf(servers);
     this.options = options;

@@ -34,13 +34,18 @@ public record RetryOptions(int attempts, Duration waitMin, Duration waitMax) {
    */
   public RetryOptions {
     if (attempts < 1 || attempts > ATTEMPTS_MAX) {
-      throw new IllegalArgumentException(attempts + " attempts (expected 1.." + ATTEMPTS_MAX + ")");
+      throw new IllegalArgumentException(
+          "invalid number of attempts: " + attempts + " (expected 1.." + ATTEMPTS_MAX + ")");
     }
     if (waitMin.compareTo(Duration.ofMillis(1)) < 0
         || waitMin.compareTo(waitMax) > 0
         || waitMax.compareTo(WAIT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "waits of " + waitMin + " to " + waitMax + " (expected 1 ms to 1 hour, the longer last)");
+          "invalid retry delays: minimum "
+              + waitMin
+              + ", maximum "
+              + waitMax
+              + " (expected 1 ms to 1 hour, with the minimum not above the maximum)");
     }
   }
 

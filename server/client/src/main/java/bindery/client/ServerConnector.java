@@ -54,7 +54,7 @@ record ServerConnector(ClientOptions options, Consumer<Socket> onSocketCreated) 
             server
                 + (server.host().indexOf('%') < 0
                     ? ": unknown host"
-                    : ": no such interface, or it has no address of that scope"));
+                    : ": the network interface does not exist, or has no address of that scope"));
       }
     }
     throw new UnreachableException("cannot connect to " + String.join("; ", failures));

@@ -100,15 +100,14 @@ public final class ArgumentConverters {
               + text
               + "\""
               + oddDigitsHint(text.substring(text.indexOf(':') + 1))
-              + " (expected enterprise number and octets, for example 32473:706f72742d3137)",
+              + " (expected an enterprise number, a colon and hexadecimal octets, for example"
+              + " 32473:706f72742d3137)",
           e);
     }
   }
 
   private static String oddDigitsHint(String digits) {
-    return Bytes.isOddHex(digits)
-        ? ", which has an odd number of digits: one is missing, or one too many"
-        : "";
+    return Bytes.isOddHex(digits) ? ", which has an odd number of hexadecimal digits" : "";
   }
 
   private static Duration parseDuration(String text) {
@@ -161,7 +160,7 @@ public final class ArgumentConverters {
   private static Name parseName(String text) {
     if (!PlainName.matches(text)) {
       throw new IllegalArgumentException(
-          "not a name: \"" + text + "\" (expected 1..64 of letters, digits, '.', '_' and '-')");
+          "not a valid name: \"" + text + "\" (expected 1..64 letters, digits, '.', '_' or '-')");
     }
     return new Name(text);
   }

@@ -88,9 +88,9 @@ public final class OptionNames {
     throw new IllegalArgumentException(
         "not a DHCPv6 option: \""
             + text
-            + "\" (expected a code of 1..65535, or a name"
+            + "\" (expected a code in 1..65535, or a name"
             + NameSuggester.nearest(text, BY_NAME.keySet())
-                .map(name -> "; the nearest is " + name + ")")
+                .map(name -> "; did you mean " + name + "?)")
                 .orElse(" such as client-fqdn)"));
   }
 }

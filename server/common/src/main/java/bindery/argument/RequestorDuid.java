@@ -60,7 +60,11 @@ public final class RequestorDuid {
 
   private static Duid warnAndGenerate(Path file, PrintWriter err, IOException e) {
     err.println(
-        "Warning: cannot keep the requestor's DUID in " + file + ": " + e + "; --duid names one");
+        "Warning: cannot save the requestor DUID in "
+            + file
+            + ": "
+            + e
+            + "; using a temporary DUID (specify a fixed one with --duid)");
     return generate();
   }
 

@@ -1,5 +1,6 @@
 package bindery.argument;
 
+import bindery.base.Plural;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.Requestor;
@@ -39,36 +40,36 @@ public final class ServerArguments {
       converter = ServerAddressConverters.LeasequeryAddress.class,
       defaultValue = DEFAULT_HOST + ":" + LeasequeryClient.PORT,
       description =
-          "A server of bulk leasequery; port 547 if left out, with --tls 5473 in the place of 547."
-              + " May be repeated, up to 16. Default: ${DEFAULT-VALUE}.")
+          "Leasequery server (default port 547; with --tls, 5473 replaces 547). Repeatable, up to"
+              + " 16. Default: ${DEFAULT-VALUE}.")
   private List<HostPort> servers = List.of();
 
   @Option(
       names = "--first",
       description =
-          "Ask the first server, and the next one what it cannot answer. This is what happens"
-              + " without --all and --diff.")
+          "Queries the servers in order, and uses the next only if one cannot answer. This is the"
+              + " default.")
   private boolean first;
 
   @Option(
       names = "--all",
       description =
-          "Ask all servers at once and merge their answers: of each lease what the server tells"
-              + " that heard its client last.")
+          "Queries all servers in parallel and merges the answers. For each lease, the server with"
+              + " the latest client exchange wins.")
   private boolean all;
 
   @Option(
       names = "--diff",
       description =
-          "Ask two servers at once and show the leases of which they do not tell the same. Exit"
-              + " code 1 if there are any.")
+          "Queries two servers and shows the leases that differ. Exits with 1 if there are any.")
   private boolean diff;
 
   @Option(
       names = "--slack",
       paramLabel = "DURATION",
       description =
-          "With --diff: how far apart the ends of a lease may be and count as one. Default: 10s.")
+          "With --diff: largest difference in lease expiry times that counts as equal. Default:"
+              + " 10s.")
   private @Nullable Duration slack;
 
   @Option(
@@ -76,15 +77,14 @@ public final class ServerArguments {
       paramLabel = "DURATION",
       defaultValue = "30s",
       description =
-          "How long each message of an answer may take to come. RFC 5460 names 300 s. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Timeout for each message of an answer (RFC 5460 uses 300s). Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(30);
 
   @Option(
       names = "--connect-timeout",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "How long a connection may take to be made. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout for connecting. Default: ${DEFAULT-VALUE}.")
   private Duration connectTimeout = Duration.ofSeconds(30);
 
   @Option(
@@ -92,30 +92,28 @@ public final class ServerArguments {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "How often servers are tried that do not answer, 1..1000, with 1 s between the first two"
-              + " tries and twice as long each time, up to 60 s. Default: ${DEFAULT-VALUE}.")
+          "Number of attempts if no server responds, 1..1000. The backoff doubles from 1s to at"
+              + " most 60s. Default: ${DEFAULT-VALUE}.")
   private int attempts = 3;
 
   @Option(
       names = "--parallel",
       paramLabel = "N",
       defaultValue = "4",
-      description =
-          "How many queries may wait for their answers on one connection, 1..64. Default:"
-              + " ${DEFAULT-VALUE}.")
+      description = "Maximum outstanding queries per connection, 1..64. Default: ${DEFAULT-VALUE}.")
   private int parallel = 4;
 
   @Option(
       names = "--half-close",
       description =
-          "Close the sending end behind the last query, as a relay may (RFC 5460 6.6): shows"
+          "Half-closes the connection after the last query, as a relay may (RFC 5460 6.6), to test"
               + " whether the server still answers. Kea does not.")
   private boolean halfClose;
 
   @Option(
       names = "--tls",
       description =
-          "Ask over TLS, as nodes offer it by leasequery.tls-listen, with --ca, --cert and --key.")
+          "Connects with TLS (see leasequery.tls-listen). Requires --ca, --cert and --key.")
   private boolean isSecure;
 
   @Mixin private TlsArguments tls = new TlsArguments();
@@ -142,7 +140,7 @@ public final class ServerArguments {
   public Optional<String> unreachableHint() {
     return servers.equals(List.of(new HostPort(DEFAULT_HOST, LeasequeryClient.PORT)))
         ? Optional.of(
-            "Name a server with --server HOST:PORT; the first node of bindery dev is --server "
+            "Specify a server with --server HOST:PORT; for bindery dev, use --server "
                 + new HostPort(DEFAULT_HOST, DevPorts.BASE + DevPorts.LEASEQUERY))
         : Optional.empty();
   }
@@ -159,24 +157,26 @@ public final class ServerArguments {
   public Mode mode() {
     if (servers.size() > Requestor.SERVERS_MAX) {
       throw new IllegalArgumentException(
-          servers.size() + " servers (expected at most " + Requestor.SERVERS_MAX + ")");
+          "too many servers: "
+              + servers.size()
+              + " (expected at most "
+              + Requestor.SERVERS_MAX
+              + ")");
     }
     if ((first ? 1 : 0) + (all ? 1 : 0) + (diff ? 1 : 0) > 1) {
       throw new IllegalArgumentException(
-          "more than one of --first, --all and --diff (expected at most one, for example: --server"
-              + " a --server b --all)");
+          "--first, --all and --diff cannot be combined (expected at most one, for example:"
+              + " --server a --server b --all)");
     }
     if (diff && servers.size() != 2) {
       throw new IllegalArgumentException(
           "--diff with "
-              + servers.size()
-              + " server"
-              + (servers.size() == 1 ? "" : "s")
+              + Plural.of(servers.size(), "server")
               + " (expected two, for example: --server a --server b --diff)");
     }
     if (slack != null && !diff) {
       throw new IllegalArgumentException(
-          "--slack without --diff (for example: --server a --server b --diff --slack 30s)");
+          "--slack requires --diff (for example: --server a --server b --diff --slack 30s)");
     }
     return all ? Mode.ALL : diff ? Mode.DIFF : Mode.FIRST;
   }

@@ -23,20 +23,21 @@ public final class TlsArguments {
       names = "--ca",
       paramLabel = "FILE",
       description =
-          "The authority of the cluster (PEM), by whose certificates the nodes are known. With it"
-              + " TLS is spoken; --cert and --key go with it.")
+          "CA certificate (PEM) for verifying the nodes. Required for TLS, together with --cert and"
+              + " --key.")
   private @Nullable Path ca;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "Your certificate (PEM), as bindery cert client makes it.")
+      description = "Client certificate (PEM), from bindery cert client.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "Its key (PEM, PKCS #8, without a password), which no other user may read.")
+      description =
+          "Private key for --cert (PEM, unencrypted PKCS #8). Must not be readable by other users.")
   private @Nullable Path key;
 
   /**
@@ -74,8 +75,7 @@ public final class TlsArguments {
         .orElseThrow(
             () ->
                 new ParameterException(
-                    spec.commandLine(),
-                    requiredBy + ": without --ca, --cert and --key (expected all)"));
+                    spec.commandLine(), requiredBy + " requires --ca, --cert and --key"));
   }
 
   private static String flagName(String option) {

@@ -40,7 +40,8 @@ public final class TlsLayer implements SocketLayer {
           null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime cannot do TLS: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "this Java runtime does not support TLS: " + e.getMessage(), e);
     }
   }
 
@@ -58,7 +59,8 @@ public final class TlsLayer implements SocketLayer {
       secured.startHandshake();
     } catch (SocketTimeoutException e) {
       throw new IOException(
-          "no answer to TLS (is that the port of leasequery.tls-listen? it is usually "
+          "the TLS handshake timed out (check that this is the port of leasequery.tls-listen,"
+              + " usually "
               + LeasequeryClient.TLS_PORT
               + ")",
           e);

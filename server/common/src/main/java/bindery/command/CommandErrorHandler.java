@@ -37,7 +37,7 @@ final class CommandErrorHandler {
       err.println("Commands: " + String.join(", ", command.getSubcommands().keySet()));
     }
     err.println(
-        "For every option and examples: " + command.getCommandSpec().qualifiedName() + " --help");
+        "For all options and examples: " + command.getCommandSpec().qualifiedName() + " --help");
     err.flush();
     return ExitCode.USAGE.number();
   }
@@ -53,11 +53,11 @@ final class CommandErrorHandler {
     } else if (e instanceof NoSuchFileException missing) {
       err.println("Error: no such file: " + missing.getFile());
     } else if (e instanceof AccessDeniedException denied) {
-      err.println("Error: may not be read: " + denied.getFile());
+      err.println("Error: permission denied: " + denied.getFile());
     } else if (e instanceof IOException) {
       err.println("Error: " + e.getMessage());
     } else {
-      err.println("Error: a fault in this program, please report it: " + e);
+      err.println("Error: internal error (a bug), please report it: " + e);
     }
     err.flush();
     return exitCode.number();

@@ -40,13 +40,13 @@ public final class CommandSuggester {
       return Optional.of(
           "bindery query link "
               + address
-              + " (who is on its link), or bindery query address "
+              + " (all clients on its link), or bindery query address "
               + address
-              + " (who holds it)");
+              + " (the client that holds it)");
     }
     if (parses(key, Duid::parse)) {
       return Optional.of(
-          "bindery query relay " + key + " (if it is a relay's), or bindery query client " + key);
+          "bindery query relay " + key + " (if it is a relay-ID), or bindery query client " + key);
     }
     return parses(key, RemoteId::parse)
         ? Optional.of("bindery query remote " + key)

@@ -99,12 +99,11 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
         .sorted()
         .map(
             variable ->
-                "the environment variable "
+                "unknown environment variable "
                     + variable
-                    + " is not known"
                     + NameSuggester.nearest(variable, known)
-                        .map(name -> " (the nearest known one is " + name + ")")
-                        .orElse(" (each command's --help names those it takes)"))
+                        .map(name -> " (did you mean " + name + "?)")
+                        .orElse(" (each command's --help lists the variables it reads)"))
         .toList();
   }
 

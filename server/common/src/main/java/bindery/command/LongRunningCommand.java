@@ -29,9 +29,9 @@ public final class LongRunningCommand {
   private static void halt(boolean stopped, Duration timeout, PrintWriter err) {
     if (!stopped) {
       err.println(
-          "Error: could not end within "
+          "Error: shutdown timed out after "
               + timeout.toSeconds()
-              + " s; what was in flight may be told again at the next start");
+              + " s; work in progress may be repeated at the next start");
       err.flush();
     }
     Runtime.getRuntime().halt((stopped ? ExitCode.OK : ExitCode.ERROR).number());

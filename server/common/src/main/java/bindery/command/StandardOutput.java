@@ -58,7 +58,7 @@ public final class StandardOutput extends FilterOutputStream {
         pipe.source().close();
         sink.write(ByteBuffer.allocate(1));
       }
-      throw new IllegalStateException("a pipe without a reader takes octets");
+      throw new IllegalStateException("writing to a pipe without a reader did not fail");
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }

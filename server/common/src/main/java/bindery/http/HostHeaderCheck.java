@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class HostHeaderCheck {
   /** Describes the accepted values, for error messages. */
   public static final String EXPECTED =
-      "Host: an address, localhost, or a name of this host in its hosts file, since this port"
-          + " listens on loopback";
+      "a Host header with an IP address, localhost, this host's name or a name from its hosts file,"
+          + " because this port listens on loopback";
 
   private static final Logger LOG = LoggerFactory.getLogger(HostHeaderCheck.class);
   private static final Path HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");

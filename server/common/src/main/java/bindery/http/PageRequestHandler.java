@@ -99,7 +99,7 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
           ? pages.page(uri, "")
           : pages.page(uri.substring(0, query), uri.substring(query + 1));
     } catch (IOException | RuntimeException e) {
-      LOG.warn("event=http_answer_failed {}", uri, e);
+      LOG.warn("event=http_answer_failed cannot serve the HTTP request for {}", uri, e);
       return PageResponse.INTERNAL_ERROR;
     }
   }

@@ -18,15 +18,17 @@ public record PageResponse(int status, String type, String body) {
   public static final PageResponse NOT_FOUND = text(404, "no such page\n");
 
   /** The response to a malformed or oversized request. */
-  static final PageResponse BAD_REQUEST = text(400, "not a request\n");
+  static final PageResponse BAD_REQUEST = text(400, "malformed or oversized HTTP request\n");
 
-  static final PageResponse METHOD_NOT_ALLOWED = text(405, "read only\n");
+  static final PageResponse METHOD_NOT_ALLOWED =
+      text(405, "method not allowed (expected GET or HEAD)\n");
 
   static final PageResponse MISDIRECTED = text(421, "expected " + HostHeaderCheck.EXPECTED + "\n");
 
-  static final PageResponse INTERNAL_ERROR = text(500, "failed: see the log\n");
+  static final PageResponse INTERNAL_ERROR =
+      text(500, "internal error; see the log of this process\n");
 
-  static final PageResponse BUSY = text(UNAVAILABLE, "too many requests at once\n");
+  static final PageResponse BUSY = text(UNAVAILABLE, "too many concurrent requests; retry later\n");
 
   public static PageResponse text(int status, String body) {
     return new PageResponse(status, "text/plain; charset=utf-8", body);

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /**
- * Metrics whose names begin alike, each read from what is measured when it is asked for. What is
- * given to read them is called on any thread, one at a time or several.
+ * Registers Prometheus metrics that share a name prefix and read their values from callbacks at
+ * scrape time. Callbacks may run on any thread, also concurrently.
  */
 public final class CallbackMetrics {
   private final PrometheusRegistry registry;

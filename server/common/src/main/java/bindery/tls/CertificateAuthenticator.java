@@ -27,13 +27,14 @@ public record CertificateAuthenticator(
       throws CertificateException {
     Certificate[] chain = chain(session);
     if (!(chain[0] instanceof X509Certificate leaf)) {
-      throw new CertificateException("what was shown is no certificate by X.509");
+      throw new CertificateException("the peer's certificate is not an X.509 certificate");
     }
     tls.checkRevoked(chain);
     try {
       leaf.checkValidity();
     } catch (CertificateException e) {
-      throw new CertificateException("the certificate is not valid any more: " + e.getMessage(), e);
+      throw new CertificateException(
+          "the peer's certificate is no longer valid: " + e.getMessage(), e);
     }
     CertificatePrincipal principal;
     try {
@@ -44,21 +45,22 @@ public record CertificateAuthenticator(
     if (principal.role() == Role.NODE && !isMember.test(principal.name())) {
       throw new CertificateException(
           principal
-              + " is no member of cluster "
+              + " is not a member of cluster "
               + cluster
-              + " (expected the certificate of a member, or of an operator)");
+              + " (expected the certificate of a member or an operator)");
     }
     return principal;
   }
 
   private static Certificate[] chain(@Nullable SSLSession session) throws CertificateException {
     if (session == null) {
-      throw new CertificateException("there is no TLS, and so no certificate");
+      throw new CertificateException(
+          "the connection does not use TLS, so the peer has no certificate");
     }
     try {
       return session.getPeerCertificates();
     } catch (SSLPeerUnverifiedException e) {
-      throw new CertificateException("no certificate was shown", e);
+      throw new CertificateException("the peer presented no certificate", e);
     }
   }
 }

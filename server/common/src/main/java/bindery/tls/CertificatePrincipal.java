@@ -69,7 +69,7 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
       if (found.isEmpty() || role.isPresent()) {
         throw new NoPrincipalException(
             describe(certificate)
-                + " names "
+                + " has an unknown role or several roles: "
                 + String.join(", ", uris)
                 + " (expected one role in cluster "
                 + cluster
@@ -81,20 +81,20 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
     if (role.isEmpty()) {
       throw new NoPrincipalException(
           describe(certificate)
-              + " names nobody in cluster "
+              + " grants no role in cluster "
               + cluster
-              + " but "
-              + (uris.isEmpty() ? "no bindery: URI at all" : String.join(", ", uris))
-              + " (expected a name such as "
+              + "; it contains "
+              + (uris.isEmpty() ? "no bindery: URI" : String.join(", ", uris))
+              + " (expected a subject alternative name such as "
               + uri(cluster, Role.OPERATOR.text(), "NAME")
-              + ", which bindery cert gives it)");
+              + ", as issued by bindery cert)");
     }
     if (role.get() == Role.FEEDER == sources.isEmpty()) {
       throw new NoPrincipalException(
           describe(certificate)
-              + " names "
+              + " has a role that does not match its sources: "
               + String.join(", ", uris)
-              + " (expected sources of a feeder, and of nobody else)");
+              + " (expected at least one source for a feeder, and none for other roles)");
     }
     return new CertificatePrincipal(role.get(), name, sources);
   }
@@ -127,7 +127,7 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
   static String describe(X509Certificate certificate) {
     return "the certificate of "
         + certificate.getSubjectX500Principal().getName()
-        + " (number "
+        + " (serial number "
         + certificate.getSerialNumber().toString(16)
         + ")";
   }

@@ -20,18 +20,18 @@ public final class HandshakeDiagnoser {
     }
     String text = FutureFailure.rootText(failure);
     if (text.contains("mpty client certificate chain") || text.contains("null cert chain")) {
-      return "no certificate was shown (expected one of this cluster's authority: --ca, --cert and"
-          + " --key)";
+      return "the client presented no certificate (expected one signed by this cluster's CA: --ca,"
+          + " --cert and --key)";
     }
     if (isPlaintext(text)) {
-      return "what came is no TLS (expected a client with --ca, --cert and --key)";
+      return "the client connected without TLS (expected a client with --ca, --cert and --key)";
     }
     Optional<String> alert = alert(text);
     return alert.isPresent()
-        ? "the other end refused this node's certificate: "
+        ? "the client rejected this node's certificate: "
             + alert.get()
-            + " (does it trust this node's authority, and ask by a name that is in the"
-            + " certificate?)"
+            + "; check that the client trusts this node's CA and connects to a host name that is in"
+            + " the certificate"
         : text;
   }
 
@@ -52,23 +52,23 @@ public final class HandshakeDiagnoser {
     }
     String text = FutureFailure.rootText(tls);
     if (isPlaintext(text)) {
-      return Optional.of("what answers there does not speak TLS (is the port right?)");
+      return Optional.of("the server does not use TLS on this port; check the port number");
     }
     return Optional.of(
         alert(text)
             .map(
                 alert ->
-                    "the node refused this certificate: "
+                    "the node rejected the client certificate ("
                         + alert
-                        + ": "
+                        + "): "
                         + own.files().certificate()
                         + ", "
                         + CertificatePrincipal.describe(own.certificate())
                         + " signed by "
                         + own.certificate().getIssuerX500Principal().getName()
-                        + ", until "
+                        + ", valid until "
                         + own.expiry()
-                        + " (its log says why: event=tls_refused)")
+                        + "; for the reason, see event=tls_refused in the node's log")
             .orElse("TLS failed: " + text));
   }
 

@@ -24,7 +24,10 @@ public record KeyPairFiles(Path certificate, Path key) {
     PrivateKey privateKey = PemFile.read(key).key();
     if (!matches(privateKey, chain.get(0))) {
       throw new IOException(
-          key + ": not the key of the first certificate in " + certificate + " (expected it)");
+          key
+              + ": the private key does not match the first certificate in "
+              + certificate
+              + " (expected that certificate's key)");
     }
     return new Loaded(chain, privateKey);
   }

@@ -45,17 +45,19 @@ public final class PemFile {
   public static PemFile read(Path file) throws IOException {
     try {
       if (Files.isDirectory(file)) {
-        throw new IOException(file + ": a folder (expected a PEM file)");
+        throw new IOException(file + ": is a directory (expected a PEM file)");
       }
       if (Files.size(file) > BYTES_MAX) {
-        throw new IOException(file + ": more than " + BYTES_MAX + " octets (expected a PEM file)");
+        throw new IOException(
+            file + ": is larger than " + BYTES_MAX + " bytes (expected a PEM file)");
       }
       // ISO 8859-1 maps every byte, so binary content causes no decoding error.
       return new PemFile(file, Files.readString(file, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
       throw new IOException(file + ": no such file (expected a PEM file)", e);
     } catch (AccessDeniedException e) {
-      throw new IOException(file + ": may not be read by this user (expected a PEM file)", e);
+      throw new IOException(
+          file + ": permission denied (expected a PEM file that this user can read)", e);
     }
   }
 
@@ -78,11 +80,13 @@ public final class PemFile {
         }
       }
     } catch (CertificateException | IllegalArgumentException e) {
-      throw new IOException(file + ": a damaged certificate: " + e.getMessage(), e);
+      throw new IOException(file + ": cannot parse a certificate: " + e.getMessage(), e);
     }
     if (certificates.isEmpty()) {
       throw new IOException(
-          file + ": no certificate in it (expected PEM: -----BEGIN CERTIFICATE----- and so on)");
+          file
+              + ": contains no certificate (expected a PEM block that starts with -----BEGIN"
+              + " CERTIFICATE-----)");
     }
     return certificates;
   }
@@ -106,14 +110,11 @@ public final class PemFile {
         }
       }
     } catch (CertificateException | CRLException | IllegalArgumentException e) {
-      throw new IOException(
-          file + ": a damaged list of revoked certificates: " + e.getMessage(), e);
+      throw new IOException(file + ": cannot parse a CRL: " + e.getMessage(), e);
     }
     // Otherwise a truncated file would admit the certificates on its last CRL.
     if (CRL_BEGIN.matcher(text).results().count() != lists.size()) {
-      throw new IOException(
-          file
-              + ": a list of revoked certificates that breaks off (expected -----END X509 CRL-----)");
+      throw new IOException(file + ": contains a truncated CRL (expected -----END X509 CRL-----)");
     }
     return lists;
   }
@@ -141,9 +142,9 @@ public final class PemFile {
           }
           throw new IOException(
               file
-                  + ": a key of the old form \""
+                  + ": the key has the legacy format \""
                   + block.group(1)
-                  + "\" (expected PKCS #8; make it so by: openssl pkcs8 -topk8 -nocrypt -in "
+                  + "\" (expected PKCS #8; convert it with: openssl pkcs8 -topk8 -nocrypt -in "
                   + file
                   + " -out NEW)");
         }
@@ -153,15 +154,16 @@ public final class PemFile {
       }
     }
     throw new IOException(
-        file + ": no private key in it (expected PEM: -----BEGIN PRIVATE KEY----- and so on)");
+        file
+            + ": contains no private key (expected a PEM block that starts with -----BEGIN PRIVATE"
+            + " KEY-----)");
   }
 
   private IOException encryptedKeyError() {
     return new IOException(
         file
-            + ": the key is protected by a password, which nobody could enter here (expected one"
-            + " without, readable by this user alone; make it so by: openssl pkcs8 -topk8 -nocrypt"
-            + " -in "
+            + ": password-protected keys are not supported (expected an unencrypted key that only"
+            + " this user can read; convert it with: openssl pkcs8 -topk8 -nocrypt -in "
             + file
             + " -out NEW)");
   }
@@ -177,9 +179,12 @@ public final class PemFile {
         }
       }
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw new IOException(file + ": a damaged private key", e);
+      throw new IOException(file + ": cannot parse the private key", e);
     }
     throw new IOException(
-        file + ": a private key that is damaged, or of none of " + ALGORITHMS + " (expected one)");
+        file
+            + ": the private key is damaged or uses an unsupported algorithm (expected one of "
+            + ALGORITHMS
+            + ")");
   }
 }

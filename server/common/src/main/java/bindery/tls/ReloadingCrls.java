@@ -1,5 +1,6 @@
 package bindery.tls;
 
+import bindery.base.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,8 +91,8 @@ final class ReloadingCrls {
       String error = String.valueOf(e.getMessage());
       if (reloadError.recordAndShouldLog(error)) {
         LOG.error(
-            "event=tls_revocations_refused the list before it, of {} certificates, stays in force:"
-                + " {}",
+            "event=tls_revocations_refused cannot reload the CRL file; the previous CRL stays in"
+                + " force (revoked certificates: {}): {}",
             lists.revokedCount(),
             error);
       }
@@ -111,11 +112,12 @@ final class ReloadingCrls {
   }
 
   private String overdueMessage(Path from) {
-    return from
-        + " was to be followed by a newer list by "
+    return "the CRL in "
+        + from
+        + " was due for an update on "
         + lists.nextUpdate()
-        + ": it stays in force, and whoever was revoked since is let in (expected the newest list of"
-        + " the authority)";
+        + "; it stays in force, but certificates revoked after it was issued are still accepted"
+        + " (expected the CA's latest CRL)";
   }
 
   /** Returns the current warnings, including one if the local certificate is revoked. */
@@ -126,18 +128,17 @@ final class ReloadingCrls {
         .ifPresent(
             error ->
                 warnings.add(
-                    "the list of revoked certificates has changed and cannot be used; the one before"
-                        + " it, of "
-                        + lists.revokedCount()
-                        + " certificates, stays in force: "
+                    "the CRL file has changed but cannot be loaded; the previous CRL, with "
+                        + Plural.of(lists.revokedCount(), "revoked certificate")
+                        + ", stays in force: "
                         + error));
     if (isOverdue()) {
       file.ifPresent(from -> warnings.add(overdueMessage(from)));
     }
     if (lists.isRevoked(localCertificate)) {
       warnings.add(
-          "this node's own certificate is revoked: the others refuse it (expected a new one: bindery"
-              + " cert renew)");
+          "this node's certificate is revoked, so other nodes reject it (expected a new"
+              + " certificate: bindery cert renew)");
     }
     return warnings;
   }

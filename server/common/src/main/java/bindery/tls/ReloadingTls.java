@@ -123,7 +123,6 @@ public final class ReloadingTls {
     return material;
   }
 
-  /** Throws if any of these certificates is revoked. */
   public void checkRevoked(Certificate... chain) throws CertificateException {
     for (Certificate certificate : chain) {
       if (revocations.lists().isRevoked(certificate)) {
@@ -209,7 +208,8 @@ public final class ReloadingTls {
       String error = String.valueOf(e.getMessage());
       if (reloadError.recordAndShouldLog(error)) {
         LOG.error(
-            "event=tls_files_refused the certificate until {} stays in force: {}",
+            "event=tls_files_refused cannot reload the TLS files; still using the previous"
+                + " certificate, valid until {}: {}",
             material.expiry(),
             error);
       }
@@ -223,23 +223,24 @@ public final class ReloadingTls {
     Optional<String> reloadFailure = reloadError.current();
     if (reloadFailure.isPresent()) {
       warnings.add(
-          "the files of TLS have changed and cannot be used; the certificate until "
+          "the TLS files have changed but cannot be loaded; still using the previous certificate,"
+              + " valid until "
               + current.expiry()
-              + " stays in force: "
+              + ": "
               + reloadFailure.get());
       return warnings;
     }
     addExpiryWarning(
         files.certificate(),
         current.expiry(),
-        "a new one",
-        "bindery cert renew; it is read without a restart",
+        "a new certificate",
+        "run bindery cert renew; no restart is needed",
         warnings);
     addExpiryWarning(
         files.ca(),
         current.caExpiry(),
-        "another authority in its place",
-        "in three steps, docs/secure.md",
+        "a new CA",
+        "follow the three steps in docs/secure.md",
         warnings);
     return warnings;
   }
@@ -252,7 +253,7 @@ public final class ReloadingTls {
               .formatted(file, expiry, expected, remedy));
     } else if (Instant.now().plus(WARN_BEFORE).isAfter(expiry)) {
       warnings.add(
-          "%s expires on %s (expected %s before that: %s)"
+          "%s expires on %s (expected %s before then: %s)"
               .formatted(file, expiry, expected, remedy));
     }
   }

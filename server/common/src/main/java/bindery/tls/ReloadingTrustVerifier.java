@@ -54,12 +54,11 @@ final class ReloadingTrustVerifier extends X509ExtendedTrustManager {
       } catch (CertificateException e) {
         throw new CertificateException(
             CertificatePrincipal.describe(chain[0])
-                + " is for "
+                + " is valid for "
                 + String.join(", ", CertificateSubject.hosts(chain[0]))
-                + ", not for "
+                + ", not for the requested host "
                 + peerAddress
-                + " that was asked (expected that host among its names: bindery cert node NAME"
-                + " --address HOST)",
+                + " (expected that host among its names: bindery cert node NAME --address HOST)",
             e);
       }
       names.check(chain[0], peerAddress);
@@ -130,7 +129,8 @@ final class ReloadingTrustVerifier extends X509ExtendedTrustManager {
         type,
         "",
         pkix -> {
-          throw new CertificateException("nobody says which host was asked");
+          throw new CertificateException(
+              "cannot verify the server's host name, because the requested host is unknown");
         });
   }
 

@@ -40,28 +40,28 @@ final class RevocationLists {
     if (lists.isEmpty()) {
       throw new IOException(
           file
-              + ": no list of revoked certificates in it (expected PEM: -----BEGIN X509 CRL----- and"
-              + " so on, as bindery cert revoke writes it)");
+              + ": contains no CRL (expected a PEM block that starts with -----BEGIN X509 CRL-----,"
+              + " as written by bindery cert revoke)");
     }
     for (X509CRL list : lists) {
-      String name = file + ": the list of " + list.getIssuerX500Principal().getName();
+      String name = file + ": the CRL of " + list.getIssuerX500Principal().getName();
       if (issuers.stream().noneMatch(issuer -> isSignedBy(list, issuer))) {
         throw new IOException(
             name
-                + " is of another authority (expected one signed by "
+                + " is not signed by a trusted CA (expected a signature by "
                 + String.join(
                     " or ",
                     issuers.stream()
                         .map(issuer -> issuer.getSubjectX500Principal().getName())
                         .distinct()
                         .toList())
-                + ", with the key of that very authority)");
+                + "; the CA's key must match, not only its name)");
       }
       if (list.getExtensionValue(DELTA_CRL_OID) != null || list.hasUnsupportedCriticalExtension()) {
         throw new IOException(
             name
-                + " does not say everything by itself (expected a complete list, not a delta CRL or"
-                + " one with critical extensions of its own)");
+                + " is not supported (expected a complete CRL, not a delta CRL or one with unknown"
+                + " critical extensions)");
       }
     }
     return new RevocationLists(lists);
@@ -89,12 +89,14 @@ final class RevocationLists {
       Optional<Instant> newest = newestOf(issuer);
       if (previous.isPresent() && (newest.isEmpty() || newest.get().isBefore(previous.get()))) {
         return Optional.of(
-            "the list of "
+            "the CRL of "
                 + issuer.getSubjectX500Principal().getName()
-                + newest.map(time -> " is of " + time + ", an older one").orElse(" is missing")
-                + " (expected that of "
+                + newest
+                    .map(time -> " was issued on " + time + ", before the one in use")
+                    .orElse(" is missing")
+                + " (expected a CRL issued on "
                 + previous.get()
-                + " or a newer one; the lists of several authorities stand in one file)");
+                + " or later; put the CRLs of all CAs in this one file)");
       }
     }
     return Optional.empty();

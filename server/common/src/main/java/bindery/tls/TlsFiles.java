@@ -68,10 +68,10 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
     if (given.length() > 0) {
       problems.add(
           given
-              + ": without "
+              + ": cannot be used without "
               + missing
-              + " (expected all three: the authority of the cluster, and a certificate of it with its"
-              + " key; bindery cert makes them)");
+              + " (expected all three: the cluster's CA certificate, a certificate signed by it,"
+              + " and that certificate's key; bindery cert creates them)");
     }
     return null;
   }
@@ -141,10 +141,10 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
     if (view.readAttributes().permissions().stream().anyMatch(OTHERS_ACCESS::contains)) {
       throw new IOException(
           key
-              + ": every user of this host may read or change the key (expected its owner alone, or"
-              + " its group: chmod 600 "
+              + ": all users of this host can read or change the private key (expected access only"
+              + " for its owner or group: chmod 600 "
               + key
-              + "; if others had access, have a new one made)");
+              + "; if others had access, replace the key)");
     }
   }
 }

@@ -34,14 +34,14 @@ final class TrustDiagnoser {
             CertificatePrincipal.describe(one)
                 + " expired on "
                 + one.getNotAfter().toInstant()
-                + " (expected one that is valid now: bindery cert renew)",
+                + " (expected a valid certificate: bindery cert renew)",
             BasicReason.EXPIRED);
       } catch (CertificateNotYetValidException e) {
         throw error(
             CertificatePrincipal.describe(one)
                 + " is not valid before "
                 + one.getNotBefore().toInstant()
-                + " (expected one that is valid now; is this host's clock right?)",
+                + " (expected a certificate that is valid now; check this host's clock)",
             BasicReason.NOT_YET_VALID);
       }
     }
@@ -51,16 +51,16 @@ final class TrustDiagnoser {
           CertificatePrincipal.describe(chain.get(0))
               + " is signed by "
               + last.getIssuerX500Principal().getName()
-              + ", whose certificate is not in "
+              + ", which is not a trusted CA in "
               + caLocation
-              + " (expected one signed by "
+              + " (expected a signature by "
               + String.join(
                   " or ",
                   caCertificates.stream()
                       .map(ca -> ca.getSubjectX500Principal().getName())
                       .distinct()
                       .toList())
-              + ", with the key of that very authority)",
+              + "; the CA's key must match, not only its name)",
           BasicReason.UNSPECIFIED);
     }
   }
@@ -81,7 +81,7 @@ final class TrustDiagnoser {
   static CertificateException revokedError(X509Certificate certificate) {
     return error(
         CertificatePrincipal.describe(certificate)
-            + " is revoked by its authority (expected a new one: bindery cert renew)",
+            + " is revoked by its CA (expected a new certificate: bindery cert renew)",
         BasicReason.REVOKED);
   }
 

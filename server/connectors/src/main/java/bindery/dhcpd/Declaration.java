@@ -70,7 +70,6 @@ record Declaration(List<Token> tokens, long firstLine, long lastLine, State stat
     return tokens.isEmpty() ? "" : tokens.get(0).text().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the declaration contains that word. */
   boolean has(String word) {
     return tokens.stream().anyMatch(token -> token.isWord(word));
   }

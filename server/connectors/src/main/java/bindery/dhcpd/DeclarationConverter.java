@@ -57,7 +57,7 @@ final class DeclarationConverter {
     if (problem.isPresent()) {
       throw notALeaseFile(name, problem.get());
     }
-    // A new file of dhcpd before 4.3.4 may have nothing else.
+    // A new file written by dhcpd before 4.3.4 may contain only the banner.
     isRecognized |= tokenizer.hasBanner();
   }
 
@@ -68,7 +68,8 @@ final class DeclarationConverter {
 
   /** Returns the error for a file that has only comments, and not those of dhcpd. */
   IOException onlyCommentsError() {
-    return notALeaseFile(name, "no declaration (expected a file such as dhcpd6.leases)");
+    return notALeaseFile(
+        name, "it contains no declarations (expected a file such as dhcpd6.leases)");
   }
 
   /**
@@ -82,7 +83,7 @@ final class DeclarationConverter {
     String kind = declaration.name();
     if (kind.equals("lease") || kind.equals("failover")) {
       throw new IOException(
-          name + ": leases of DHCPv4 (expected the file of DHCPv6, such as dhcpd6.leases)");
+          name + ": contains DHCPv4 leases (expected a DHCPv6 lease file, such as dhcpd6.leases)");
     }
     boolean isKnown = isKnown(declaration);
     if (!isKnown && !hasIa) {
@@ -101,8 +102,9 @@ final class DeclarationConverter {
           lines,
           leaseLabel(declaration),
           declaration.state() == State.TOO_LONG
-              ? "more than " + Declaration.TOKENS_MAX + " words in one declaration"
-              : "the next declaration begins before this one ends (expected a closing brace or a semicolon)");
+              ? "the declaration has more than " + Declaration.TOKENS_MAX + " tokens"
+              : "the next declaration begins before this one ends (expected a closing brace or a"
+                  + " semicolon)");
     }
     if (kind.equals("authoring-byte-order")) {
       order = parseByteOrder(declaration);
@@ -140,7 +142,7 @@ final class DeclarationConverter {
   }
 
   private static IOException notALeaseFile(String location, String reason) {
-    return new IOException(location + ": not a lease file of dhcpd: " + reason);
+    return new IOException(location + ": not a dhcpd lease file: " + reason);
   }
 
   private FeedEntry convertIa(Declaration declaration, LineRange lines) {
@@ -180,7 +182,7 @@ final class DeclarationConverter {
               name
                   + ":"
                   + declaration.firstLine()
-                  + ": authoring-byte-order '"
+                  + ": invalid authoring-byte-order '"
                   + value
                   + "' (expected little-endian or big-endian)");
     };

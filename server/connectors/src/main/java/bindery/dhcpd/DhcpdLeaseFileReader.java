@@ -34,7 +34,8 @@ public final class DhcpdLeaseFileReader implements FeedInput {
    */
   public static DhcpdLeaseFileReader open(Path path) throws IOException {
     if (Files.isDirectory(path)) {
-      throw new IOException(path + ": a folder (expected a lease file, such as dhcpd6.leases)");
+      throw new IOException(
+          path + ": is a directory (expected a lease file, such as dhcpd6.leases)");
     }
     if (!Files.exists(path)) {
       throw new FileNotFoundException(path + ": no such lease file");

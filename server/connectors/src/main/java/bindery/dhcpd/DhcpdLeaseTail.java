@@ -76,13 +76,13 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     }
     throw new GapException(
         base
-            + ": neither it nor its "
+            + ": cannot resume, because neither this file nor "
             + backupPath(base).getFileName()
-            + " holds what was read last, at "
+            + " contains the entry last read ("
             + position
             + " of "
             + position.file()
-            + " (expected one of them; dhcpd wrote it anew more than once, or it was replaced)");
+            + "); dhcpd has rewritten the file more than once since, or the file was replaced");
   }
 
   private static Path backupPath(Path base) {
@@ -113,7 +113,7 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     lastPollNanos = now;
     if (current.channel.size() < current.offset) {
       throw new GapException(
-          base + ": has fewer octets than were read of it (expected dhcpd to append)");
+          base + ": the file was truncated after it was read (expected dhcpd to only append)");
     }
     OpenFile last = next == null ? current : next;
     Optional<FileIdentity> identityAtPath = FileIdentity.find(base);
@@ -131,9 +131,10 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
       found.close();
       throw new GapException(
           base
-              + ": is another file than before, which is not kept as "
+              + ": entries may have been missed, because the file was replaced and the previous"
+              + " file is not "
               + backupPath(base).getFileName()
-              + " (expected dhcpd to have written it anew once)");
+              + " (expected at most one rewrite by dhcpd at a time)");
     }
     next = found;
     lastSeenNanos = now;

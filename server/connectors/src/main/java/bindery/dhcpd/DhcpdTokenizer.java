@@ -115,7 +115,7 @@ final class DhcpdTokenizer implements Closeable {
     }
   }
 
-  // Not NUL: a block that a crash has zeroed hides leases, and must be reported.
+  // NUL is not whitespace: a block that a crash has zeroed hides leases, and must be reported.
   private static boolean isWhitespace(int character) {
     return character == ' ' || (character >= '\t' && character <= '\r');
   }

@@ -1,5 +1,6 @@
 package bindery.dhcpd;
 
+import bindery.base.Plural;
 import bindery.dhcpd.Token.Kind;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
@@ -52,7 +53,9 @@ final class IaDeclarationParser {
     ByteBuffer id = ByteBuffer.wrap(parseBytes(next())).order(order);
     if (id.remaining() < IAID_BYTES) {
       throw new MalformedDeclarationException(
-          id.remaining() + " octets of IAID and DUID (expected 4 and at least 3)");
+          "the IAID and DUID are only "
+              + Plural.of(id.remaining(), "octet")
+              + " long (expected 4 for the IAID and at least 3 for the DUID)");
     }
     int iaid = id.getInt();
     byte[] duid = new byte[id.remaining()];
@@ -103,7 +106,7 @@ final class IaDeclarationParser {
       } else if (token.isWord("on")) {
         skipBlock();
       } else {
-        throw unexpected(token, "what a lease has");
+        throw unexpected(token, "binding state, preferred-life, max-life, ends, set or on");
       }
       token = next();
     }
@@ -115,7 +118,7 @@ final class IaDeclarationParser {
       case "free" -> setEnded(lease, EndReason.REMOVED);
       default ->
           throw new MalformedDeclarationException(
-              "binding state '"
+              "invalid binding state '"
                   + state
                   + "' (expected active, released, expired, abandoned or free)");
     }
@@ -141,7 +144,7 @@ final class IaDeclarationParser {
   private static void setActive(LeaseUpdate.Builder lease, long preferred, long valid, long ends)
       throws MalformedDeclarationException {
     if (valid == 0) {
-      throw new MalformedDeclarationException("an active lease without max-life");
+      throw new MalformedDeclarationException("the lease is active, but max-life is missing or 0");
     }
     lease
         .setOperation(Operation.PUT)
@@ -193,7 +196,7 @@ final class IaDeclarationParser {
         timestamp = LocalDateTime.parse(text, TIMESTAMP_FORMAT).toEpochSecond(ZoneOffset.UTC);
       } catch (DateTimeException e) {
         throw new MalformedDeclarationException(
-            "'" + text + "' (expected a date as in 2026/12/31 23:59:59)", e);
+            "invalid date '" + text + "' (expected for example 2026/12/31 23:59:59)", e);
       }
     }
     skipSemicolon();
@@ -213,9 +216,11 @@ final class IaDeclarationParser {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw new MalformedDeclarationException("'" + token.text() + "' (expected a number)", e);
+      throw new MalformedDeclarationException(
+          "invalid value '" + token.text() + "' (expected a number)", e);
     }
-    throw new MalformedDeclarationException(token.text() + " (expected 0 to " + max + ")");
+    throw new MalformedDeclarationException(
+        token.text() + " is out of range (expected 0 to " + max + ")");
   }
 
   // Either a quoted string or colon-separated hexadecimal (lease-id-format hex).
@@ -230,7 +235,11 @@ final class IaDeclarationParser {
         bytes[i] = (byte) Integer.parseInt(digits[i], 16);
       } catch (NumberFormatException e) {
         throw new MalformedDeclarationException(
-            "'" + token.text() + "' (expected IAID and DUID in quotation marks, or 01:02:...)", e);
+            "invalid identifier '"
+                + token.text()
+                + "' (expected the IAID and DUID as a quoted string, or in hexadecimal as"
+                + " 01:02:...)",
+            e);
       }
     }
     return bytes;
@@ -238,7 +247,7 @@ final class IaDeclarationParser {
 
   private Token next() throws MalformedDeclarationException {
     if (index == tokens.size()) {
-      throw new MalformedDeclarationException("ends in the middle");
+      throw new MalformedDeclarationException("the declaration ends unexpectedly");
     }
     return tokens.get(index++);
   }
@@ -266,6 +275,12 @@ final class IaDeclarationParser {
 
   private static MalformedDeclarationException unexpected(Token token, String expected) {
     return new MalformedDeclarationException(
-        "'" + token.text() + "' at line " + token.line() + " (expected " + expected + ")");
+        "unexpected '"
+            + token.text()
+            + "' at line "
+            + token.line()
+            + " (expected "
+            + expected
+            + ")");
   }
 }

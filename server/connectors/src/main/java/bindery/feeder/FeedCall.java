@@ -118,7 +118,7 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
   private ClientCallStreamObserver<FeedRequest> requests() {
     ClientCallStreamObserver<FeedRequest> started = requests;
     if (started == null) {
-      throw new IllegalStateException("a call that was not started");
+      throw new IllegalStateException("the feed call has not been started");
     }
     return started;
   }
@@ -147,6 +147,6 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
 
   @Override
   public void onCompleted() {
-    listener.onClosed(this, Status.UNAVAILABLE.withDescription("the server ended the stream"));
+    listener.onClosed(this, Status.UNAVAILABLE.withDescription("the node closed the feed stream"));
   }
 }

@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.base.Plural;
 import bindery.model.Duid;
 import bindery.v1.Exchange;
 
@@ -35,9 +36,9 @@ public sealed interface FeedEntry {
    */
   record Skipped(LineRange lines, String reason) implements FeedEntry {
     public static String invalidDuid(int size) {
-      return "a DUID of "
-          + size
-          + " octets (expected "
+      return "invalid DUID length of "
+          + Plural.of(size, "octet")
+          + " (expected "
           + Duid.SIZE_MIN
           + ".."
           + Duid.SIZE_MAX

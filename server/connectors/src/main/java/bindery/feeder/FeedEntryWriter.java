@@ -21,7 +21,7 @@ public final class FeedEntryWriter {
   private final FeedStream stream;
   private final FeedTracker tracker;
 
-  /** Creates a writer. The stream must deliver its acknowledgements to the tally. */
+  /** The stream must deliver its acknowledgements to the tracker. */
   public FeedEntryWriter(FeedStream stream, FeedTracker tracker) {
     this.stream = stream;
     this.tracker = tracker;
@@ -56,9 +56,9 @@ public final class FeedEntryWriter {
           new Malformed(
               update.lines(),
               FeedTracker.firstLease(update),
-              "an exchange of "
+              "the lease update is too large: "
                   + bytes
-                  + " octets (expected at most "
+                  + " bytes (expected at most "
                   + FeedStream.ITEM_BYTES_MAX
                   + ")"),
           location);

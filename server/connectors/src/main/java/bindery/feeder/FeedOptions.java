@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.base.Plural;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -41,11 +42,15 @@ public record FeedOptions(
   public FeedOptions {
     if (windowItems < 1 || windowBytes < 1) {
       throw new IllegalArgumentException(
-          "a window of " + windowItems + " items and " + windowBytes + " octets (expected >= 1)");
+          "invalid feed window of "
+              + Plural.of(windowItems, "item")
+              + " and "
+              + Plural.of(windowBytes, "byte")
+              + " (expected each >= 1)");
     }
     for (Duration time : new Duration[] {openTimeout, ackTimeout, giveUpAfter}) {
       if (time.isNegative() || time.isZero()) {
-        throw new IllegalArgumentException("a time of " + time + " (expected > 0)");
+        throw new IllegalArgumentException("invalid timeout " + time + " (expected > 0)");
       }
     }
   }
@@ -70,7 +75,6 @@ public record FeedOptions(
         windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, millis, isService);
   }
 
-  /** Returns the same options for a feeder that runs unattended. */
   public FeedOptions asService() {
     return new FeedOptions(
         windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, true);

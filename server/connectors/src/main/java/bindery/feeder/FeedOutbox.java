@@ -45,7 +45,11 @@ final class FeedOutbox {
     int size = item.getSerializedSize();
     if (size > FeedStream.ITEM_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "an item of " + size + " octets (expected at most " + FeedStream.ITEM_BYTES_MAX + ")");
+          "the feed item is too large: "
+              + size
+              + " bytes (expected at most "
+              + FeedStream.ITEM_BYTES_MAX
+              + ")");
     }
     return size;
   }
@@ -66,24 +70,24 @@ final class FeedOutbox {
     if (!session.getIncarnation().equals(incarnation) || storedSequence < acknowledged) {
       return new ApiException(
           Kind.RESTORED,
-          "the cluster was restored: it holds sequence "
-              + storedSequence
-              + " of "
+          "the cluster was restored: it has the items of "
               + feeder
-              + ", but had acknowledged "
+              + " up to sequence "
+              + storedSequence
+              + ", but had acknowledged them up to "
               + acknowledged
-              + "; feed everything again");
+              + "; send all leases again");
     }
     if (storedSequence >= nextSequence()) {
       return new ApiException(
           Kind.FENCED,
-          "another program feeds as "
+          "another program is feeding as "
               + feeder
-              + ": sequence "
+              + ": the cluster has items up to sequence "
               + storedSequence
-              + " is held, but only "
+              + ", but this feeder has sent them only up to "
               + (nextSequence() - 1)
-              + " was put");
+              + "; give each feeder its own name");
     }
     return null;
   }

@@ -47,7 +47,7 @@ final class FeedRetryPolicy {
     if (waited <= Math.min(timeout.toNanos(), share) && !hasExpired) {
       return null;
     }
-    return (isOpened ? "no acknowledgement for " : "no session after ")
+    return (isOpened ? "no acknowledgement for " : "no feed session opened within ")
         + TimeUnit.NANOSECONDS.toMillis(waited)
         + " ms";
   }

@@ -166,7 +166,7 @@ public final class FeedStream implements AutoCloseable {
 
   public synchronized Opened opened() {
     if (opened == null) {
-      throw new IllegalStateException("a stream that was never opened");
+      throw new IllegalStateException("the feed stream was never opened");
     }
     return opened;
   }
@@ -255,7 +255,7 @@ public final class FeedStream implements AutoCloseable {
 
   @GuardedBy("this") private FeedOutbox outbox() {
     if (outbox == null) {
-      throw new IllegalStateException("a stream that was never opened");
+      throw new IllegalStateException("the feed stream was never opened");
     }
     return outbox;
   }
@@ -266,7 +266,7 @@ public final class FeedStream implements AutoCloseable {
       throw new ApiException(failure.kind(), String.valueOf(failure.getMessage()), failure);
     }
     if (closed) {
-      throw new IllegalStateException("a closed stream of feeder " + feeder.feeder());
+      throw new IllegalStateException("the stream of feeder " + feeder.feeder() + " is closed");
     }
   }
 
@@ -279,7 +279,7 @@ public final class FeedStream implements AutoCloseable {
       call = new FeedCall(callbacks, servers.current());
       call.start(feeder);
     } catch (RuntimeException e) {
-      fail(new ApiException(Kind.OTHER, "cannot call a server", e));
+      fail(new ApiException(Kind.OTHER, "cannot start a feed call to a node", e));
     }
   }
 
@@ -359,7 +359,7 @@ public final class FeedStream implements AutoCloseable {
     }
     if (failureKind == null && !retryPolicy.recordFailure(wasAwaiting, System.nanoTime())) {
       failureKind = Kind.UNREACHABLE;
-      text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last " + text;
+      text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last error: " + text;
     }
     if (failureKind != null) {
       fail(new ApiException(failureKind, text));
@@ -370,9 +370,9 @@ public final class FeedStream implements AutoCloseable {
             && retryPolicy.hasFailedRepeatedly();
     if ((isPersistent || isUnauthenticated) && retryLogLimit.admits()) {
       // the caller gets no exception, so log the reason
-      LOG.warn("event=feed_tried_again {}", text);
+      LOG.warn("event=feed_tried_again cannot send to the cluster, retrying: {}", text);
     } else {
-      LOG.debug("feeder {} tries again after {}", feeder, text);
+      LOG.debug("feeder {} retries after an error: {}", feeder, text);
     }
     // The stream is closed only under the monitor, so the timer still accepts tasks.
     var unused = timer.schedule(this::connect, retryPolicy.backoffMillis(), TimeUnit.MILLISECONDS);
@@ -402,7 +402,10 @@ public final class FeedStream implements AutoCloseable {
   @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
     FeedOutbox.SealedBatch batch = outbox().acknowledge(ack.getThroughSequence());
     if (batch == null) {
-      String text = ": acknowledged " + ack.getThroughSequence() + ", no batch's end";
+      String text =
+          ": the node acknowledged sequence "
+              + ack.getThroughSequence()
+              + ", which is not the end of the oldest batch sent";
       fail(new ApiException(Kind.OTHER, from.server().address() + text));
       return null;
     }
@@ -451,7 +454,7 @@ public final class FeedStream implements AutoCloseable {
         listener.committed(committed);
       } catch (RuntimeException e) {
         synchronized (FeedStream.this) {
-          fail(new ApiException(Kind.OTHER, "the listener failed", e));
+          fail(new ApiException(Kind.OTHER, "the feeder failed to process an acknowledgement", e));
         }
       }
       synchronized (FeedStream.this) {

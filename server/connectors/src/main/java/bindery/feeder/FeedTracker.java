@@ -111,7 +111,7 @@ public final class FeedTracker {
   }
 
   /**
-   * A follow-up item to send: a probe for a lost outcome, or a {@link OversizedClientMarker}
+   * A follow-up item to send: a probe for a lost outcome, or an {@link OversizedClientMarker}
    * marker.
    */
   private record FollowUp(InFlight item, Item followUpItem) {}
@@ -286,7 +286,6 @@ public final class FeedTracker {
     advanceWithoutItem(location);
   }
 
-  /** Counts and reports an entry whose client is invalid. */
   synchronized void recordSkipped(Skipped entry, EntryLocation location) {
     read += entry.lines().count();
     skipped += entry.lines().count();

@@ -27,7 +27,7 @@ public record FileIdentity(long device, long inode) {
     if (attribute instanceof Number number) {
       return number.longValue();
     }
-    throw new IllegalStateException("a file system without numbers of files");
+    throw new IllegalStateException("the file system does not provide device and inode numbers");
   }
 
   @Override

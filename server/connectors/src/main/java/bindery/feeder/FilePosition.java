@@ -1,5 +1,7 @@
 package bindery.feeder;
 
+import bindery.base.Plural;
+
 /**
  * Marks the position just after a row of a lease file, with a checksum to verify that row when
  * resuming.
@@ -13,13 +15,13 @@ public record FilePosition(FileIdentity file, long offset, long line, long rowBy
   public FilePosition {
     if (rowBytes < 1 || offset <= rowBytes || line < 2) {
       throw new IllegalArgumentException(
-          "a row of "
-              + rowBytes
-              + " octets that ends at offset "
+          "invalid position: a row of "
+              + Plural.of(rowBytes, "byte")
+              + " that ends at offset "
               + offset
-              + " as line "
+              + " on line "
               + line
-              + " (expected one behind a header)");
+              + " (expected a row after the header)");
     }
   }
 

@@ -42,7 +42,8 @@ public final class FileSignature {
     if (text.startsWith("\u00ff\u00fe")
         || text.startsWith("\u00fe\u00ff")
         || isUnmarkedUtf16(text)) {
-      return Optional.of("UTF-16 (expected UTF-8; convert it with iconv -f UTF-16 -t UTF-8)");
+      return Optional.of(
+          "encoded in UTF-16 (expected UTF-8; convert it with iconv -f UTF-16 -t UTF-8)");
     }
     int lineFeed = text.indexOf('\n');
     String firstLine = lineFeed < 0 ? text : text.substring(0, lineFeed);
@@ -50,7 +51,7 @@ public final class FileSignature {
       return Optional.of("binary data (expected plain text)");
     }
     return firstLine.stripTrailing().contains("\r")
-        ? Optional.of("CR line ends (expected LF or CRLF; convert it with tr '\\r' '\\n')")
+        ? Optional.of("CR line endings (expected LF or CRLF; convert it with tr '\\r' '\\n')")
         : Optional.empty();
   }
 

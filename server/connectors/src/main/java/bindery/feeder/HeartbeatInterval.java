@@ -36,7 +36,10 @@ public final class HeartbeatInterval {
         silentAfter = Quantity.DURATION.read(setting);
       }
     } catch (ApiException e) {
-      LOG.debug("cannot ask for source-silent-after, goes by {}: {}", silentAfter, e.getMessage());
+      LOG.debug(
+          "cannot fetch source-silent-after from the cluster, using {}: {}",
+          silentAfter,
+          e.getMessage());
     }
     Duration third = silentAfter.dividedBy(3);
     return third.compareTo(INTERVAL_MIN) < 0

@@ -38,7 +38,8 @@ public record IdentifiedFile(FileChannel channel, FileIdentity identity) impleme
         return new IdentifiedFile(channel, before.get());
       }
     }
-    throw new IOException(path + ": was renamed again and again while it was opened; try again");
+    throw new IOException(
+        path + ": the file was renamed during every attempt to open it; try again");
   }
 
   @Override

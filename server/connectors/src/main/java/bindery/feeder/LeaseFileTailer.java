@@ -153,7 +153,7 @@ public final class LeaseFileTailer {
   }
 
   /**
-   * Asks {@link #run} to return, without waiting. Items in flight get a few seconds to be
+   * Makes {@link #run} return, without waiting for it. Items in flight get a few seconds to be
    * acknowledged, then the position is saved.
    */
   public void stop() {
@@ -169,11 +169,12 @@ public final class LeaseFileTailer {
   private void checkDirectories() throws IOException {
     var unused = requireDirectory(options.file(), "the lease file");
     if (options.positionFile().isPresent()) {
-      Path directory = requireDirectory(options.positionFile().get(), "the position");
+      Path directory = requireDirectory(options.positionFile().get(), "the position file");
       if (!Files.isWritable(directory)) {
         throw new IOException(
             directory
-                + ": may not be written to (expected so for the position, which is replaced)");
+                + ": the directory is not writable (expected write permission, because each save"
+                + " replaces the position file)");
       }
     }
   }
@@ -182,26 +183,26 @@ public final class LeaseFileTailer {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory)) {
       throw new NotDirectoryException(
-          "no folder "
+          "directory "
               + directory
               + " for "
               + description
               + " "
               + file
-              + " (expected it to exist)");
+              + " does not exist; check the path or create the directory");
     }
     return directory;
   }
 
   private Optional<SavedPosition> loadPosition() throws IOException {
     if (positionFile.isEmpty()) {
-      reporter.accept("no --position: every start resyncs in full");
+      reporter.accept("--position is not set, so every start runs a full resync");
       return Optional.empty();
     }
     try {
       return positionFile.get().load();
     } catch (UnusablePositionException e) {
-      LOG.warn("event=position_unusable {}: resyncs in full", e.getMessage());
+      LOG.warn("event=position_unusable {}; running a full resync", e.getMessage());
       return Optional.empty();
     }
   }
@@ -229,7 +230,10 @@ public final class LeaseFileTailer {
     } catch (InterruptedException e) {
       return;
     } catch (Exception e) {
-      LOG.error("event=follower_fault please report it", e);
+      LOG.error(
+          "event=follower_fault a background task of the feeder failed; this is a bug, please"
+              + " report it",
+          e);
     }
     if (!executor.isShutdown()) {
       var unused =
@@ -249,12 +253,12 @@ public final class LeaseFileTailer {
         // Another program used a higher epoch, and may have exited long ago.
         if (e.kind() == Kind.FENCED && from.isPresent() && !isOpen) {
           LOG.warn(
-              "event=position_unusable another program has fed under this name since, {}: resyncs"
-                  + " in full",
+              "event=position_unusable another program has used this feeder name since the position"
+                  + " was saved: {}; running a full resync",
               e.getMessage());
         } else if (e.kind() == Kind.RESTORED) {
           state.countGap();
-          LOG.warn("event=cluster_restored {}: resyncs in full", e.getMessage());
+          LOG.warn("event=cluster_restored {}; running a full resync", e.getMessage());
           backgroundTasks.forEach(BackgroundTask::onClusterRestored);
         } else {
           throw e;
@@ -281,7 +285,7 @@ public final class LeaseFileTailer {
             || stream.opened().getLastSequence() < saved.sequence()) {
           throw new ApiException(
               Kind.RESTORED,
-              "the cluster was restored, or the source removed, since the position was saved");
+              "the cluster was restored or the source was removed after the position was saved");
         }
       }
       TailerSession.Context context =

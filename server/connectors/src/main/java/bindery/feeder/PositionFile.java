@@ -37,7 +37,8 @@ final class PositionFile {
     try {
       SavedPosition saved = SavedPosition.parse(readText());
       if (!saved.owner().equals(owner)) {
-        throw new UnusablePositionException("of " + saved.owner() + " (expected " + owner + ")");
+        throw new UnusablePositionException(
+            "the position file belongs to " + saved.owner() + " (expected " + owner + ")");
       }
       return Optional.of(saved);
     } catch (NoSuchFileException e) {
@@ -46,14 +47,14 @@ final class PositionFile {
       Path aside = file.resolveSibling(file.getFileName() + ".aside");
       Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
       throw new UnusablePositionException(
-          file + ": " + e.getMessage() + "; set aside as " + aside, e);
+          file + ": " + e.getMessage() + "; renamed it to " + aside, e);
     }
   }
 
   private String readText() throws IOException, UnusablePositionException {
     if (Files.size(file) > BYTES_MAX) {
       throw new UnusablePositionException(
-          "not a position (expected at most " + BYTES_MAX + " octets)");
+          "not a position file (expected at most " + BYTES_MAX + " bytes)");
     }
     try {
       return StandardCharsets.UTF_8
@@ -61,7 +62,7 @@ final class PositionFile {
           .decode(ByteBuffer.wrap(Files.readAllBytes(file)))
           .toString();
     } catch (CharacterCodingException e) {
-      throw new UnusablePositionException("not a position (expected UTF-8)", e);
+      throw new UnusablePositionException("not a position file (expected UTF-8)", e);
     }
   }
 

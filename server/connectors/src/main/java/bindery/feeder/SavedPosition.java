@@ -99,16 +99,17 @@ record SavedPosition(
   static SavedPosition parse(String text) throws UnusablePositionException {
     if (!text.startsWith("bindery-position ")) {
       throw new UnusablePositionException(
-          "not a position (expected the first line " + FIRST_LINE + ")");
+          "not a position file (expected the first line " + FIRST_LINE + ")");
     }
     int last = text.lastIndexOf("crc32 ");
     if (!text.startsWith(FIRST_LINE + "\n")) {
       throw new UnusablePositionException(
-          "of another format (expected the first line " + FIRST_LINE + ")");
+          "unsupported position file format (expected the first line " + FIRST_LINE + ")");
     }
     String body = text.substring(0, Math.max(0, last));
     if (!text.substring(body.length()).equals("crc32 " + checksum(body) + "\n")) {
-      throw new UnusablePositionException("damaged (expected the last line to be its CRC-32)");
+      throw new UnusablePositionException(
+          "the position file is damaged (expected a matching CRC-32 on the last line)");
     }
     Map<String, String> values = new HashMap<>();
     body.lines()
@@ -120,12 +121,12 @@ record SavedPosition(
             });
     if (!values.keySet().containsAll(NAMES)) {
       throw new UnusablePositionException(
-          "damaged (expected lines for " + String.join(", ", NAMES) + ")");
+          "the position file is damaged (expected lines for " + String.join(", ", NAMES) + ")");
     }
     try {
       return fromValues(values);
     } catch (IllegalArgumentException e) {
-      throw new UnusablePositionException("damaged: " + e.getMessage(), e);
+      throw new UnusablePositionException("the position file is damaged: " + e.getMessage(), e);
     }
   }
 

@@ -30,14 +30,14 @@ public record TailerOptions(
     if (pollInterval.compareTo(Duration.ofMillis(1)) < 0
         || pollInterval.compareTo(POLL_INTERVAL_MAX) > 0) {
       throw new IllegalArgumentException(
-          "an interval of "
+          "invalid poll interval of "
               + pollInterval.toMillis()
               + "ms (expected 1ms.."
               + POLL_INTERVAL_MAX.toMillis()
               + "ms)");
     }
     if (file.toString().indexOf('\n') >= 0) {
-      throw new IllegalArgumentException("the name of the lease file has a line feed");
+      throw new IllegalArgumentException("the path of the lease file must not contain a line feed");
     }
   }
 

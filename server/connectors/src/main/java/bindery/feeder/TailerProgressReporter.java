@@ -2,6 +2,7 @@ package bindery.feeder;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.base.Plural;
 import bindery.v1.StatusResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -52,15 +53,15 @@ final class TailerProgressReporter {
     long seconds = Math.max(tracker.waitingSeconds(), state.waitingSeconds());
     if (seconds < STALL_SECONDS) {
       if (isStalled) {
-        LOG.warn("event=feed_goes_on the cluster acknowledges again");
+        LOG.warn("event=feed_goes_on the cluster acknowledges lease updates again");
       }
       isStalled = false;
     } else if (!isStalled || now - warnedNanos >= WARN_INTERVAL.toNanos()) {
       isStalled = true;
       warnedNanos = now;
       LOG.warn(
-          "event=feed_waits no acknowledgement for {} s: waits, and reads no more than it may keep"
-              + " ({})",
+          "event=feed_waits no acknowledgement from the cluster for {} s; waiting, and pausing"
+              + " reads of the lease file when the send buffer is full ({})",
           seconds,
           stallReason());
     }
@@ -76,9 +77,9 @@ final class TailerProgressReporter {
 
   String statusLine() {
     return tracker.counts().summary()
-        + ", behind "
-        + state.unreadBytes()
-        + " octets, gaps "
+        + ", behind by "
+        + Plural.of(state.unreadBytes(), "byte")
+        + ", gaps "
         + state.gaps()
         + ", resyncs "
         + state.resyncs();
@@ -89,8 +90,8 @@ final class TailerProgressReporter {
       StatusResponse status = cluster.status();
       return "node "
           + status.getNode()
-          + " answers, leader "
-          + (status.getLeader().isEmpty() ? "none" : status.getLeader());
+          + " is reachable and reports "
+          + (status.getLeader().isEmpty() ? "no leader" : "leader " + status.getLeader());
     } catch (ApiException e) {
       return String.valueOf(e.getMessage());
     }

@@ -128,7 +128,7 @@ final class TailerSession {
       isSwept = from.isSwept();
       rejectedBefore = tracker.counts().rejected();
       enter(Phase.TAILING);
-      reporter.accept("goes on from " + from.position() + " without a resync");
+      reporter.accept("resuming from " + from.position() + " without a resync");
     } catch (GapException | IOException e) {
       onGap(e);
     }
@@ -183,7 +183,10 @@ final class TailerSession {
     } catch (NoSuchFileException e) {
       resyncDelay = previousDelay;
       if (missingWarnings.admits()) {
-        LOG.warn("event=lease_file_missing {}: waits for it", options.file());
+        LOG.warn(
+            "event=lease_file_missing {}: the lease file does not exist; waiting for it to be"
+                + " created",
+            options.file());
       }
       state.sleep(options.pollInterval());
       return;
@@ -197,7 +200,7 @@ final class TailerSession {
     failedFileNumber = 0;
     enter(Phase.READING);
     state.countResync();
-    reporter.accept("full resync of " + options.file());
+    reporter.accept("starting a full resync of " + options.file());
     if (options.isAuthoritative()) {
       writer.beginSync();
     }
@@ -238,8 +241,8 @@ final class TailerSession {
     long unread = current.unreadBytes();
     if (unread > 0 && unread == unfinishedBytes && unfinishedWarnings.admits()) {
       LOG.warn(
-          "event=resync_incomplete {} ends within an entry; nothing is removed until the server"
-              + " writes the rest",
+          "event=resync_incomplete {} ends in the middle of an entry; the resync removes no leases"
+              + " until the DHCP server writes the rest",
           options.file());
     }
     unfinishedBytes = unread;
@@ -258,8 +261,8 @@ final class TailerSession {
     isCleanedUp = mayHelp && current.isCleanedUp(failedFileNumber);
     if (isCleanedUp || failedRows.isResyncDue()) {
       reporter.accept(
-          "not every row could be fed"
-              + (isCleanedUp ? ", and the server has cleaned up since" : ""));
+          "retrying with a full resync because some rows were malformed or rejected"
+              + (isCleanedUp ? ", and the DHCP server has since cleaned up its lease file" : ""));
       closeTail();
     }
   }
@@ -284,12 +287,12 @@ final class TailerSession {
     boolean hasNewFailure = failedRows.endResync(isComplete);
     if (isComplete || !options.isAuthoritative() || !hasNewFailure) {
       reporter.accept(
-          (isComplete ? "resynced: " : "resynced, but for rows that could not be fed before: ")
+          (isComplete ? "resynced: " : "resynced, except for rows that also failed before: ")
               + tracker.counts().summary());
     } else {
       LOG.warn(
-          "event=resync_incomplete not every row could be fed, so nothing is let go of; it is tried"
-              + " again when the server has cleaned up");
+          "event=resync_incomplete some rows were malformed or rejected, so the resync removes no"
+              + " leases; it will be retried after the DHCP server's next lease file cleanup");
     }
   }
 
@@ -303,7 +306,7 @@ final class TailerSession {
                 ? new Malformed(
                     entry.lines(),
                     "unfinished",
-                    "not finished, and nothing more is written to this file")
+                    "the last row of a rotated lease file is incomplete")
                 : entry,
             location);
     if (malformed == null) {
@@ -327,11 +330,11 @@ final class TailerSession {
     state.countGap();
     // The message of an IOException may be only the file name.
     String text = reason instanceof IOException ? reason.toString() : reason.getMessage();
-    LOG.warn("event=lease_file_gap {}: resyncs in full", text);
+    LOG.warn("event=lease_file_gap {}; running a full resync", text);
     try {
       closeTail();
     } catch (IOException e) {
-      LOG.warn("event=lease_file_gap {}", e.getMessage());
+      LOG.warn("event=lease_file_gap cannot close the lease file: {}", e.getMessage());
     }
   }
 
@@ -346,7 +349,8 @@ final class TailerSession {
   private void warnIfMissing(LeaseJournal.Tail current) {
     if (current.missingFor().compareTo(MISSING_WARNING_DELAY) > 0 && missingWarnings.admits()) {
       LOG.warn(
-          "event=lease_file_missing {}: has gone, what is open is read on; waits for it",
+          "event=lease_file_missing {}: the lease file was deleted or renamed; still reading the"
+              + " open file, and waiting for a new one",
           options.file());
     }
   }
@@ -358,7 +362,7 @@ final class TailerSession {
         positionFile.get().delete();
       }
     } catch (IOException e) {
-      LOG.warn("event=position_not_saved cannot remove the old position: {}", e.getMessage());
+      LOG.warn("event=position_not_saved cannot delete the old position file: {}", e.getMessage());
     }
   }
 
@@ -395,7 +399,10 @@ final class TailerSession {
       isSavedClean = isClean;
     } catch (IOException e) {
       if (saveWarnings.admits()) {
-        LOG.warn("event=position_not_saved {}; goes on, a restart reads again", e.toString());
+        LOG.warn(
+            "event=position_not_saved {}; feeding continues, but after a restart some rows will be"
+                + " read again",
+            e.toString());
       }
     }
   }

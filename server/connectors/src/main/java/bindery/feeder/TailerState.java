@@ -20,7 +20,7 @@ final class TailerState {
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean caughtUp = new AtomicBoolean();
 
-  // waiting for a server; safe to interrupt
+  // the thread that is waiting for a server; safe to interrupt
   @GuardedBy("this") private @Nullable Thread waitingThread;
 
   @GuardedBy("this") private long waitingSinceNanos;
@@ -48,7 +48,7 @@ final class TailerState {
    */
   synchronized void beginWaiting() throws InterruptedException {
     if (isStopping()) {
-      throw new InterruptedException("the follower is to end");
+      throw new InterruptedException("the feeder is stopping");
     }
     waitingThread = Thread.currentThread();
     waitingSinceNanos = System.nanoTime();

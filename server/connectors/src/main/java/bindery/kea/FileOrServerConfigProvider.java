@@ -43,7 +43,10 @@ public final class FileOrServerConfigProvider implements KeaConfigProvider {
         bytes = kea.read();
         lastUsed = kea;
       } catch (IOException e) {
-        LOG.debug("{} has but a part of the links, and {}", file.name(), e.getMessage());
+        LOG.debug(
+            "{} has only some of the links, and fetching the rest from Kea failed: {}",
+            file.name(),
+            e.getMessage());
       }
     }
     return bytes;

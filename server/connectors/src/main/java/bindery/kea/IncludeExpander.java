@@ -64,12 +64,18 @@ final class IncludeExpander {
   private void expand(Path file, String location) throws IOException, KeaFormatException {
     files.add(file);
     if (Files.isDirectory(file)) {
-      throw new KeaFormatException(location + ": a folder (expected a configuration of kea-dhcp6)");
+      throw new KeaFormatException(
+          location + ": is a directory (expected a kea-dhcp6 configuration file)");
     }
     totalBytes += Files.size(file);
     if (totalBytes > BYTES_MAX) {
       throw new KeaFormatException(
-          location + ": " + totalBytes + " octets (expected at most " + BYTES_MAX + ")");
+          location
+              + ": the configuration is too large: "
+              + totalBytes
+              + " bytes with its included files (expected at most "
+              + BYTES_MAX
+              + ")");
     }
     includeStack.push(file);
     String content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
@@ -81,7 +87,7 @@ final class IncludeExpander {
         int line = lineNumberAt(content, token.start());
         if (!include.lookingAt()) {
           throw new KeaFormatException(
-              file + ":" + line + ": a directive (expected <?include \"FILE\"?>)");
+              file + ":" + line + ": invalid directive (expected <?include \"FILE\"?>)");
         }
         text.append(content, copiedUpTo, token.start());
         include(file, line, decodeName(include.group(1)));
@@ -100,22 +106,30 @@ final class IncludeExpander {
       Path file = from.resolveSibling(name).normalize();
       if (includeStack.contains(file)) {
         throw new KeaFormatException(
-            location + ": includes itself (expected files that do not go round)");
+            location
+                + ": the file includes itself, directly or through other files; remove the circular"
+                + " include");
       }
       if (includeStack.size() > DEPTH_MAX || files.size() >= FILES_MAX) {
         throw new KeaFormatException(
             location
-                + ": too many files (expected at most "
+                + ": too many included files (expected at most "
                 + DEPTH_MAX
-                + " within each other, and "
+                + " levels of nesting and "
                 + FILES_MAX
-                + " in all)");
+                + " files in total)");
       }
       appendLineMarker(file, 1);
       expand(file, location);
     } catch (NoSuchFileException e) {
       throw new KeaFormatException(
-          location + ": no file " + e.getMessage() + " (expected it beside " + from + ")", e);
+          location
+              + ": no such file "
+              + e.getMessage()
+              + " (relative paths are resolved against the directory of "
+              + from
+              + ")",
+          e);
     } catch (IOException | InvalidPathException e) {
       throw new KeaFormatException(location + ": " + e, e);
     }

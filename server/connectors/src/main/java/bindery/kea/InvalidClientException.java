@@ -10,6 +10,6 @@ public final class InvalidClientException extends MalformedLeaseException {
   private static final long serialVersionUID = 1L;
 
   InvalidClientException(int duidSize) {
-    super("duid: " + Skipped.invalidDuid(duidSize));
+    super(Skipped.invalidDuid(duidSize));
   }
 }

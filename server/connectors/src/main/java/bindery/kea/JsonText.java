@@ -37,7 +37,7 @@ public final class JsonText {
     String text = String.valueOf(e.getOriginalMessage());
     int end = text.indexOf('\n');
     String line = PARSER_DETAILS.matcher(end < 0 ? text : text.substring(0, end)).replaceAll("");
-    return DUPLICATE_FIELD.matcher(line).replaceAll("$1 stands twice");
+    return DUPLICATE_FIELD.matcher(line).replaceAll("duplicate key $1");
   }
 
   /** Formats a value for an error message, truncated to 60 characters. */

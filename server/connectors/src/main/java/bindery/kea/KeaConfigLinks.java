@@ -12,8 +12,8 @@ import java.util.List;
  */
 public record KeaConfigLinks(List<KeaLink> links, List<String> problems, boolean hasConfigBackend) {
   public static final String CONFIG_BACKEND_WARNING =
-      "has config-databases: subnets that are in a database are not in this file (expected what Kea"
-          + " itself prints, by its command config-get)";
+      "uses config-databases, so subnets stored in the database are missing from this file; use the"
+          + " output of Kea's config-get command instead";
 
   public KeaConfigLinks {
     links = List.copyOf(links);

@@ -79,7 +79,7 @@ public final class KeaConfigReader {
     JsonNode dhcp6 = findDhcp6(root);
     if (!dhcp6.isObject()) {
       throw new KeaFormatException(
-          location + ": no object \"Dhcp6\" at the top (expected a configuration of kea-dhcp6)");
+          location + ": no top-level \"Dhcp6\" object (expected a kea-dhcp6 configuration)");
     }
     KeaConfigReader reader = new KeaConfigReader(source);
     List<KeaLink> links = reader.parseLinks(dhcp6);
@@ -89,7 +89,8 @@ public final class KeaConfigReader {
         root.has("Dhcp6") && !dhcp6.at("/config-control/config-databases").isEmpty());
   }
 
-  // A config-get response nests it one level deeper, or two if several servers were queried.
+  // A config-get response has {@code Dhcp6} one level deeper, or two if several servers were
+  // queried.
   private static JsonNode findDhcp6(JsonNode root) {
     JsonNode dhcp6 = root.path("Dhcp6");
     for (JsonNode response : root.isArray() ? root : List.of(root)) {
@@ -132,7 +133,7 @@ public final class KeaConfigReader {
               (subnet, jsonPath) -> parseSubnet(subnet, jsonPath, builder));
           String name = network.path("name").asText("");
           if (name.isEmpty()) {
-            problems.add(location + ": a shared network without a name (expected a name)");
+            problems.add(location + ": the shared network has no name (expected a \"name\" key)");
           } else if (!builder.subnetIds.isEmpty()) {
             parseRelays(network, location, builder);
             networks.add(builder.build(linkName(name, location, builder)));
@@ -160,9 +161,9 @@ public final class KeaConfigReader {
       String fallbackName = source + "/" + builder.subnetIds.get(0);
       problems.add(
           location
-              + ".name is not UTF-8, so its link is called "
+              + ".name is not valid UTF-8, so the link is named "
               + fallbackName
-              + " (expected UTF-8, as iconv -f WINDOWS-1252 -t UTF-8 makes it)");
+              + " instead (expected UTF-8; convert the file with iconv -f WINDOWS-1252 -t UTF-8)");
       return fallbackName;
     }
     String visible = name.replaceAll("[\\s\\p{C}\\p{Z}]", "-");
@@ -191,17 +192,17 @@ public final class KeaConfigReader {
           location
               + ".id is "
               + id
-              + ", as "
+              + ", the same as "
               + sameId
-              + ".id is (expected another of each subnet)");
+              + ".id (expected a unique id for each subnet)");
     } else if (samePrefix != null) {
       problems.add(
           location
               + ".subnet is "
               + prefix.get(0)
-              + ", as "
+              + ", the same as "
               + samePrefix
-              + ".subnet is (expected another of each subnet)");
+              + ".subnet (expected a unique prefix for each subnet)");
     } else {
       builder.subnetIds.add(id);
       builder.prefixes.addAll(prefix);
@@ -257,7 +258,7 @@ public final class KeaConfigReader {
       parseInto(text.textValue(), location, parse, into);
     } else {
       problems.add(
-          location + " is " + (text.isMissingNode() ? "missing" : text) + " (expected a text)");
+          location + " is " + (text.isMissingNode() ? "missing" : text) + " (expected a string)");
     }
   }
 
@@ -277,7 +278,7 @@ public final class KeaConfigReader {
   private void forEachElement(JsonNode node, String location, String key, ElementVisitor visitor) {
     JsonNode list = node.path(key);
     if (!list.isArray() && !list.isMissingNode()) {
-      problems.add(location + "." + key + " is no list (expected [ ... ])");
+      problems.add(location + "." + key + " is not a list (expected [ ... ])");
     }
     for (int i = 0; list.isArray() && i < list.size(); i++) {
       visitor.visit(list.get(i), location + "." + key + "[" + i + "]");

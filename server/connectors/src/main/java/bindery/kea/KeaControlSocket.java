@@ -58,12 +58,12 @@ final class KeaControlSocket {
     String text = response.path("text").asText("");
     throw new KeaRefusedException(
         socket
-            + ": answered "
+            + ": Kea refused "
             + name
             + " with result "
             + result
             + (text.isEmpty() ? "" : ", " + text)
-            + " (expected 0)");
+            + " (expected result 0)");
   }
 
   private JsonNode send(String command) throws IOException {
@@ -95,7 +95,7 @@ final class KeaControlSocket {
         }
         if (response.size() > RESPONSE_BYTES_MAX) {
           throw new IOException(
-              socket + ": answered more than " + RESPONSE_BYTES_MAX + " octets (expected fewer)");
+              socket + ": Kea's response exceeds the limit of " + RESPONSE_BYTES_MAX + " bytes");
         }
       }
     } catch (IOException e) {
@@ -108,7 +108,7 @@ final class KeaControlSocket {
     long millis = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
     selector.selectedKeys().clear();
     if (deadline - System.nanoTime() <= 0 || selector.select(millis) == 0) {
-      throw new IOException(socket + ": no answer within " + timeout.toMillis() + " ms");
+      throw new IOException(socket + ": Kea did not respond within " + timeout.toMillis() + " ms");
     }
   }
 
@@ -119,9 +119,11 @@ final class KeaControlSocket {
         return node.isArray() ? node.path(0) : node;
       }
     } catch (JsonProcessingException e) {
-      throw new IOException(socket + ": answered no JSON: " + JsonText.describeError(e), e);
+      throw new IOException(
+          socket + ": Kea's response is not JSON: " + JsonText.describeError(e), e);
     }
-    throw new IOException(socket + ": ended without an answer (expected an object)");
+    throw new IOException(
+        socket + ": Kea closed the connection without a response (expected a JSON object)");
   }
 
   private static final class JsonEndDetector {

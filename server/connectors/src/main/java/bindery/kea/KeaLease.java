@@ -164,7 +164,7 @@ public record KeaLease(
   private ByteString parseDuid() throws MalformedLeaseException {
     try {
       Bytes bytes = Bytes.parse(duid);
-      if (bytes.isEmpty()) { // Kea never writes that, so the row is damaged
+      if (bytes.isEmpty()) { // Kea never writes an empty DUID, so the row is damaged
         throw new MalformedLeaseException("duid is empty (expected a DUID in hexadecimal)");
       }
       if (!Duid.isValidSize(bytes.size())) {

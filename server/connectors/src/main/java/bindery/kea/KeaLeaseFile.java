@@ -1,5 +1,6 @@
 package bindery.kea;
 
+import bindery.base.Plural;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.LineRange;
@@ -115,7 +116,7 @@ final class KeaLeaseFile implements Closeable {
     int size = Math.max(0, channel.read(head, 0));
     Optional<String> problem = FileSignature.problem(Arrays.copyOf(head.array(), size));
     if (problem.isPresent()) {
-      throw new KeaFormatException(name + ": not a lease file of Kea: " + problem.get());
+      throw new KeaFormatException(name + ": not a Kea lease file: " + problem.get());
     }
   }
 
@@ -162,7 +163,7 @@ final class KeaLeaseFile implements Closeable {
   private FeedEntry parseRow() {
     LineRange line = LineRange.of(name, lines.lineNumber());
     if (lines.isTooLong()) {
-      return new Malformed(line, "more than " + LineReader.LINE_BYTES_MAX + " octets in one row");
+      return new Malformed(line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes");
     }
     String text = lineText();
     try {
@@ -181,7 +182,7 @@ final class KeaLeaseFile implements Closeable {
 
   private LeaseFileColumns requireColumns() {
     if (columns == null) {
-      throw new IllegalStateException(name + ": a row before the header");
+      throw new IllegalStateException(name + ": a row was parsed before the header was read");
     }
     return columns;
   }
@@ -225,17 +226,20 @@ final class KeaLeaseFile implements Closeable {
     if (size < consumed) {
       return Optional.of(
           name
-              + " has "
-              + size
-              + " octets (expected at least the "
+              + " was truncated to "
+              + Plural.of(size, "byte")
+              + " (expected at least the "
               + consumed
-              + " that were read)");
+              + " already read)");
     }
     FilePosition last = position;
     if (size != verifiedSize && last != null) {
       if (!hasRowAt(last)) {
         return Optional.of(
-            name + ": line " + last.line() + " is another than was read (expected rows to stay)");
+            name
+                + ": line "
+                + last.line()
+                + " has changed since it was read (expected Kea to only append rows)");
       }
       verifiedSize = size;
     }

@@ -21,7 +21,7 @@ final class KeaLeaseJournal implements LeaseJournal {
   @Override
   public void check() throws IOException {
     if (Files.isDirectory(file)) {
-      throw new IOException(file + ": a folder (expected a lease file)");
+      throw new IOException(file + ": is a directory (expected a lease file)");
     }
     if (Files.exists(file)) {
       Iterable<KeaLeaseFile> set = LeaseFileSet.open(file);

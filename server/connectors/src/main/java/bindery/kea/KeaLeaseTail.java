@@ -105,9 +105,9 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
             if (!resumeFile(file, position)) {
               throw new GapException(
                   path
-                      + ": holds another row at line "
+                      + ": line "
                       + position.line()
-                      + " than the one that was read last (expected rows to stay)");
+                      + " has changed since it was read (expected Kea to only append rows)");
             }
             KeaLeaseTail tail = new KeaLeaseTail(base, interval, nanoClock, List.of(file));
             succeeded = true;
@@ -122,9 +122,10 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     }
     throw new GapException(
         base
-            + ": neither it nor its .1 is the file that was read last, "
+            + ": cannot resume, because the file last read ("
             + position.file()
-            + " (expected one of them; a clean-up ended meanwhile, or it was replaced)");
+            + ") is neither this file nor its .1 file; a lease file cleanup (LFC) has finished"
+            + " since, or the file was replaced");
   }
 
   private static boolean resumeFile(KeaLeaseFile file, FilePosition position)
@@ -217,17 +218,24 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
           && !(isRecentPoll && !currentOutputs.equals(cleanupOutputs))) {
         throw new GapException(
             base
-                + ": is "
-                + next.identity()
-                + " now and was "
+                + ": rows may have been missed, because the file changed from "
                 + last.identity()
-                + ", which is not its .1 (expected the clean-up of Kea to have run once at most;"
-                + (isRecentPoll ? " it left no trace" : " there was no look at it in between")
+                + " to "
+                + next.identity()
+                + " and the previous file is not its .1 file (expected at most one lease file"
+                + " cleanup between polls;"
+                + (isRecentPoll
+                    ? " found no output of a cleanup"
+                    : " the last poll was too long ago to rule out a second one")
                 + ")");
       }
       if (files.size() == FILES_MAX) {
         throw new GapException(
-            base + ": " + FILES_MAX + " files wait to be read (expected fewer clean-ups)");
+            base
+                + ": "
+                + FILES_MAX
+                + " rotated lease files are waiting to be read, which is the limit; increase Kea's"
+                + " lfc-interval");
       }
       files.add(next);
       succeeded = true;

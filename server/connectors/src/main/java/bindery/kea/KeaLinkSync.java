@@ -107,11 +107,11 @@ public final class KeaLinkSync {
       logConfigRefused(String.valueOf(e.getMessage()));
       return true;
     } catch (ConnectException e) {
-      LOG.debug("links are not known yet: {}", e.getMessage());
+      LOG.debug("cannot fetch links from Kea yet: {}", e.getMessage());
       changeToken = "";
       return false;
     } catch (NoSuchFileException e) {
-      recordFailure(provider.name() + ": no such file (expected Kea's configuration)", "");
+      recordFailure(provider.name() + ": no such file (expected Kea's configuration file)", "");
       return true;
     } catch (FileSystemException e) {
       recordFailure(e.toString(), "");
@@ -130,9 +130,9 @@ public final class KeaLinkSync {
       logProblems(parsed);
       boolean isSameRefusals = logRefusedLinks(result.refused());
       if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals) {
-        LOG.debug("links of {} are in step", provider.name());
+        LOG.debug("links from {} are up to date", provider.name());
       } else {
-        reporter.accept("links of " + provider.name() + ": " + result.summary());
+        reporter.accept("links from " + provider.name() + ": " + result.summary());
       }
       appliedHash = contentHash;
       lastError = "";
@@ -142,7 +142,7 @@ public final class KeaLinkSync {
       recordFailure(String.valueOf(e.getMessage()), contentHash);
       return true;
     } catch (ApiException e) {
-      LOG.debug("links of {} are not imported yet: {}", provider.name(), e.getMessage());
+      LOG.debug("cannot import links from {} yet: {}", provider.name(), e.getMessage());
       if (e.isUnauthenticated()) {
         // Treat as unreachable: once the certificate is renewed, links must be imported before
         // leases.
@@ -160,7 +160,10 @@ public final class KeaLinkSync {
   // Not an error: the links may be managed elsewhere, so log the remedy only once.
   private void logConfigRefused(String text) {
     if (!isRefusalLogged) {
-      LOG.warn("event=links_not_told {}; the leases are fed all the same", text);
+      LOG.warn(
+          "event=links_not_told {}; links are not imported from Kea, but leases are still sent to"
+              + " the cluster",
+          text);
     }
     isRefusalLogged = true;
     lastFailureNanos = nanoClock.getAsLong();
@@ -177,8 +180,8 @@ public final class KeaLinkSync {
         .forEach(
             link ->
                 LOG.warn(
-                    "event=link_refused {}; the others are kept in step (to have it all the same,"
-                        + " an operator puts it: bindery link put)",
+                    "event=link_refused {}; the other links are still imported (an operator can add"
+                        + " or change this link with bindery link put)",
                     link));
     Set<String> before = refusedLinks;
     refusedLinks =
@@ -197,7 +200,7 @@ public final class KeaLinkSync {
     if (!problems.isEmpty() && !problems.equals(loggedProblems)) {
       int more = problems.size() - LOGGED_PROBLEMS_MAX;
       LOG.warn(
-          "event=subnets_left_out {}{}; the others are kept in step",
+          "event=subnets_left_out {}{}; the remaining subnets are still imported",
           problems.stream().limit(LOGGED_PROBLEMS_MAX).collect(Collectors.joining("; ")),
           more > 0 ? "; and " + more + " more" : "");
     }
@@ -210,7 +213,10 @@ public final class KeaLinkSync {
     retryDelay = RETRY_DELAY_MIN;
     if (!lastError.equals(text)) {
       lastError = text;
-      LOG.warn("event=links_not_imported {}; the leases are fed all the same", text);
+      LOG.warn(
+          "event=links_not_imported {}; links are not imported from Kea, but leases are still sent"
+              + " to the cluster",
+          text);
     }
   }
 

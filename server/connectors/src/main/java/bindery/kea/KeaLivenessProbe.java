@@ -36,12 +36,17 @@ final class KeaLivenessProbe implements BackgroundTask {
       control.checkStatus();
       sendHeartbeat.run();
       if (!isResponding) {
-        LOG.warn("event=kea_answers again");
+        LOG.warn(
+            "event=kea_answers Kea responds on its control socket again; resuming heartbeats to the"
+                + " cluster");
       }
       isResponding = true;
     } catch (IOException e) {
       if (isResponding) {
-        LOG.warn("event=kea_silent {}; no sign of life is told until it answers", e.getMessage());
+        LOG.warn(
+            "event=kea_silent {}; sending no heartbeats to the cluster until Kea responds on its"
+                + " control socket",
+            e.getMessage());
       }
       isResponding = false;
     }

@@ -67,7 +67,7 @@ public final class KeaTailerFactory {
         controlSocket.map(
             socket ->
                 ServerConfigProvider.forControlSocket(
-                    socket, "(name its configuration file by --kea-config)"));
+                    socket, "(set --kea-config to Kea's configuration file)"));
     return file.isPresent() && kea.isPresent()
         ? Optional.of(new FileOrServerConfigProvider(file.get(), kea.get()))
         : file.or(() -> kea);

@@ -1,5 +1,6 @@
 package bindery.kea;
 
+import bindery.base.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +72,8 @@ final class LeaseFileColumns {
     if (!missing.isEmpty()) {
       throw new KeaFormatException(
           location
-              + ": not the header of a DHCPv6 lease file of Kea: no column "
+              + ": not the header of a Kea DHCPv6 lease file: missing "
+              + (missing.size() == 1 ? "column " : "columns ")
               + String.join(", ", missing)
               + " (expected address,duid,valid_lifetime,expire,..., as in kea-leases6.csv)");
     }
@@ -79,7 +81,7 @@ final class LeaseFileColumns {
     for (int i = 0; i < names.size(); i++) {
       if (indexes.put(names.get(i), i) != null) {
         throw new KeaFormatException(
-            location + ": column " + names.get(i) + " stands twice in the header (expected once)");
+            location + ": column " + names.get(i) + " appears twice in the header (expected once)");
       }
     }
     int commonCount = Math.min(names.size(), KEA_COLUMNS.size());
@@ -100,10 +102,11 @@ final class LeaseFileColumns {
     String[] cells = line.split(",", -1);
     if (cells.length != count && !(hasKeaOrder && matchesOtherVersion(cells.length))) {
       throw new MalformedLeaseException(
-          cells.length
-              + " columns (expected "
+          "the row has "
+              + Plural.of(cells.length, "column")
+              + " (expected "
               + count
-              + ", as in the header, or those of another version of Kea)");
+              + " as in the header, or the number that another Kea version writes)");
     }
     return new Cells(this, List.of(cells));
   }
@@ -145,7 +148,7 @@ final class LeaseFileColumns {
 
     private static String rangeError(String column, String text, long min, long max) {
       String abbreviated = text.length() <= 40 ? text : text.substring(0, 40) + "...";
-      return column + " is \"" + abbreviated + "\" (expected a number of " + min + ".." + max + ")";
+      return column + " is \"" + abbreviated + "\" (expected a number in " + min + ".." + max + ")";
     }
   }
 }

@@ -35,7 +35,7 @@ final class LeaseFileSet {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       List<ListedFile> listedFiles = list(base);
       if (Files.isDirectory(base)) {
-        throw new IOException(base + ": a folder (expected a lease file)");
+        throw new IOException(base + ": is a directory (expected a lease file)");
       }
       if (listedFiles.isEmpty()) {
         throw new NoSuchFileException(base.toString(), null, "no such lease file");
@@ -64,7 +64,10 @@ final class LeaseFileSet {
         return opened;
       }
     }
-    throw new IOException(base + ": its clean-up kept renaming the files; try again");
+    throw new IOException(
+        base
+            + ": cannot open the lease files because Kea's lease file cleanup (LFC) kept renaming"
+            + " them; try again");
   }
 
   static void close(Iterable<KeaLeaseFile> files) throws IOException {

@@ -23,7 +23,7 @@ public final class LeaseJsonParser {
 
   public static KeaLease parse(JsonNode lease) throws MalformedLeaseException {
     if (!lease.isObject()) {
-      throw new MalformedLeaseException("a lease that is no object");
+      throw new MalformedLeaseException("the lease is not a JSON object");
     }
     long valid = number(lease, "valid-lft", 0, DhcpTime.INFINITY);
     JsonNode context = lease.path("user-context");
@@ -71,7 +71,7 @@ public final class LeaseJsonParser {
     JsonNode value = lease.path(key);
     if (!value.isTextual()) {
       throw new MalformedLeaseException(
-          key + " is " + JsonText.abbreviate(value) + " (expected a text)");
+          key + " is " + JsonText.abbreviate(value) + " (expected a string)");
     }
     return value.textValue();
   }
@@ -84,7 +84,7 @@ public final class LeaseJsonParser {
           key
               + " is "
               + JsonText.abbreviate(value)
-              + " (expected a number of "
+              + " (expected a number in "
               + min
               + ".."
               + max

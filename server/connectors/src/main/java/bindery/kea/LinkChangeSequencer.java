@@ -28,7 +28,7 @@ final class LinkChangeSequencer {
   private static final long PLACEHOLDER_ID_MAX = 0xffff_ffffL;
 
   private final String source;
-  // by subnet id, after the changes so far
+  // the link that has each subnet id after the changes so far
   private final Map<Long, LinkDraft> owners = new HashMap<>();
   private final Set<Long> usedIds = new HashSet<>();
   private final List<Change> changes = new ArrayList<>();
@@ -100,7 +100,7 @@ final class LinkChangeSequencer {
       Map<LinkDraft, LinkContents> current) {
     Deque<LinkDraft> waiting = new ArrayDeque<>(drafts);
     Set<LinkDraft> released = new HashSet<>();
-    int skipped = 0; // consecutively
+    int skipped = 0; // links skipped in a row
     while (!waiting.isEmpty()) {
       LinkDraft draft = waiting.remove();
       LinkContents target = expanded.getOrDefault(draft, draft.before);

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  */
 public final class LinkImporter {
   private static final String NOT_ATOMIC_NOTICE =
-      "links are put one by one, as with each feeder's certificate and by earlier nodes: if one is"
-          + " refused, the others are put all the same";
+      "importing links one at a time, because this certificate is restricted to certain sources or"
+          + " the node is an older version; if one link is refused, the others are still imported";
 
   private final LinkClient client;
   private final Consumer<String> listener;
@@ -218,8 +218,8 @@ public final class LinkImporter {
         }
         if (change.isDeletion()) {
           // Feeders may not delete links. Kea's leases are already on the other link.
-          return "all of it is on other links now, and only an operator may delete it (bindery link"
-              + " delete): "
+          return "its subnets have all moved to other links, and only an operator may delete the"
+              + " empty link (bindery link delete): "
               + reason;
         }
         // The same error for two links is a general one, such as a missing permission.

@@ -54,7 +54,7 @@ final class RelayInfoParser {
     }
     if (!list.isArray()) {
       throw new MalformedLeaseException(
-          "user_context: the relays are no list (expected [ {...} ])");
+          "user_context: the relay information is not a list (expected [ {...} ])");
     }
     List<RelayHop> hops = new ArrayList<>();
     for (JsonNode hop : list) {
@@ -74,7 +74,7 @@ final class RelayInfoParser {
           "user_context: not JSON: " + JsonText.describeError(e) + " (expected { \"ISC\": ... })",
           e);
     } catch (CharacterCodingException e) {
-      throw new MalformedLeaseException("user_context: not JSON: octets that are no UTF-8", e);
+      throw new MalformedLeaseException("user_context: not JSON: invalid UTF-8", e);
     }
     throw new MalformedLeaseException(
         "user_context: not a JSON object (expected { \"ISC\": ... })");
@@ -84,7 +84,7 @@ final class RelayInfoParser {
     JsonNode count = hop.path("hop");
     if (!count.canConvertToInt() || count.intValue() < 0 || count.intValue() > 255) {
       throw new MalformedLeaseException(
-          location + ": hop is " + JsonText.abbreviate(count) + " (expected a number of 0..255)");
+          location + ": hop is " + JsonText.abbreviate(count) + " (expected a number in 0..255)");
     }
     return RelayHop.newBuilder()
         .setHopCount(count.intValue())

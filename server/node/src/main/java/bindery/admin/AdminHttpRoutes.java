@@ -32,7 +32,8 @@ final class AdminHttpRoutes implements PageProvider {
           statusPage
               .json()
               .map(json -> new PageResponse(PageResponse.OK, "application/json", json))
-              .orElseGet(() -> PageResponse.text(PageResponse.UNAVAILABLE, "the node starts\n"));
+              .orElseGet(
+                  () -> PageResponse.text(PageResponse.UNAVAILABLE, "the node is starting\n"));
       case "/readyz" -> ready(List.of(query.split("&", -1)).contains("verbose"));
       case "/metrics" ->
           new PageResponse(

@@ -49,7 +49,7 @@ public final class AdminHttpServer implements AutoCloseable {
               + address
               + ": "
               + e.getMessage()
-              + " (choose another address or port by the option http.listen)",
+              + " (set http.listen to another address or port)",
           e);
     }
   }

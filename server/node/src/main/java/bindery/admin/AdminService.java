@@ -94,7 +94,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
                     LOG.error("event=flush_failed", failure);
                     response.onError(
                         Status.UNAVAILABLE
-                            .withDescription("the flush failed: " + failure.getMessage())
+                            .withDescription(
+                                "cannot flush the store to disk: " + failure.getMessage())
                             .asException());
                   }
                 });
@@ -105,7 +106,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
     if (!verifying.tryAcquire()) {
       response.onError(
           Status.RESOURCE_EXHAUSTED
-              .withDescription("a verification runs already; ask again when it is done")
+              .withDescription(
+                  "a store verification is already running on this node; retry when it has"
+                      + " finished")
               .asException());
       return;
     }
@@ -122,10 +125,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
               .build());
       response.onCompleted();
     } catch (StoreException e) {
-      LOG.error("event=store_fault a verification", e);
+      LOG.error("event=store_fault cannot read the store during verification", e);
       response.onError(
           Status.INTERNAL
-              .withDescription("the rows cannot be read: " + e.getMessage())
+              .withDescription("cannot read the store: " + e.getMessage())
               .withCause(e)
               .asException());
       replica.reportCorruption(e);
@@ -158,12 +161,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
                     response.onError(
                         Status.FAILED_PRECONDITION
                             .withDescription(
-                                "the cluster stays at level "
+                                "cannot finalize the upgrade, so the cluster stays at level "
                                     + upgrade.level()
                                     + ": "
                                     + String.join("; ", upgrade.obstacles())
-                                    + ". Have every member up with the newer program, then ask"
-                                    + " again")
+                                    + ". Make sure that every member is running the new version,"
+                                    + " then retry")
                             .asRuntimeException());
                   } else {
                     LOG.info(

@@ -18,8 +18,8 @@ final class ClockSkewWarning {
         ? Optional.of(
             String.format(
                 Locale.ROOT,
-                "its clock is %.1fs %s the median of the members' clocks: check its time"
-                    + " synchronization",
+                "this node's clock is %.1fs %s the median of the members' clocks; check time"
+                    + " synchronization (NTP) on its host",
                 Math.abs(offsetMillis) / 1e3,
                 offsetMillis > 0 ? "ahead of" : "behind"))
         : Optional.empty();

@@ -49,10 +49,10 @@ final class ClusterSettingsMapper {
                         + name
                         + " is "
                         + effective
-                        + " in the cluster and "
+                        + " in the cluster but "
                         + value
-                        + " in this node's configuration; the cluster's rules. Change it with"
-                        + " `bindery settings set`, or the configuration");
+                        + " in this node's configuration; the cluster's value applies. Change it"
+                        + " with `bindery settings set`, or correct the configuration");
               }
             });
     return warnings;
@@ -81,7 +81,7 @@ final class ClusterSettingsMapper {
       settings.setSweepLimitPermille(permille);
     }
     if (settings.build().equals(Settings.getDefaultInstance())) {
-      throw new IllegalArgumentException("no setting is given (expected at least one)");
+      throw new IllegalArgumentException("the request contains no setting (expected at least one)");
     }
     return settings.build();
   }

@@ -65,7 +65,7 @@ final class CommitReadProbe implements AutoCloseable {
                       + nodeInfo.node()
                       + (executor.isShutdown()
                           ? " is stopping"
-                          : " proves its health to " + WAITING_MAX + " others; ask again"))
+                          : " already has " + WAITING_MAX + " health probes waiting; retry later"))
               .asRuntimeException());
     }
   }
@@ -85,9 +85,9 @@ final class CommitReadProbe implements AutoCloseable {
           .setReadMicros(micros(System.nanoTime() - committed));
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      result.setFault("cannot commit: " + cause.getMessage());
+      result.setFault("cannot commit to the Raft log: " + cause.getMessage());
     } catch (RuntimeException e) {
-      result.setFault("cannot read: " + e.getMessage());
+      result.setFault("cannot read the store: " + e.getMessage());
     }
     return result.build();
   }
@@ -96,7 +96,7 @@ final class CommitReadProbe implements AutoCloseable {
     try (StoreView view = replica.store().view()) {
       if (view.revision() < point.revision()) {
         throw new IllegalStateException(
-            "the rows are of revision "
+            "the store is at revision "
                 + view.revision()
                 + " (expected "
                 + point.revision()

@@ -79,7 +79,9 @@ final class ContentHashHandler implements AutoCloseable {
       response.onError(
           Status.RESOURCE_EXHAUSTED
               .withDescription(
-                  "node " + node + " computes a hash and has another waiting; ask again later")
+                  "node "
+                      + node
+                      + " is already computing a hash and has another request waiting; retry later")
               .asRuntimeException());
     }
   }
@@ -97,13 +99,13 @@ final class ContentHashHandler implements AutoCloseable {
               .withDescription(
                   "node "
                       + node
-                      + " has applied entry "
+                      + " has applied the log only up to entry "
                       + replica.status().applied().index()
-                      + ", and not entry "
+                      + " and did not reach entry "
                       + request.getRevision()
                       + " within "
                       + APPLY_TIMEOUT.toSeconds()
-                      + " s; ask again when it has caught up")
+                      + " s; retry when it has caught up")
               .withCause(e)
               .asRuntimeException());
       return;
@@ -114,7 +116,7 @@ final class ContentHashHandler implements AutoCloseable {
       LOG.error("event=content_hash_failed revision={}", request.getRevision(), e);
       response.onError(
           Status.INTERNAL
-              .withDescription("node " + node + " cannot read its rows: " + e.getMessage())
+              .withDescription("node " + node + " cannot read its store: " + e.getMessage())
               .withCause(e)
               .asRuntimeException());
       if (e instanceof StoreException storeFailure) {
@@ -132,8 +134,7 @@ final class ContentHashHandler implements AutoCloseable {
     StoreView view =
         replica
             .pinnedView(requested)
-            .orElseThrow(
-                () -> new IllegalStateException("no snapshot of " + requested + " is kept"));
+            .orElseThrow(() -> new IllegalStateException("no snapshot is pinned for " + requested));
     StoreDigest content = StoreDigest.read(view, () -> isClosed);
     return HashResponse.newBuilder()
         .setNode(node)
@@ -150,10 +151,10 @@ final class ContentHashHandler implements AutoCloseable {
     return Status.NOT_FOUND.withDescription(
         "node "
             + node
-            + " keeps no snapshot of revision "
+            + " has no snapshot of revision "
             + request.getRevision()
-            + " (any more): two are kept, for 60 s each, and none over a restart or after rows were"
-            + " fetched from another node; begin anew");
+            + " to hash; a node keeps two snapshots for 60 s each, and loses them when it restarts"
+            + " or installs a checkpoint; run the hash again");
   }
 
   private Status stopping() {
@@ -167,7 +168,7 @@ final class ContentHashHandler implements AutoCloseable {
     executor.shutdownNow();
     try {
       if (!executor.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("event=content_hash_left a hash did not end");
+        LOG.warn("event=content_hash_left a hash computation was still running at shutdown");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

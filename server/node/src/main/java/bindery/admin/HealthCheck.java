@@ -8,7 +8,6 @@ import bindery.v1.CheckStatus;
  * @param text a sentence with the finding and, if there is a problem, the remedy
  */
 public record HealthCheck(CheckType type, Verdict verdict, String text) {
-  /** The aspect that is checked. */
   public enum CheckType {
     /** The node has started and is not stopping. */
     START("start"),

@@ -14,18 +14,18 @@ public final class HealthMetrics {
       PrometheusRegistry registry, String node, String version, Readiness readiness) {
     Info.builder()
         .name("bindery_node_info")
-        .help("The node and its program.")
+        .help("Name and Bindery version of this node.")
         .labelNames("node", "version")
         .register(registry)
         .addLabelValues(node, version);
     CallbackMetrics own = new CallbackMetrics(registry, "bindery_");
     own.gauge(
         "ready",
-        "1 if this node can serve, else 0: as /readyz says.",
+        "1 if this node is ready to serve, as reported by /readyz, otherwise 0.",
         () -> readiness.isReady() ? 1 : 0);
     own.gauges(
         "health_check",
-        "What each check of /readyz found: 0 well, 1 to be seen to, 2 failed.",
+        "Result of each /readyz check: 0 OK, 1 warning, 2 failed.",
         List.of("check"),
         callback ->
             readiness

@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.base.Plural;
 import bindery.log.v1.Job;
 import bindery.log.v1.Sweep;
 import bindery.v1.JobStatus;
@@ -42,11 +43,11 @@ final class JobStatusMapper {
   static String heldSweepWarning(JobStatus held) {
     return "the sweep of source "
         + held.getSource()
-        + " is held back: "
+        + " is on hold because it would remove "
         + held.getGoing()
         + " of its "
-        + held.getLive()
-        + " live leases would end; if that is right: bindery source accept-sweep "
+        + Plural.of(held.getLive(), "live lease")
+        + "; to approve it, run: bindery source accept-sweep "
         + held.getSource();
   }
 }

@@ -40,14 +40,15 @@ final class MemberChangeMapper {
               request.getMoveLeader().isEmpty() ? "" : checkName(request.getMoveLeader()));
       case CHANGE_NOT_SET ->
           throw new IllegalArgumentException(
-              "no change (expected add, promote, remove, replace or move_leader)");
+              "the request contains no membership change (expected add, promote, remove, replace or"
+                  + " move_leader)");
     };
   }
 
   private static String checkName(String text) {
     if (!Member.isName(text)) {
       throw new IllegalArgumentException(
-          "a member's name \"" + text + "\" (expected " + Member.NAME_WORDS + ", such as n4)");
+          "invalid member name \"" + text + "\" (expected " + Member.NAME_WORDS + ", such as n4)");
     }
     return text;
   }

@@ -1,6 +1,7 @@
 package bindery.admin;
 
 import bindery.admin.HealthCheck.CheckType;
+import bindery.base.Plural;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
@@ -38,8 +39,8 @@ public final class ReplicaHealthChecks {
     String voterSummary =
         reachable
             + " of "
-            + voters.size()
-            + " voters were heard within "
+            + Plural.of(voters.size(), "voter")
+            + " seen in the last "
             + LAST_SEEN_MILLIS_MAX / 1_000
             + " s";
     return status.leader().isEmpty()
@@ -47,10 +48,11 @@ public final class ReplicaHealthChecks {
             CheckType.QUORUM,
             "no leader is known; "
                 + voterSummary
-                + " (expected "
+                + " (expected at least "
                 + (voters.size() / 2 + 1)
-                + " or more: see to the members that are down, and to the network between them)")
-        : HealthCheck.ok(CheckType.QUORUM, status.leader() + " leads; " + voterSummary);
+                + "); start the members that are down, and check the network between members")
+        : HealthCheck.ok(
+            CheckType.QUORUM, "the leader is " + status.leader() + "; " + voterSummary);
   }
 
   /** Returns true for this node, and for a member that it has heard from recently. */
@@ -62,15 +64,20 @@ public final class ReplicaHealthChecks {
   private static HealthCheck readBarrier(ReplicaStatus status) {
     long age = status.barrierAgeMillis();
     if (age < 0 || age > BARRIER_AGE_MILLIS_MAX) {
-      String since = age < 0 ? "yet" : "for " + age + " ms";
+      String since = age < 0 ? "since startup" : "for " + age + " ms";
       return HealthCheck.failed(
           CheckType.READ_BARRIER,
           isBehind(status)
-              ? "no read barrier has completed " + since + ", because this node is behind"
-              : "no majority has answered a read barrier " + since);
+              ? "this node has not confirmed that its data is current "
+                  + since
+                  + ", because it is behind in applying the log"
+              : "no quorum has confirmed that this node's data is current "
+                  + since
+                  + "; check the other members and the network");
     }
     return HealthCheck.ok(
-        CheckType.READ_BARRIER, "a majority answered the one sent " + age + " ms ago");
+        CheckType.READ_BARRIER,
+        "a quorum confirmed " + age + " ms ago that this node's data is current");
   }
 
   private static HealthCheck applyLag(ReplicaStatus status) {
@@ -80,12 +87,14 @@ public final class ReplicaHealthChecks {
           CheckType.APPLY_LAG,
           "this node is "
               + lag.text()
-              + " behind in applying the log. It catches up by itself; if the lag does not fall,"
-              + " check its CPU, disk and network");
+              + " behind in applying the log. It catches up automatically; if the lag does not"
+              + " decrease, check its CPU, disk and network");
     }
     return HealthCheck.ok(
         CheckType.APPLY_LAG,
-        lag.entries() == 0 ? "all committed entries are applied" : lag.text() + " behind");
+        lag.entries() == 0
+            ? "all committed entries are applied"
+            : lag.text() + " behind in applying the log");
   }
 
   private static boolean isBehind(ReplicaStatus status) {
@@ -101,10 +110,10 @@ public final class ReplicaHealthChecks {
     return HealthCheck.ok(
         CheckType.DISK,
         disk.usableBytes() < 0
-            ? "not tried yet"
+            ? "not checked yet"
             : String.format(
                 Locale.ROOT,
-                "%.1f GiB are free, a write took %d ms",
+                "%.1f GiB free; the last test write took %d ms",
                 disk.usableBytes() / (double) (1L << 30),
                 disk.syncMillis()));
   }
@@ -116,7 +125,7 @@ public final class ReplicaHealthChecks {
       return HealthCheck.ok(
           CheckType.FEED,
           switch (sources) {
-            case 0 -> "no source has told anything yet";
+            case 0 -> "no source has sent updates yet";
             case 1 -> "1 source";
             default -> sources + " sources";
           });
@@ -124,7 +133,9 @@ public final class ReplicaHealthChecks {
     List<String> messages = new ArrayList<>();
     warnings.stream().limit(LISTED_SOURCES_MAX).forEach(warning -> messages.add(warning.text()));
     if (warnings.size() > LISTED_SOURCES_MAX) {
-      messages.add(warnings.size() - LISTED_SOURCES_MAX + " more: bindery source list");
+      messages.add(
+          Plural.of(warnings.size() - LISTED_SOURCES_MAX, "more warning")
+              + " (see bindery source list)");
     }
     return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
   }
@@ -136,6 +147,8 @@ public final class ReplicaHealthChecks {
             () ->
                 HealthCheck.ok(
                     CheckType.CLOCK,
-                    status.clockOffsetMillis() + " ms off the median of the members' clocks"));
+                    "the offset from the median of the members' clocks is "
+                        + status.clockOffsetMillis()
+                        + " ms"));
   }
 }

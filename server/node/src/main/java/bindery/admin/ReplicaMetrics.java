@@ -23,67 +23,71 @@ public final class ReplicaMetrics {
 
   public static void register(PrometheusRegistry registry, Replica replica) {
     ReplicaMetrics metrics = new ReplicaMetrics(registry, replica);
-    metrics.statusGauge("raft_term", "The Raft term this node is in.", ReplicaStatus::term);
+    metrics.statusGauge("raft_term", "Current Raft term of this node.", ReplicaStatus::term);
     metrics.statusGauge(
         "raft_is_leader",
-        "1 if this node leads, else 0.",
+        "1 if this node is the leader, otherwise 0.",
         status -> status.role() == ReplicaStatus.Role.LEADER ? 1 : 0);
     metrics.statusGauge(
         "raft_has_leader",
-        "1 if this node knows a leader, else 0.",
+        "1 if this node knows a leader, otherwise 0.",
         status -> status.leader().isEmpty() ? 0 : 1);
     metrics.statusGauge(
         "raft_applied_index",
-        "The revision: the Raft index this node has applied.",
+        "Last Raft log index that this node has applied (its revision).",
         status -> status.applied().index());
     metrics.statusGauge(
         "raft_committed_index",
-        "The Raft index this node knows to be committed.",
+        "Last Raft log index that this node knows to be committed.",
         ReplicaStatus::committedIndex);
     metrics.statusGauge(
         "raft_snapshot_index",
-        "The Raft index up to which rows are on disk without the log.",
+        "Raft log index up to which the store has been flushed to disk.",
         ReplicaStatus::snapshotIndex);
     metrics.statusGauge(
-        "raft_log_bytes", "Octets of the Raft log on disk.", ReplicaStatus::logBytes);
+        "raft_log_bytes", "Size of the Raft log on disk, in bytes.", ReplicaStatus::logBytes);
     metrics.statusGauge(
         "clock_offset_seconds",
-        "This node's clock less the median of the members' clocks; 0 while it hears no majority.",
+        "This node's clock minus the median of the members' clocks; 0 while no quorum is"
+            + " reachable.",
         status -> status.clockOffsetMillis() / 1e3);
     metrics.statusGauge(
         "disk_force_seconds",
-        "How long a small write takes to be on disk: the last one, or the one that is not yet.",
+        "Duration of the last small test write and fsync, or of the one still in progress.",
         status -> status.disk().syncMillis() / 1e3);
     metrics.statusGauge(
         "disk_usable_bytes",
-        "Octets free where the data folder is.",
+        "Free disk space for the data directory, in bytes.",
         status -> status.disk().usableBytes() < 0 ? Double.NaN : status.disk().usableBytes());
     metrics.statusGauge(
         "raft_apply_lag_entries",
-        "Committed entries that this node has still to apply, by what it and others know.",
+        "Committed log entries that this node has not yet applied, including those that only other"
+            + " members have reported.",
         status -> status.applyLag().entries());
     metrics.statusGauge(
         "raft_apply_lag_seconds",
-        "How long the oldest committed entry that this node has not applied has been waiting.",
+        "Age of the oldest committed log entry that this node has not yet applied.",
         status -> status.applyLag().millis() / 1e3);
     metrics.statusGauge(
         "raft_barrier_age_seconds",
-        "Since this node's last read barrier that a majority answered was sent; NaN before one.",
+        "Time since this node sent its last read barrier that a quorum confirmed; NaN before the"
+            + " first.",
         status -> status.barrierAgeMillis() < 0 ? Double.NaN : status.barrierAgeMillis() / 1e3);
-    metrics.statusGauge("raft_voters", "Members that vote.", status -> voters(status).count());
+    metrics.statusGauge(
+        "raft_voters", "Number of voting members.", status -> voters(status).count());
     metrics.statusGauge(
         "raft_voters_heard",
-        "Members that vote and were heard within 10 s, this node among them.",
+        "Number of voting members seen in the last 10 s, including this node.",
         status -> voters(status).filter(ReplicaHealthChecks::isRecentlySeen).count());
     metrics.statusGauge(
         "disk_fault",
-        "1 if this node's disk takes no writes, is slow or has too little room, else 0.",
+        "1 if this node's disk fails writes, is slow or is low on space, otherwise 0.",
         status -> status.disk().problem().isEmpty() ? 0 : 1);
     metrics.registerRole();
     metrics.registerCounters();
     metrics.registerFlowControl();
     metrics.callbacks.gauge(
-        "store_bytes", "Octets of the rows on disk.", replica.store()::sizeBytes);
+        "store_bytes", "Size of the store on disk, in bytes.", replica.store()::sizeBytes);
     RocksDbMetrics.register(registry, replica.store()::view);
   }
 
@@ -98,7 +102,7 @@ public final class ReplicaMetrics {
   private void registerRole() {
     callbacks.gauges(
         "raft_role",
-        "1 for the role that this node has, 0 for the others.",
+        "1 for this node's current Raft role, 0 for the other roles.",
         List.of("role"),
         callback -> {
           ReplicaStatus.Role current = replica.status().role();
@@ -111,34 +115,38 @@ public final class ReplicaMetrics {
   private void registerFlowControl() {
     callbacks.gauge(
         "raft_proposals_waiting",
-        "Proposals that this node delays as the leader until the members have applied earlier ones.",
+        "Proposals that this node, as leader, is delaying until the members have applied earlier"
+            + " ones.",
         () -> replica.flowControl().waiting());
     callbacks.timings(
         "raft_proposal_delay_seconds",
-        "How long this node, as the leader, delayed proposals of the feed and of jobs.",
+        "Time for which this node, as leader, delayed proposals from the feed and from background"
+            + " jobs.",
         replica.flowControl().delays());
     callbacks.gauge(
         "raft_slow_followers",
-        "Followers that are too slow for the feed to wait for them; 0 unless this node leads.",
+        "Followers that are so slow that the feed no longer waits for them; 0 unless this node is"
+            + " the leader.",
         () -> replica.flowControl().slowFollowers().size());
   }
 
   private void registerCounters() {
     callbacks.counter(
         "raft_leader_changes",
-        "How often this node was told of another leader.",
+        "Leader changes seen by this node.",
         () -> replica.stats().leaderChanges());
     callbacks.counter(
         "raft_proposals_failed",
-        "Proposals and read barriers of this node that failed, or of which nobody knows what came.",
+        "Proposals and read barriers of this node that failed or whose outcome is unknown.",
         () -> replica.stats().failed());
     callbacks.gauge(
         "raft_snapshot_age_seconds",
-        "Since this node's last Raft snapshot, or its start if there was none since.",
+        "Time since this node's last Raft snapshot, or since startup if it has taken none.",
         () -> replica.stats().snapshotAge().toMillis() / 1e3);
     callbacks.timings(
         "raft_commit_seconds",
-        "From a proposal or read barrier of this node until it knew that it was committed.",
+        "Time from submitting a proposal or read barrier on this node until the node learned of its"
+            + " commit.",
         replica.stats().commits());
   }
 }

@@ -25,56 +25,60 @@ final class RocksDbMetrics {
   /** Registers the metrics. Closes each view that it gets from {@code views}. */
   static void register(PrometheusRegistry registry, Supplier<StoreView> views) {
     RocksDbMetrics metrics = new RocksDbMetrics(registry, views);
-    metrics.gaugeByFamily("rows", "Rows of each column family; an estimate.", FamilyStats::rows);
     metrics.gaugeByFamily(
-        "file_bytes", "Octets of each column family on disk.", FamilyStats::fileBytes);
-    metrics.gauge("memtable_bytes", "Octets of rows not on disk yet.", RocksDbStats::memtableBytes);
+        "rows", "Estimated number of rows in each column family.", FamilyStats::rows);
+    metrics.gaugeByFamily(
+        "file_bytes", "Size of each column family on disk, in bytes.", FamilyStats::fileBytes);
+    metrics.gauge(
+        "memtable_bytes",
+        "Size of the memtables that are not yet flushed to disk, in bytes.",
+        RocksDbStats::memtableBytes);
     metrics.gauge(
         "memtable_pinned_bytes",
-        "Octets of rows that are on disk, and in memory still since an answer reads them.",
+        "Size of flushed memtables that stay in memory because an answer is reading them, in"
+            + " bytes.",
         RocksDbStats::memtablePinnedBytes);
     metrics.gauge(
         "compaction_pending_bytes",
-        "Octets that compaction has still to rewrite; an estimate.",
+        "Estimated bytes that compaction still has to rewrite.",
         RocksDbStats::compactionPendingBytes);
     metrics.gauge(
-        "compactions_running", "Compactions at work now.", RocksDbStats::compactionsRunning);
+        "compactions_running", "Number of running compactions.", RocksDbStats::compactionsRunning);
     metrics.gauge(
         "write_stopped",
-        "1 if the engine takes no writes until compaction has caught up, else 0.",
+        "1 if RocksDB has stopped writes until compaction catches up, otherwise 0.",
         current -> current.isWriteStopped() ? 1 : 0);
     metrics.gauge(
         "cache_used_bytes",
-        "Octets of blocks, filters and indexes in the cache.",
+        "Bytes of data blocks, filters and indexes in the block cache.",
         RocksDbStats::cacheUsedBytes);
     metrics.gauge(
         "cache_pinned_bytes",
-        "Those of them that are in use and cannot fall out.",
+        "Bytes in the block cache that are in use and cannot be evicted.",
         RocksDbStats::cachePinnedBytes);
-    metrics.gauge("cache_bytes", "Octets that the cache may hold.", RocksDbStats::cacheBytes);
+    metrics.gauge(
+        "cache_bytes", "Capacity of the block cache, in bytes.", RocksDbStats::cacheBytes);
     metrics.counterByKind(
-        "cache_hits",
-        "Blocks that were looked for in the cache and found, since this node opened its rows.",
-        CacheLookups::hits);
+        "cache_hits", "Block cache hits since this node opened its store.", CacheLookups::hits);
     metrics.counterByKind(
         "cache_misses",
-        "Blocks that were looked for in the cache and had to be read from a file, since then.",
+        "Block cache misses since this node opened its store.",
         CacheLookups::misses);
     metrics.counter(
         "compaction_read_bytes",
-        "Octets that compaction read, since this node opened its rows.",
+        "Bytes read by compaction since this node opened its store.",
         RocksDbStats::compactionReadBytes);
     metrics.counter(
         "compaction_written_bytes",
-        "Octets that compaction wrote, since this node opened its rows.",
+        "Bytes written by compaction since this node opened its store.",
         RocksDbStats::compactionWrittenBytes);
     metrics.counter(
         "flush_written_bytes",
-        "Octets that flushes of memtables wrote, since this node opened its rows.",
+        "Bytes written by memtable flushes since this node opened its store.",
         RocksDbStats::flushWrittenBytes);
     metrics.counter(
         "write_stall_seconds",
-        "How long writes waited for flushes and compaction, since this node opened its rows.",
+        "Time that writes have waited for flushes and compaction since this node opened its store.",
         current -> current.stallMicros() / 1e6);
   }
 

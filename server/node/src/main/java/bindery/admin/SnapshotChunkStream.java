@@ -59,7 +59,10 @@ final class SnapshotChunkStream extends OutputStream {
       int size = Math.min(CHUNK_BYTES_MAX, from + count - position);
       if (System.nanoTime() - startNanos > TRANSFER_TIMEOUT.toNanos()) {
         throw Status.ABORTED
-            .withDescription("not taken within " + TRANSFER_TIMEOUT.toHours() + " h")
+            .withDescription(
+                "the client did not finish downloading the snapshot within "
+                    + TRANSFER_TIMEOUT.toHours()
+                    + " h")
             .asRuntimeException();
       }
       send(
@@ -74,7 +77,7 @@ final class SnapshotChunkStream extends OutputStream {
   private void send(SnapshotChunk chunk) {
     try {
       if (!response.send(chunk)) {
-        throw Status.CANCELLED.withDescription("the caller is gone").asRuntimeException();
+        throw Status.CANCELLED.withDescription("the client disconnected").asRuntimeException();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -38,7 +38,7 @@ final class SnapshotSender implements AutoCloseable {
     if (!isBusy.compareAndSet(false, true)) {
       response.onError(
           Status.RESOURCE_EXHAUSTED
-              .withDescription("a snapshot is being saved here already; ask again when it is done")
+              .withDescription("this node is already saving a snapshot; retry when it has finished")
               .asRuntimeException());
       return;
     }
@@ -74,7 +74,7 @@ final class SnapshotSender implements AutoCloseable {
               LOG.error("event=snapshot_unsaved", e);
               response.onError(
                   Status.INTERNAL
-                      .withDescription("the snapshot failed: " + e.getMessage())
+                      .withDescription("cannot create the snapshot: " + e.getMessage())
                       .asRuntimeException());
             } finally {
               isBusy.set(false);
@@ -91,7 +91,8 @@ final class SnapshotSender implements AutoCloseable {
       if (view.clusterDuid().isEmpty()) {
         // A store without a cluster identity cannot be restored.
         throw Status.UNAVAILABLE
-            .withDescription("the cluster is not founded yet, so there is nothing to save")
+            .withDescription(
+                "the cluster has not been bootstrapped yet, so there is nothing to save")
             .asRuntimeException();
       }
     }

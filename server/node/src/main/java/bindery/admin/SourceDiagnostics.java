@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.base.Plural;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
@@ -23,9 +24,9 @@ final class SourceDiagnostics {
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
   private static final int EXAMPLES_MAX = 3;
   private static final String UNREPORTED_MESSAGE =
-      "has a server that grants leases without telling its feeder (expected an update of each): new"
-          + " ones are found late, by comparing everything. Have each server name the feeder as its"
-          + " peer and tell of its leases (Kea: send-lease-updates), or compare more often"
+      "has a DHCP server that grants leases without sending updates to its feeder, so new leases"
+          + " are found only at the next reconciliation. Configure the feeder as a peer on each"
+          + " server and enable lease updates (Kea: send-lease-updates), or reconcile more often"
           + " (--reconcile-every)";
 
   private final StoreView view;
@@ -56,13 +57,13 @@ final class SourceDiagnostics {
         add(
             SourceWarning.Kind.SWEEP_HELD,
             name,
-            "did not name "
+            "omitted "
                 + job.getSweep().getGoing()
                 + " of its "
-                + job.getSweep().getLive()
-                + " live leases in its last resync: that is more than may go unasked (sweep-limit),"
-                + " so nothing was let go of. See whether its server has lost its leases; if all is"
-                + " right: bindery source accept-sweep "
+                + Plural.of(job.getSweep().getLive(), "live lease")
+                + " in its last resync. This exceeds sweep-limit, so no lease was removed. Check"
+                + " whether the DHCP server has lost its leases; to approve the removal, run:"
+                + " bindery source accept-sweep "
                 + name);
       }
     }
@@ -97,48 +98,49 @@ final class SourceDiagnostics {
   }
 
   private static String noRelaysMessage(Ratio share) {
-    return "tells leases without relays: "
+    return "sends leases without relay data: it is present in "
         + share.matched()
-        + " of its last "
+        + " of the last "
         + share.total()
-        + " exchanges name one (expected 1 in 100 or more), and queries by relay-ID or remote-ID"
-        + " find no others. If its clients are relayed, have it tell the relays (Kea:"
-        + " store-extended-info: true)";
+        + " exchanges (expected at least 1 in 100). Queries by relay-ID or remote-ID do not find"
+        + " the other leases. If the clients are behind relays, configure the DHCP server to store"
+        + " relay data (Kea: store-extended-info: true)";
   }
 
   private static String noRelayIdsMessage(Ratio share) {
-    return "tells no relay-IDs: "
+    return "sends leases without a relay-ID: one is present in "
         + share.matched()
-        + " of its last "
+        + " of the last "
         + share.total()
-        + " relayed exchanges carry one (expected 1 in 100 or more), and queries by relay-ID find no"
-        + " others. Have the relays send the Relay-ID option (53), or ask by link or remote-ID";
+        + " relayed exchanges (expected at least 1 in 100). Queries by relay-ID do not find the"
+        + " other leases. Configure the relays to send the Relay-ID option (53), or query by link"
+        + " or remote-ID";
   }
 
   private static String unknownLinkMessage(SourceObservation observed) {
-    return "tells leases on unknown links: "
-        + observed.unlinkedPuts()
-        + " of its updates since this node started are on no link, such as "
+    return "sends leases on unknown links: "
+        + Plural.of(observed.unlinkedPuts(), "update")
+        + " since this node started matched no link, such as "
         + observed.unlinked().stream()
             .limit(EXAMPLES_MAX)
             .map(SourceDiagnostics::describe)
             .collect(Collectors.joining("; "))
-        + ". Queries by link do not find them: put the link with its prefixes, or its subnet id or"
-        + " alias (bindery link put, bindery link import-kea). For delegated prefixes, add their pool"
-        + " to the link (bindery link put NAME PREFIX --pool POOL)";
+        + ". Queries by link do not find these leases. Define the link with its prefixes, subnet id"
+        + " or alias (bindery link put, bindery link import-kea). For delegated prefixes, add their"
+        + " pool to the link (bindery link put NAME PREFIX --pool POOL)";
   }
 
   private static String subnetIdsMessage(Misplaced example) {
-    return "numbers its subnets otherwise than the links do: "
+    return "uses subnet ids that do not match the links: "
         + example.lease()
-        + " came with subnet id "
+        + " has subnet id "
         + example.subnetId()
-        + ", which is link "
+        + ", which belongs to link "
         + example.subnetLink()
-        + ", and is on link "
+        + ", but the lease is on link "
         + example.link()
-        + ". It is taken for the latter. Import the server's configuration again (bindery link"
-        + " import-kea), or put the links with the ids that it has now";
+        + " and is stored there. Import the DHCP server's configuration again (bindery link"
+        + " import-kea), or update the subnet ids of the links";
   }
 
   private static String describe(Unlinked unlinked) {
@@ -153,30 +155,30 @@ final class SourceDiagnostics {
   private static String clockMessage(long skewMillis) {
     return String.format(
         Locale.ROOT,
-        "has a clock %.1fs %s the cluster's (expected less than %ds): check the time"
-            + " synchronization of the host that it is, or that its feeder runs on",
+        "has a clock that is %.1fs %s cluster time (expected less than %ds); check time"
+            + " synchronization (NTP) on the hosts of the DHCP server and its feeder",
         Math.abs(skewMillis) / 1e3,
         skewMillis > 0 ? "ahead of" : "behind",
         CLOCK_SKEW_MILLIS_MAX / 1_000);
   }
 
   private static String gapMessage(long since) {
-    return "may lack something that its server told since "
+    return "may be missing lease updates since "
         + Instant.ofEpochSecond(since)
-        + " (expected nothing missing): its feeder has not yet been able to compare everything with"
-        + " the server, and says in its log why. It goes on trying; see that each server it is to ask"
-        + " answers";
+        + ": its feeder has not yet completed a reconciliation with the DHCP server, and keeps"
+        + " retrying. See the feeder's log for the cause, and check that it can reach each of its"
+        + " servers";
   }
 
   private String silentMessage(Source source) {
     long quietSeconds = (view.clusterTimeMillis() - source.getLastItemMillis()) / 1_000;
-    return "is silent: nothing was heard of it for "
+    return "is silent: it has sent nothing for "
         + quietSeconds
-        + "s (expected something every "
+        + "s (expected an update or heartbeat every "
         + ClusterSettingsMapper.formatDuration(
             view.effectiveSettings().getSourceSilentAfterSeconds())
-        + "). See to its feeder, and that it reaches its server: until then no answer is empty"
-        + " where what the source held has run out";
+        + "). Check that its feeder is running and can reach the DHCP server. Until then, queries"
+        + " that match only its expired leases get QueryTerminated instead of an empty answer";
   }
 
   private void checkConflicts(List<Source> sources) {
@@ -204,13 +206,13 @@ final class SourceDiagnostics {
         pair,
         "sources "
             + String.join(" and ", pair)
-            + " fight over "
-            + (conflicts.size() == 1 ? "a lease: " : conflicts.size() + " leases, such as ")
+            + " conflict over "
+            + (conflicts.size() == 1 ? "1 lease: " : conflicts.size() + " leases, such as ")
             + last.lease()
-            + ", put "
-            + last.takeovers()
-            + " times for another client while the other one held it live (expected one client for"
-            + " each lease). Give the servers pools that do not overlap, or stop feeding for the one"
-            + " that is out of use (bindery source remove)");
+            + ", which one source assigned to a different client "
+            + Plural.of(last.takeovers(), "time")
+            + " while it was still valid at the other (expected one client per lease). Give the"
+            + " DHCP servers pools that do not overlap, or stop the feeder of the unused server and"
+            + " remove its source (bindery source remove)");
   }
 }

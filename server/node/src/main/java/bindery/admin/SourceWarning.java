@@ -26,7 +26,7 @@ record SourceWarning(Kind kind, List<String> sources, String text) {
     GAP("gap"),
     /** The server grants leases without reporting them. */
     UNREPORTED("unreported"),
-    /** A source that follows its server has stopped sending. */
+    /** A source with a continuously running feeder has stopped sending. */
     SILENT("silent"),
     /** A resync would remove so many leases that it needs an operator's approval. */
     SWEEP_HELD("sweep-held");

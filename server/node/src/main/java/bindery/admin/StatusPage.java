@@ -23,7 +23,7 @@ public final class StatusPage {
   static String file(String name) throws IOException {
     try (InputStream in = StatusPage.class.getResourceAsStream("page/" + name)) {
       if (in == null) {
-        throw new IOException("the package has no page/" + name);
+        throw new IOException("the installed package is missing the resource page/" + name);
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -96,8 +96,8 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
           status.addWarnings(
               "source "
                   + source.getName()
-                  + " was fed in part: no answer is empty until it has told all it holds"
-                  + " (see to what was rejected, and feed it whole again)");
+                  + " is only partly loaded, so queries that match nothing get QueryTerminated"
+                  + " instead of an empty answer; fix the rejected leases, then run a full resync");
         }
       }
       warnings.forEach(warning -> status.addWarnings(warning.text()));

@@ -30,45 +30,53 @@ public final class StoreMetrics {
     StoreMetrics metrics = new StoreMetrics(registry, views);
     metrics.gauge(
         "cluster_time_seconds",
-        "The instant the log has reached, seconds since 1970.",
+        "Cluster time (the latest timestamp in the applied Raft log), in Unix seconds.",
         view -> view.clusterTimeMillis() / 1e3);
     metrics.gauge(
-        "bindings", "Bindings held; an estimate.", view -> (double) BindingCounter.count(view));
+        "bindings",
+        "Estimated number of stored bindings.",
+        view -> (double) BindingCounter.count(view));
     metrics.gaugeBySource(
         "source_quiet_seconds",
-        "Cluster time since the source's last item; NaN if it never told one.",
+        "Time since the source's last update or heartbeat, in cluster time; NaN if it has sent"
+            + " none.",
         (view, source) ->
             source.getLastItemMillis() == 0
                 ? Double.NaN
                 : Math.max(0, view.clusterTimeMillis() - source.getLastItemMillis()) / 1e3);
     metrics.gaugeBySource(
         "source_silent",
-        "1 if the source follows its server and fell silent, else 0.",
+        "1 if the source's feeder should be running but has sent nothing for source-silent-after,"
+            + " otherwise 0.",
         (view, source) -> view.isSilent(source) ? 1 : 0);
     metrics.gaugeBySource(
         "source_skew_seconds",
-        "The source's clock less cluster time at its last batch; 0 if it never told its clock.",
+        "The source's clock minus cluster time at its last batch; 0 if it has never reported its"
+            + " clock.",
         (view, source) -> source.getSkewMillis() / 1e3);
     metrics.gaugeBySource(
         "source_ahead_exchanges",
-        "Exchanges the source told whose CLT lay ahead of cluster time.",
+        "Exchanges from the source whose client last transaction time (CLT) was ahead of cluster"
+            + " time.",
         (view, source) -> (double) source.getAhead());
     metrics.counterBySource(
         "source_puts",
-        "Exchanges of the source that put a lease, since this node opened its rows.",
+        "Exchanges from the source that granted or renewed a lease, since this node opened its"
+            + " store.",
         SourceObservation::puts);
     metrics.counterBySource(
         "source_relayed_puts",
-        "Those of them that came through a relay.",
+        "Relayed exchanges from the source that granted or renewed a lease, since this node opened"
+            + " its store.",
         SourceObservation::relayedPuts);
     metrics.counterBySource(
         "source_unlinked_puts",
-        "Leases the source put that are on no link, since this node opened its rows.",
+        "Leases from the source that matched no link, since this node opened its store.",
         SourceObservation::unlinkedPuts);
     metrics.counterBySource(
         "source_takeovers",
-        "Leases the source put that another one held live for another client, since this node"
-            + " opened its rows.",
+        "Leases that the source assigned while another source had them valid for a different"
+            + " client, since this node opened its store.",
         SourceObservation::takeovers);
     metrics.registerWarnings();
     metrics.registerJobs();
@@ -119,7 +127,7 @@ public final class StoreMetrics {
   private void registerWarnings() {
     own.gauges(
         "source_warning",
-        "1 if this node warns so of what the source tells, else 0.",
+        "1 if this warning is active for the source on this node, otherwise 0.",
         List.of("source", "warning"),
         callback -> {
           try (StoreView view = views.get()) {
@@ -138,7 +146,7 @@ public final class StoreMetrics {
   private void registerJobs() {
     own.gauges(
         "jobs",
-        "Jobs that are not done; kind sweep_held waits for an operator.",
+        "Unfinished background jobs, by kind. A sweep_held job waits for an operator's approval.",
         List.of("kind"),
         callback -> {
           Map<JobStatus.Kind, Integer> counts = new EnumMap<>(JobStatus.Kind.class);

@@ -41,7 +41,9 @@ final class ChangeLinksHandler {
     if (caller.allowedSources().isPresent()) {
       response.onError(
           Status.UNIMPLEMENTED
-              .withDescription("a feeder that is bound to sources puts links one by one (PutLink)")
+              .withDescription(
+                  "a feeder that is restricted to certain sources cannot call ChangeLinks; call"
+                      + " PutLink for each link instead")
               .asRuntimeException());
       return;
     }

@@ -1,5 +1,7 @@
 package bindery.feed;
 
+import bindery.base.Plural;
+
 /**
  * Holds the limits on the feed's memory use. All must be positive.
  *
@@ -14,15 +16,15 @@ public record FeedLimits(long streamBytesMax, int streamBatchesMax, long bytesMa
   public FeedLimits {
     if (streamBytesMax < 1 || streamBatchesMax < 1 || bytesMax < 1 || streamsMax < 1) {
       throw new IllegalArgumentException(
-          "feed limits of "
-              + streamBytesMax
-              + " octets and "
-              + streamBatchesMax
-              + " batches a stream, "
-              + bytesMax
-              + " octets and "
-              + streamsMax
-              + " streams in all (expected each >= 1)");
+          "invalid feed limits: "
+              + Plural.of(streamBytesMax, "byte")
+              + " and "
+              + Plural.of(streamBatchesMax, "batch", "batches")
+              + " per stream, "
+              + Plural.of(bytesMax, "byte")
+              + " and "
+              + Plural.of(streamsMax, "stream")
+              + " in total (expected each >= 1)");
     }
   }
 }

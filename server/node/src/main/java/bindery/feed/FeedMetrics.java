@@ -26,34 +26,38 @@ final class FeedMetrics {
     items =
         Counter.builder()
             .name("bindery_feed_items_total")
-            .help("Items acknowledged, by outcome.")
+            .help("Feed items acknowledged to feeders, by outcome.")
             .labelNames("outcome")
             .register(registry);
     entries =
         Counter.builder()
             .name("bindery_feed_entries_total")
-            .help("Log entries proposed.")
+            .help("Raft log entries proposed for feed items.")
             .register(registry);
     segments =
         Counter.builder()
             .name("bindery_feed_pieces_total")
-            .help("Runs of items put into log entries; more than entries where feeders share them.")
+            .help(
+                "Segments of feed batches proposed in Raft log entries. Exceeds the number of"
+                    + " entries when several batches share an entry.")
             .register(registry);
     sessions =
         Gauge.builder()
             .name("bindery_feed_sessions")
-            .help("Feed streams open now.")
+            .help("Feed streams currently open on this node.")
             .register(registry);
     rejects =
         Counter.builder()
             .name("bindery_feed_rejects_total")
-            .help("Items rejected, by reason.")
+            .help("Feed items rejected, by reason.")
             .labelNames("reason")
             .register(registry);
     warnings =
         Counter.builder()
             .name("bindery_feed_warnings_total")
-            .help("Items of which a part was ignored, such as an empty remote-ID, by reason.")
+            .help(
+                "Feed items with an invalid part that was ignored, such as an empty remote-ID, by"
+                    + " reason.")
             .labelNames("reason")
             .register(registry);
     // Start the series at zero, or alerts would miss the first increase.
@@ -65,12 +69,14 @@ final class FeedMetrics {
     }
     callbacks = new CallbackMetrics(registry, "bindery_feed_");
     callbacks.timings(
-        "acknowledge_seconds", "From a batch of updates to its acknowledgement.", ackLatency);
+        "acknowledge_seconds",
+        "Time from receiving a batch of updates from a feeder to acknowledging it, in seconds.",
+        ackLatency);
   }
 
   void registerPendingBytes(LongSupplier bytes) {
     callbacks.gauge(
-        "held_bytes", "Octets taken from feeders and not yet acknowledged.", bytes::getAsLong);
+        "held_bytes", "Bytes received from feeders and not yet acknowledged.", bytes::getAsLong);
   }
 
   void recordProposal(int segmentCount) {

@@ -89,15 +89,15 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
     } else if (sessions.size() > context.limits().streamsMax()) {
       session.close(
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "more than "
+              "too many feed streams on this node (limit "
                   + context.limits().streamsMax()
-                  + " streams at this node; open at another"));
+                  + "); connect to another node"));
     }
     return session;
   }
 
   private static Status stopping() {
-    return Status.UNAVAILABLE.withDescription("the node is stopping; open at another");
+    return Status.UNAVAILABLE.withDescription("the node is stopping; connect to another node");
   }
 
   @Override

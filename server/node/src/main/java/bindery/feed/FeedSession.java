@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.GrpcErrors;
@@ -150,15 +151,19 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         if (request.hasOpen()) {
           open(request.getOpen());
         } else {
-          closeAsInvalid("a stream that begins with " + request.getKindCase() + " (expected OPEN)");
+          closeAsInvalid(
+              "the first request of the stream is " + request.getKindCase() + " (expected OPEN)");
         }
       }
-      case OPENING -> closeAsInvalid("a request before Opened (expected none)");
+      case OPENING ->
+          closeAsInvalid(
+              "received a request before the session was opened; wait for the Opened response");
       case OPEN -> {
         if (request.hasBatch()) {
           onBatch(request.getBatch());
         } else {
-          closeAsInvalid("a request of " + request.getKindCase() + " (expected BATCH)");
+          closeAsInvalid(
+              "received " + request.getKindCase() + " in an open session (expected BATCH)");
         }
       }
       case CLOSED -> {}
@@ -172,11 +177,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private void open(Open open) {
     if (!PlainName.matches(open.getSource()) || !PlainName.matches(open.getFeeder())) {
       closeAsInvalid(
-          "source \""
+          "invalid source \""
               + open.getSource()
-              + "\", feeder \""
+              + "\" or feeder \""
               + open.getFeeder()
-              + "\" (expected 1..64 of [A-Za-z0-9._-] each)");
+              + "\" (expected 1..64 characters of [A-Za-z0-9._-] each)");
       return;
     }
     if (!caller.mayFeedAs(open.getSource())) {
@@ -186,7 +191,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       return;
     }
     if (open.getEpoch() < 1) {
-      closeAsInvalid("epoch " + open.getEpoch() + " (expected 1..9223372036854775807)");
+      closeAsInvalid("invalid epoch " + open.getEpoch() + " (expected 1..9223372036854775807)");
       return;
     }
     synchronized (this) {
@@ -216,10 +221,13 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       close(
           result != null && result.hasRefusal()
               ? GrpcErrors.of(result.getRefusal())
-              : Status.INTERNAL.withDescription("a result that answers no opening"));
+              : Status.INTERNAL.withDescription(
+                  "internal error: unexpected result for the request to open a session"));
     } else if (result.getOpen().getIncarnation().isEmpty()) {
       // The incarnation assigned later would look like a restored cluster at the next Open.
-      close(Status.UNAVAILABLE.withDescription("the cluster is not founded yet; open again"));
+      close(
+          Status.UNAVAILABLE.withDescription(
+              "the cluster has not finished bootstrapping; open the stream again"));
     } else {
       synchronized (this) {
         if (state != State.OPENING) {
@@ -260,16 +268,20 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     int bytesMax = count == 1 ? UpdateLimits.BATCH_OF_ONE_BYTES_MAX : UpdateLimits.BATCH_BYTES_MAX;
     if (count < 1 || count > UpdateLimits.BATCH_ITEMS_MAX) {
       closeAsInvalid(
-          "a batch of " + count + " items (expected 1.." + UpdateLimits.BATCH_ITEMS_MAX + ")");
+          "the batch has "
+              + Plural.of(count, "item")
+              + " (expected 1.."
+              + UpdateLimits.BATCH_ITEMS_MAX
+              + ")");
       return;
     }
     if (bytes > bytesMax) {
       closeAsInvalid(
-          "a batch of "
-              + count
-              + " items and "
+          "the batch of "
+              + Plural.of(count, "item")
+              + " is too large: "
               + bytes
-              + " octets (expected at most "
+              + " bytes (expected at most "
               + bytesMax
               + ")");
       return;
@@ -277,7 +289,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     long first = batch.getFirstSequence();
     if (first < 1 || first > Long.MAX_VALUE - count) {
       closeAsInvalid(
-          "a first_sequence of " + Long.toUnsignedString(first) + " (expected at least 1)");
+          "first_sequence "
+              + Long.toUnsignedString(first)
+              + " is out of range (expected at least 1)");
       return;
     }
     MappedBatch mapped = MappedBatch.map(batch, priorityOf(batch));
@@ -301,11 +315,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     if (first > expected) {
       close(
           Status.ABORTED.withDescription(
-              "a gap: the batch begins with "
+              "gap in sequence numbers: the batch begins with "
                   + first
                   + " (expected at most "
                   + expected
-                  + "); open again and resend"));
+                  + "); open the stream again and resend"));
       return;
     }
     batcher.drain();
@@ -368,7 +382,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   public synchronized void onCompleted() {
     halfClosed = true;
     if (state == State.NEW) {
-      close(Status.INVALID_ARGUMENT.withDescription("a stream without a request (expected OPEN)"));
+      close(
+          Status.INVALID_ARGUMENT.withDescription(
+              "the feeder closed the stream without sending a request (expected OPEN)"));
     } else {
       completeIfDone();
     }
@@ -407,7 +423,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
           closedQueue.feeder(),
           closedQueue.session(),
           status.getCode(),
-          status.isOk() ? "it was finished" : status.getDescription());
+          status.isOk() ? "the feeder closed the stream normally" : status.getDescription());
     }
     if (released > 0) {
       budget.release(released);

@@ -47,28 +47,29 @@ final class FeederLinkPolicy {
         .map(added::findOverlap)
         .flatMap(Optional::stream)
         .findFirst()
-        .map(overlap -> "would get " + overlap);
+        .map(overlap -> "would gain " + overlap);
   }
 
   private static Optional<String> checkOwnership(
       Set<String> sources, @Nullable Link existing, Link updated) {
     if (updated.getSubnetsList().stream().noneMatch(subnet -> isOwn(sources, subnet))) {
-      return Optional.of("names no subnet of " + String.join(", ", sources));
+      return Optional.of("has no subnet of source " + String.join(" or ", sources));
     }
     if (!foreignSubnets(sources, updated).isEmpty() && existing == null) {
-      return Optional.of("names subnets of other sources");
+      return Optional.of("has subnets of other sources");
     }
     if (existing == null) {
       return Optional.empty();
     }
     if (isUsedByOthers(sources, existing)
         && !withoutSubnets(existing).equals(withoutSubnets(updated))) {
-      return Optional.of("is not its own alone, and would get other prefixes, pools or aliases");
+      return Optional.of(
+          "is shared with other sources and would have its prefixes, pools or aliases changed");
     }
     return Set.copyOf(foreignSubnets(sources, existing))
             .equals(Set.copyOf(foreignSubnets(sources, updated)))
         ? Optional.empty()
-        : Optional.of("would get other subnets of other sources");
+        : Optional.of("would gain or lose subnets of other sources");
   }
 
   /**

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.log.v1.Alive;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.EndSync;
@@ -61,7 +62,11 @@ public final class ItemMapper {
       if (size > ITEM_BYTES_MAX) {
         throw new InvalidItemException(
             RejectReason.TOO_LARGE,
-            "an item of " + size + " octets in the log (expected at most " + ITEM_BYTES_MAX + ")");
+            "the item is too large for the Raft log: "
+                + size
+                + " bytes (expected at most "
+                + ITEM_BYTES_MAX
+                + ")");
       }
       return new MappedItem(item, RejectReason.REJECT_REASON_UNSPECIFIED, "", ignored.warning());
     } catch (InvalidItemException e) {
@@ -81,7 +86,7 @@ public final class ItemMapper {
       case KIND_NOT_SET ->
           throw new InvalidItemException(
               RejectReason.MALFORMED_ITEM,
-              "an item of no kind (expected an exchange, begin_sync, end_sync or alive)");
+              "the item has no kind set (expected exchange, begin_sync, end_sync or alive)");
     }
     return item.build();
   }
@@ -123,7 +128,10 @@ public final class ItemMapper {
     for (LeaseUpdate update : input.getLeasesList()) {
       Lease lease = LeaseMapper.map(update, cltt, seen, ignored);
       if (input.getCopy() && lease.getOperation() != Lease.Operation.PUT) {
-        throw malformed("a copy with " + update.getOperation() + " (expected PUT alone)");
+        throw malformed(
+            "the exchange is marked as a copy but has operation "
+                + update.getOperation()
+                + " (expected only PUT)");
       }
       exchange.addLeases(lease);
     }
@@ -134,18 +142,23 @@ public final class ItemMapper {
     if (input.getSpace() != 0) {
       throw new InvalidItemException(
           RejectReason.UNKNOWN_SPACE,
-          "space " + Integer.toUnsignedString(input.getSpace()) + " (expected 0)");
+          "unknown address space " + Integer.toUnsignedString(input.getSpace()) + " (expected 0)");
     }
     if (input.getLeasesCount() > UpdateLimits.LEASES_MAX) {
       throw new InvalidItemException(
           RejectReason.TOO_MANY_LEASES,
-          input.getLeasesCount() + " leases (expected at most " + UpdateLimits.LEASES_MAX + ")");
+          "the exchange has "
+              + input.getLeasesCount()
+              + " leases (expected at most "
+              + UpdateLimits.LEASES_MAX
+              + ")");
     }
     checkClient(input);
     checkLink(input);
     if (input.getRelaysCount() == 0 && !input.getRelaySource().isEmpty()) {
       throw new InvalidItemException(
-          RejectReason.BAD_RELAY, "a relay_source without relays (expected relays with it)");
+          RejectReason.BAD_RELAY,
+          "relay_source is set, but relays is empty (expected at least one relay)");
     }
   }
 
@@ -157,11 +170,11 @@ public final class ItemMapper {
     }
     ignored.add(
         RejectReason.BAD_OPTIONS,
-        "options of "
+        "the options are "
             + options.size()
-            + " octets (expected at most "
+            + " octets long (expected at most "
             + OPTIONS_BYTES_MAX
-            + "); the largest are dropped");
+            + "); the largest options are dropped");
     return OptionBlock.join(OptionBlock.trimToSize(block.options(), OPTIONS_BYTES_MAX));
   }
 
@@ -171,11 +184,11 @@ public final class ItemMapper {
     }
     ignored.add(
         RejectReason.MALFORMED_ITEM,
-        "a hardware_address of "
+        "hardware_address is "
             + address.size()
-            + " octets (expected at most "
+            + " octets long (expected at most "
             + UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
-            + "); dropped");
+            + "); the hardware address is dropped");
     return ByteString.EMPTY;
   }
 
@@ -183,9 +196,9 @@ public final class ItemMapper {
     if (input.getLink().length() > UpdateLimits.LINK_NAME_MAX) {
       throw new InvalidItemException(
           RejectReason.UNKNOWN_LINK,
-          "a link name of "
+          "the link name is "
               + input.getLink().length()
-              + " characters (expected at most "
+              + " characters long (expected at most "
               + UpdateLimits.LINK_NAME_MAX
               + ")");
     }
@@ -195,14 +208,15 @@ public final class ItemMapper {
         && !input.hasSubnetId()) {
       throw new InvalidItemException(
           RejectReason.NOTHING_NAMED,
-          "an exchange without leases (expected a link, a subnet_id or relays then)");
+          "the exchange has no leases and does not identify a link (expected link, subnet_id or"
+              + " relays)");
     }
     if (Long.compareUnsigned(input.getSubnetId(), UpdateLimits.SUBNET_ID_MAX) > 0) {
       throw new InvalidItemException(
           RejectReason.MALFORMED_ITEM,
           "subnet_id "
               + Long.toUnsignedString(input.getSubnetId())
-              + " (expected 0.."
+              + " is out of range (expected 0.."
               + UpdateLimits.SUBNET_ID_MAX
               + ")");
     }
@@ -221,14 +235,15 @@ public final class ItemMapper {
       if (!onlyDeclines) {
         throw new InvalidItemException(
             RejectReason.BAD_CLIENT,
-            "no client (expected a DUID, save where every lease is ended by DECLINED)");
+            "the exchange has no client (expected a DUID, unless every lease is an END with reason"
+                + " DECLINED)");
       }
     } else if (!Duid.isValidSize(size)) {
       throw new InvalidItemException(
           RejectReason.BAD_CLIENT,
-          "a client of "
-              + size
-              + " octets (expected a DUID of "
+          "the client DUID is "
+              + Plural.of(size, "octet")
+              + " long (expected "
               + Duid.SIZE_MIN
               + ".."
               + Duid.SIZE_MAX

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.log.v1.Lease;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -30,7 +31,7 @@ final class LeaseMapper {
     LeaseKey key = key(update);
     if (!seen.add(key)) {
       throw new InvalidItemException(
-          RejectReason.BAD_ADDRESS, key + " stands twice in the exchange (expected once)");
+          RejectReason.BAD_ADDRESS, key + " appears twice in the exchange (expected once)");
     }
     Lease.Builder lease =
         Lease.newBuilder()
@@ -48,7 +49,10 @@ final class LeaseMapper {
       case SEEN -> lease.setOperation(Lease.Operation.SEEN);
       case OPERATION_UNSPECIFIED, UNRECOGNIZED ->
           throw malformed(
-              key + ": operation " + update.getOperationValue() + " (expected PUT, END or SEEN)");
+              key
+                  + ": invalid operation "
+                  + update.getOperationValue()
+                  + " (expected PUT, END or SEEN)");
     }
     return lease.build();
   }
@@ -57,34 +61,48 @@ final class LeaseMapper {
     int size = update.getAddress().size();
     if (size != Ipv6Address.SIZE) {
       throw new InvalidItemException(
-          RejectReason.BAD_ADDRESS, "an address of " + size + " octets (expected 16)");
+          RejectReason.BAD_ADDRESS,
+          "the lease address is " + Plural.of(size, "octet") + " long (expected 16)");
     }
     Ipv6Address address = Ipv6Address.of(update.getAddress().toByteArray(), 0);
     if (address.isUnspecified() || address.isMulticast()) {
       throw new InvalidItemException(
-          RejectReason.BAD_ADDRESS, address + " (expected a unicast address or prefix)");
+          RejectReason.BAD_ADDRESS,
+          "invalid lease address " + address + " (expected a unicast address or prefix)");
     }
     int length = update.getPrefixLength();
     return switch (update.getKind()) {
       case ADDRESS -> {
         if (length != 0 && length != 128) {
-          throw badPrefix(address + " of prefix length " + length + " (expected 128 or unset)");
+          throw badPrefix(
+              "address " + address + " has prefix length " + length + " (expected 128 or unset)");
         }
         yield LeaseKey.ofAddress(address);
       }
       case PREFIX -> {
         if (length < 1 || length > 128) {
-          throw badPrefix(address + " of prefix length " + length + " (expected 1..128)");
+          throw badPrefix(
+              "prefix " + address + " has prefix length " + length + " (expected 1..128)");
         }
         if (!address.masked(length).equals(address)) {
           throw badPrefix(
-              address + "/" + length + " (expected " + address.masked(length) + "/" + length + ")");
+              address
+                  + "/"
+                  + length
+                  + " has bits set beyond its prefix length (expected "
+                  + address.masked(length)
+                  + "/"
+                  + length
+                  + ")");
         }
         yield new LeaseKey(Kind.PREFIX, new Ipv6Prefix(address, length));
       }
       case LEASE_KIND_UNSPECIFIED, UNRECOGNIZED ->
           throw malformed(
-              address + ": lease kind " + update.getKindValue() + " (expected ADDRESS or PREFIX)");
+              address
+                  + ": invalid lease kind "
+                  + update.getKindValue()
+                  + " (expected ADDRESS or PREFIX)");
     };
   }
 
@@ -92,15 +110,16 @@ final class LeaseMapper {
       throws InvalidItemException {
     if (update.getValid() == 0) {
       throw new InvalidItemException(
-          RejectReason.BAD_LIFETIME, key + ": valid 0 in a put (expected at least 1, or an END)");
+          RejectReason.BAD_LIFETIME,
+          key + ": the valid lifetime of a PUT is 0 (expected at least 1; use END to end a lease)");
     }
     if (Integer.compareUnsigned(update.getPreferred(), update.getValid()) > 0) {
       throw new InvalidItemException(
           RejectReason.BAD_LIFETIME,
           key
-              + ": preferred "
+              + ": the preferred lifetime is "
               + Integer.toUnsignedString(update.getPreferred())
-              + " (expected at most valid, "
+              + " (expected at most the valid lifetime, "
               + Integer.toUnsignedString(update.getValid())
               + ")");
     }
@@ -108,9 +127,9 @@ final class LeaseMapper {
       throw new InvalidItemException(
           RejectReason.BAD_OPTIONS,
           key
-              + ": options of "
+              + ": the options are "
               + update.getOptions().size()
-              + " octets (expected at most "
+              + " octets long (expected at most "
               + OPTIONS_BYTES_MAX
               + ")");
     }
@@ -125,7 +144,7 @@ final class LeaseMapper {
         .setPoolId(update.getPoolId());
   }
 
-  // Kea writes four characters for each unprintable octet of a client's name.
+  // A host name can exceed the limit because Kea writes four characters for each unprintable octet.
   private static String hostname(LeaseUpdate update, IgnoredParts ignored) {
     int size = update.getHostname().getBytes(StandardCharsets.UTF_8).length;
     if (size <= UpdateLimits.HOSTNAME_BYTES_MAX) {
@@ -133,11 +152,11 @@ final class LeaseMapper {
     }
     ignored.add(
         RejectReason.MALFORMED_ITEM,
-        "a hostname of "
+        "the hostname is "
             + size
-            + " octets (expected at most "
+            + " octets long (expected at most "
             + UpdateLimits.HOSTNAME_BYTES_MAX
-            + "); dropped");
+            + "); the hostname is dropped");
     return "";
   }
 
@@ -151,7 +170,7 @@ final class LeaseMapper {
       case UNRECOGNIZED ->
           throw malformed(
               key
-                  + ": end reason "
+                  + ": invalid end reason "
                   + update.getEndReasonValue()
                   + " (expected RELEASED, DECLINED, EXPIRED or REMOVED)");
     };

@@ -63,9 +63,9 @@ final class LinkChangeDryRun {
       return refusal(
           "link "
               + link.getName()
-              + ": all links would have more than "
+              + ": the change would exceed the limit of "
               + limits.linkParts()
-              + " prefixes, pools, aliases and subnets");
+              + " prefixes, pools, aliases and subnets for all links together");
     }
     replace(link.getName(), link.toBuilder().setVersion(LinkRules.version(existing) + 1).build());
     return Optional.empty();

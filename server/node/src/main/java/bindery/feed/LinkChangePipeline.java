@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.grpc.GrpcErrors;
 import bindery.grpc.Proposer;
 import bindery.grpc.UnaryProposal;
@@ -122,11 +123,11 @@ final class LinkChangePipeline {
             (status.getCode() == Status.Code.UNAVAILABLE ? Status.UNAVAILABLE : Status.ABORTED)
                 .withDescription(
                     status.getDescription()
-                        + "; "
+                        + "; applied "
                         + appliedCount
                         + " of "
-                        + changes.size()
-                        + " changes of links stand");
+                        + Plural.of(changes.size(), "link change")
+                        + ", with no rollback");
       }
     }
     if (status == null) {

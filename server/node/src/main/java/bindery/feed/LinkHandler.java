@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
 import bindery.grpc.UnaryProposal;
@@ -54,7 +55,8 @@ public final class LinkHandler {
   private final Proposer proposer;
   private final Supplier<CompletableFuture<ReadPoint>> barrier;
   private final Supplier<StoreView> views;
-  // The thread that completes a barrier must not block. This one exits when idle.
+  // Reads the store, because the thread that completes a barrier must not block. Its thread exits
+  // when idle.
   private final ThreadPoolExecutor reader =
       new ThreadPoolExecutor(
           1,
@@ -149,7 +151,8 @@ public final class LinkHandler {
       return Optional.of(
           caller.deny(
               "put link " + name + ", which " + violation.get(),
-              "a link within its own sources, or that an operator puts it"));
+              "a change that affects only its own sources; otherwise an operator must put the"
+                  + " link"));
     }
     if (put.hasExpectedVersion() && put.getExpectedVersion() != version) {
       return Optional.of(
@@ -187,7 +190,9 @@ public final class LinkHandler {
                     response.onError(
                         Status.RESOURCE_EXHAUSTED
                             .withDescription(
-                                WAITING_MAX + " calls wait for the links here; ask again later")
+                                "too many link requests are waiting on this node (limit "
+                                    + WAITING_MAX
+                                    + "); try again later")
                             .asRuntimeException());
                   }
                 });
@@ -262,10 +267,11 @@ public final class LinkHandler {
       throw new IllegalArgumentException(
           "link "
               + link.getName()
-              + " has more than "
+              + " is too large (expected at most "
               + PARTS_MAX
-              + " prefixes, pools and aliases,"
-              + " or subnets");
+              + " prefixes, pools and aliases together, and at most "
+              + PARTS_MAX
+              + " subnets)");
     }
     bindery.log.v1.Link.Builder validated =
         bindery.log.v1.Link.newBuilder().setName(link.getName());
@@ -277,7 +283,11 @@ public final class LinkHandler {
     for (SourceSubnet subnet : link.getSubnetsList()) {
       if (!PlainName.matches(subnet.getSource())) {
         throw new IllegalArgumentException(
-            "subnets: source \"" + subnet.getSource() + "\" (expected " + PlainName.WORDS + ")");
+            "subnets: invalid source name \""
+                + subnet.getSource()
+                + "\" (expected "
+                + PlainName.WORDS
+                + ")");
       }
       if (subnet.getSubnetId() < 0 || subnet.getSubnetId() > UpdateLimits.SUBNET_ID_MAX) {
         throw new IllegalArgumentException(
@@ -285,7 +295,7 @@ public final class LinkHandler {
                 + Long.toUnsignedString(subnet.getSubnetId())
                 + " of source "
                 + subnet.getSource()
-                + " (expected 0.."
+                + " is out of range (expected 0.."
                 + UpdateLimits.SUBNET_ID_MAX
                 + ")");
       }
@@ -305,7 +315,7 @@ public final class LinkHandler {
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "name \""
+          "invalid link name \""
               + name
               + "\" (expected 1.."
               + UpdateLimits.LINK_NAME_MAX
@@ -328,7 +338,7 @@ public final class LinkHandler {
   private static Ipv6Address address(String field, ByteString bytes) {
     if (bytes.size() != Ipv6Address.SIZE) {
       throw new IllegalArgumentException(
-          field + ": an address of " + bytes.size() + " octets (expected 16)");
+          field + ": the address is " + Plural.of(bytes.size(), "octet") + " long (expected 16)");
     }
     return Ipv6Address.of(bytes.toByteArray());
   }

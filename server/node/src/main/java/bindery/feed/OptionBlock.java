@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -39,7 +40,11 @@ record OptionBlock(List<Option> options, Optional<String> error) {
       int remaining = octets.size() - offset;
       if (remaining < HEADER_SIZE) {
         String error =
-            remaining + " octets at offset " + offset + " (expected a header of 4 or the end)";
+            "truncated option header of "
+                + Plural.of(remaining, "octet")
+                + " at offset "
+                + offset
+                + " (expected 4 octets)";
         return new OptionBlock(options, Optional.of(error));
       }
       int length = readUint16(octets, offset + 2);
@@ -49,10 +54,10 @@ record OptionBlock(List<Option> options, Optional<String> error) {
                 + readUint16(octets, offset)
                 + " at offset "
                 + offset
-                + " of "
+                + " is truncated: its length field is "
                 + length
-                + " octets (expected at most "
-                + (remaining - HEADER_SIZE)
+                + " (expected at most the remaining "
+                + Plural.of(remaining - HEADER_SIZE, "octet")
                 + ")";
         return new OptionBlock(options, Optional.of(error));
       }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * not block it. The creator closes it after all streams.
  */
 final class ProposalBatcher implements AutoCloseable {
-  /** Per priority. */
+  /** The maximum number of entries in flight for each priority. */
   static final int IN_FLIGHT_MAX = 6;
 
   /** The minimum size of an entry proposed while others are in flight. */
@@ -70,7 +70,7 @@ final class ProposalBatcher implements AutoCloseable {
   @GuardedBy("this") private boolean closed;
 
   ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics) {
-    // Waiting in vain at most doubles the latency of an entry.
+    // A wait for feeders that send nothing at most doubles the latency of an entry.
     this(proposer, metrics, latency -> Math.min(latency, LINGER_NANOS_MAX));
   }
 
@@ -220,7 +220,9 @@ final class ProposalBatcher implements AutoCloseable {
     } else if (result != null && result.hasRefusal()) {
       status = GrpcErrors.of(result.getRefusal());
     } else {
-      status = Status.INTERNAL.withDescription("a result that does not answer the entry");
+      status =
+          Status.INTERNAL.withDescription(
+              "internal error: the result does not match the proposed log entry");
     }
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && isWithinRetryTimeout(part.segment())) {

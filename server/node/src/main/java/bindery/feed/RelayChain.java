@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Plural;
 import bindery.feed.OptionBlock.Option;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -103,7 +104,7 @@ final class RelayChain {
           context
               + " hop_count "
               + Integer.toUnsignedString(hop.getHopCount())
-              + " (expected 0..255)");
+              + " is out of range (expected 0..255)");
     }
   }
 
@@ -121,7 +122,9 @@ final class RelayChain {
         case OptionCode.RELAY_MESSAGE -> {
           ignored.add(
               RejectReason.BAD_RELAY,
-              context + "a Relay Message option (expected the hop's other options alone); dropped");
+              context
+                  + "unexpected Relay Message option (expected only the hop's other options); the"
+                  + " option is dropped");
           continue;
         }
         case OptionCode.RELAY_ID -> IdKind.RELAY.index(option.data(), relayIds, context, ignored);
@@ -133,7 +136,10 @@ final class RelayChain {
     }
     block
         .error()
-        .ifPresent(error -> ignored.add(RejectReason.BAD_RELAY, context + error + "; dropped"));
+        .ifPresent(
+            error ->
+                ignored.add(
+                    RejectReason.BAD_RELAY, context + error + "; the truncated option is dropped"));
     return block.error().isEmpty() && kept.size() == block.options().size()
         ? hop
         : withOptions(hop, kept);
@@ -161,15 +167,15 @@ final class RelayChain {
         ignored.add(
             reason,
             context
-                + "a "
+                + "the "
                 + text
-                + " of "
-                + id.size()
-                + " octets (expected "
+                + " is "
+                + Plural.of(id.size(), "octet")
+                + " long (expected "
                 + sizeMin
                 + ".."
                 + sizeMax
-                + "); not indexed");
+                + "); it is not indexed");
       } else if (ids.size() < EntryLimits.IDS_MAX) {
         ids.add(id);
       } else if (!ids.contains(id)) {
@@ -180,7 +186,7 @@ final class RelayChain {
                 + EntryLimits.IDS_MAX
                 + " distinct "
                 + text
-                + "s in one exchange; the rest is not indexed");
+                + "s in one exchange; the remaining ones are not indexed");
       }
     }
   }
@@ -192,10 +198,11 @@ final class RelayChain {
     }
     ignored.add(
         RejectReason.BAD_RELAY,
-        hops.size()
+        "the exchange has "
+            + hops.size()
             + " relays (expected at most "
             + UpdateLimits.RELAYS_MAX
-            + "); only the outer ones and the innermost are stored");
+            + "); only the outermost relays and the innermost one are stored");
     List<RelayHop> kept = new ArrayList<>(hops.subList(0, UpdateLimits.RELAYS_MAX - 1));
     kept.add(hops.get(hops.size() - 1));
     return kept;
@@ -209,9 +216,9 @@ final class RelayChain {
     }
     ignored.add(
         RejectReason.BAD_RELAY,
-        "relay data of "
+        "the relay data is "
             + size
-            + " octets (expected at most "
+            + " octets long (expected at most "
             + OPTION_DATA_BYTES_MAX
             + "); the largest options are dropped");
     int share = (OPTION_DATA_BYTES_MAX - headersSize(hops)) / hops.size();
@@ -245,7 +252,7 @@ final class RelayChain {
 
   private static void checkAddress(ByteString address, String context) throws InvalidItemException {
     if (address.size() != Ipv6Address.SIZE) {
-      throw badRelay(context + " of " + address.size() + " octets (expected 16)");
+      throw badRelay(context + " is " + Plural.of(address.size(), "octet") + " long (expected 16)");
     }
   }
 

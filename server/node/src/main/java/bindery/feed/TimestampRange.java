@@ -19,7 +19,7 @@ final class TimestampRange {
           field
               + " "
               + Long.toUnsignedString(unixSeconds)
-              + " (expected seconds since 1970, "
+              + " is out of range (expected seconds since 1970, "
               + MIN
               + ".."
               + MAX

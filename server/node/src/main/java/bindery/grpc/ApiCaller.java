@@ -42,13 +42,13 @@ public record ApiCaller(Optional<CertificatePrincipal> principal, Consumer<Strin
   /**
    * Logs a denial and returns its status.
    *
-   * @param action the action, to follow "may not"
+   * @param action the action, to follow "is not allowed to"
    * @param expected what would be allowed
    */
   public Status deny(String action, String expected) {
     String reason =
-        principal.map(CertificatePrincipal::toString).orElse("anybody")
-            + " may not "
+        principal.map(CertificatePrincipal::toString).orElse("an anonymous client")
+            + " is not allowed to "
             + action
             + " (expected "
             + expected

@@ -58,7 +58,8 @@ final class ApiConnectionLimiter {
     if (!tryAcquire(address)) {
       // The logging setup rate-limits repeated warnings.
       LOG.warn(
-          "event=api_connections_exhausted from={} limit={}: close connections that nobody uses",
+          "event=api_connections_exhausted from={} limit={}: refused an API connection because too"
+              + " many are open; close unused connections",
           from,
           limit);
       return false;

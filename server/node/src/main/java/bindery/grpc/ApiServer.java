@@ -132,7 +132,7 @@ public final class ApiServer implements AutoCloseable {
               + address
               + ": "
               + FutureFailure.rootText(e)
-              + " (choose another address or port by the option api.listen)",
+              + " (set api.listen to another address or port)",
           e);
     }
   }
@@ -170,10 +170,10 @@ public final class ApiServer implements AutoCloseable {
   private static void registerMetrics(
       PrometheusRegistry metrics, ApiConnectionLimiter connections) {
     CallbackMetrics callbacks = new CallbackMetrics(metrics, "bindery_api_");
-    callbacks.gauge("connections", "Connections open at the API now.", connections::openCount);
+    callbacks.gauge("connections", "Open API connections.", connections::openCount);
     callbacks.counter(
         "connections_refused",
-        "Connections to the API that were closed at once, since too many were open.",
+        "API connections that were refused because too many were open.",
         connections::refusedCount);
   }
 
@@ -205,7 +205,7 @@ public final class ApiServer implements AutoCloseable {
       if (!server.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         server.shutdownNow();
         if (!server.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-          LOG.warn("event=api_calls_left calls did not end");
+          LOG.warn("event=api_calls_left some API calls were still running at shutdown");
         }
       }
     } catch (InterruptedException e) {

@@ -43,8 +43,8 @@ final class AuthorizationInterceptor implements ServerInterceptor {
         return close(
             call,
             caller.deny(
-                String.valueOf(call.getMethodDescriptor().getBareMethodName()),
-                "a certificate of the role " + required.describeRoles()));
+                "call " + call.getMethodDescriptor().getBareMethodName(),
+                "a certificate with the role " + required.describeRoles()));
       }
       return Contexts.interceptCall(caller.attachTo(Context.current()), call, headers, next);
     } catch (CertificateException e) {

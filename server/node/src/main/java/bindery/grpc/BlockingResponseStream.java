@@ -53,7 +53,10 @@ public final class BlockingResponseStream<T> {
       long remainingMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
       if (remainingMillis <= 0) {
         throw Status.ABORTED
-            .withDescription("nothing was taken for " + stallTimeout.toSeconds() + " s")
+            .withDescription(
+                "the client did not read from the response stream for "
+                    + stallTimeout.toSeconds()
+                    + " s")
             .asRuntimeException();
       }
       wait(remainingMillis);

@@ -38,7 +38,7 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
   private static final Metadata.Key<String> LIMIT =
       Metadata.Key.of(NodeApi.MESSAGE_LIMIT_TRAILER, Metadata.ASCII_STRING_MARSHALLER);
   private static final Status CLIENT_DISCONNECTED =
-      Status.CANCELLED.withDescription("the caller went away");
+      Status.CANCELLED.withDescription("the client disconnected");
   private static final long RESET_FACTOR = 8;
 
   private final int bytesMax;
@@ -100,9 +100,9 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
     trailers.put(LIMIT, Integer.toString(bytesMax));
     return Status.RESOURCE_EXHAUSTED
         .withDescription(
-            "a request of more than "
+            "the request is larger than the limit of "
                 + bytesMax
-                + " octets: send it in smaller parts, since as it is it is never taken")
+                + " bytes; split it into smaller requests instead of retrying")
         .asRuntimeException(trailers);
   }
 
@@ -172,7 +172,7 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
                   ? e
                   : Status.INVALID_ARGUMENT
                       .withDescription(
-                          "octets that are no request of " + method.getFullMethodName())
+                          "cannot parse the message as a request for " + method.getFullMethodName())
                       .asRuntimeException());
         }
         throw e;

@@ -43,7 +43,10 @@ public final class UnaryProposal {
   }
 
   public static StatusRuntimeException toStatusException(@Nullable Throwable failure) {
-    return GrpcErrors.of(failure == null ? new IllegalStateException("no result") : failure)
+    return GrpcErrors.of(
+            failure == null
+                ? new IllegalStateException("the proposal completed without a result")
+                : failure)
         .asRuntimeException();
   }
 }

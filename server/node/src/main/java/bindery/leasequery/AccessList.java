@@ -62,7 +62,7 @@ public final class AccessList {
     for (Entry entry : entries) {
       if (!seen.add(entry.prefix.network())) {
         throw new IllegalArgumentException(
-            entry.rule.from() + " stands twice (expected one entry for each prefix)");
+            entry.rule.from() + " is listed twice (expected one entry for each prefix)");
       }
     }
   }
@@ -86,7 +86,7 @@ public final class AccessList {
     }
     if (address.regionMatches(true, 0, "::ffff:", 0, 7) && address.indexOf('.') > 0) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" is an IPv4 address in IPv6's clothes (expected it as plain IPv4)");
+          "\"" + text + "\" is an IPv4-mapped IPv6 address (expected a plain IPv4 address)");
     }
     int length = address.indexOf(':') >= 0 ? 128 : 32;
     return new Prefix(address, slash < 0 ? length : Integer.parseInt(text.substring(slash + 1)));

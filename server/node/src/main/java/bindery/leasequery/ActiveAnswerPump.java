@@ -111,7 +111,8 @@ final class ActiveAnswerPump {
       try {
         loop.execute(this::resume);
       } catch (RejectedExecutionException e) {
-        LOG.debug("event=stopping nothing is told any more", e);
+        LOG.debug(
+            "event=stopping the node is stopping; no more changes are sent to this requestor", e);
       }
     }
   }

@@ -29,8 +29,8 @@ public record ActiveQueryOptions(
 
   public ActiveQueryOptions {
     LeasequeryLimits.checkCount("max-active", maxQueries);
-    LeasequeryLimits.checkTimeout("active idle time-out", idleTimeout);
-    LeasequeryLimits.checkTimeout("active send time-out", sendTimeout);
+    LeasequeryLimits.checkTimeout("active leasequery idle timeout", idleTimeout);
+    LeasequeryLimits.checkTimeout("active leasequery send timeout", sendTimeout);
   }
 
   /** Creates options with the timeouts of RFC 7653 6.4. */

@@ -22,7 +22,8 @@ final class ActiveQuerySlot {
   static final Status NEEDS_OWN_CONNECTION =
       new Status(
           StatusCode.NOT_ALLOWED,
-          "an ACTIVELEASEQUERY has its connection to itself (expected another one)");
+          "an ACTIVELEASEQUERY cannot share a connection with other queries; open another"
+              + " connection");
 
   private final InetSocketAddress requestor;
   private final ServerContext serverContext;
@@ -66,7 +67,8 @@ final class ActiveQuerySlot {
     }
     if (!matchedRule.allowsActiveQuery()) {
       Status status =
-          new Status(StatusCode.NOT_ALLOWED, "this requestor may not ask by active leasequery");
+          new Status(
+              StatusCode.NOT_ALLOWED, "this requestor is not allowed to use active leasequery");
       return Optional.of(refused(query, status, true));
     }
     int limit = activeContext.options().maxQueries();
@@ -94,7 +96,7 @@ final class ActiveQuerySlot {
           "event=active_queries_exhausted limit={} option={} from={}", limit, option, requestor);
     }
     Status status =
-        new Status(StatusCode.QUERY_TERMINATED, "too many active queries; ask again later");
+        new Status(StatusCode.QUERY_TERMINATED, "too many active queries; try again later");
     return refused(query, status, true);
   }
 
@@ -116,7 +118,7 @@ final class ActiveQuerySlot {
   /** Terminates the answer if the requestor's access rule has changed. */
   void rulesChanged(Optional<RequestorRule> newRule) {
     if (pump != null && !newRule.equals(Optional.ofNullable(rule))) {
-      pump.terminate("what this requestor may be told has changed; ask again");
+      pump.terminate("the access rule for this requestor has changed; query again");
     }
   }
 

@@ -243,7 +243,7 @@ final class AnswerPump {
    */
   private void step() {
     while (fillNextPage()) {
-      // the next page follows at once
+      // fillNextPage does all the work
     }
   }
 

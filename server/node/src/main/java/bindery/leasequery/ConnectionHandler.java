@@ -54,9 +54,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     implements AnswerPump.Listener, ActiveAnswerPump.Listener, RequestorQueryLimiter.Waiter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
-  static final String NOT_LISTED = "this requestor is not listed any more";
+  static final String NOT_LISTED = "this requestor was removed from the access list";
 
-  /** The largest frame that is read without a slot. Relays' queries have less than half of it. */
+  /** The largest frame that is read without a slot. A relay's query is less than half this size. */
   static final int SMALL_FRAME_BYTES_MAX = 512;
 
   private enum State {
@@ -79,7 +79,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private final ConnectionAcceptor.TlsMode tlsMode;
   private final ActiveQuerySlot activeSlot;
   private final ConnectionSlot slot;
-  private RequestorRule lastRule; // stays when the requestor is removed from the list
+  private RequestorRule lastRule; // kept after the requestor is removed from the access list
 
   // At most maxQueriesPerConnection, by transaction-id.
   private final Map<Integer, AnswerPump> outstanding = new HashMap<>();
@@ -254,7 +254,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private static void refuseTls(ChannelHandlerContext ctx, int transactionId, Duid serverId) {
     byte[] page = new byte[ReplyEncoder.STATUS_FRAME_SIZE_MAX];
     int size =
-        ReplyEncoder.writeTlsRefusal(page, 0, serverId, transactionId, "TLS is not offered here");
+        ReplyEncoder.writeTlsRefusal(
+            page, 0, serverId, transactionId, "STARTTLS is not available on this connection");
     ctx.writeAndFlush(Unpooled.wrappedBuffer(page, 0, size));
   }
 
@@ -466,7 +467,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
       AnswerOpener opener = (point, endReason) -> answers.refused(refused);
       createPump(incoming, refused.transactionId(), opener).ifPresent(AnswerPump::start);
     } else {
-      throw new IllegalArgumentException("not to be answered: " + incoming);
+      throw new IllegalArgumentException("cannot answer this kind of message: " + incoming);
     }
   }
 
@@ -477,7 +478,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
       discard(
           incoming,
           String.format(
-              "transaction-id %06x is still outstanding here (expected another one for each query)",
+              "transaction-id %06x is already in use on this connection (expected a different one"
+                  + " for each query)",
               transactionId));
       return Optional.empty();
     }
@@ -597,7 +599,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     for (AnswerPump pump : List.copyOf(outstanding.values())) {
       if (pump.ageNanos(now) > serverContext.limits().maxAnswerTime().toNanos()) {
         if (pump.terminate(
-            "the answer took longer than "
+            "the answer exceeded the time limit of "
                 + serverContext.limits().maxAnswerTime().toSeconds()
                 + " s")) {
           serverContext.stats().count(LeasequeryCounter.OVER_TIME);

@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * <p>Up to {@code max-connections} plus {@code max-waiting} may be open; {@link SlotQueue} decides
  * which of them are answered. While more than {@code max-connections} are open, the longest-idle
- * ones are closed (RFC 5460 7.4). Active leasequery subscriptions are counted apart.
+ * ones are closed (RFC 5460 7.4). Active leasequery subscriptions are counted separately.
  *
  * <p>Thread-safe.
  */
@@ -47,7 +47,7 @@ final class ConnectionRegistry {
     BUSY,
     /** Waiting for the next query. */
     IDLE,
-    /** Out of work and being closed. */
+    /** Being closed, with no query left. */
     CLOSING,
     /** Serving an active leasequery. */
     SUBSCRIBED

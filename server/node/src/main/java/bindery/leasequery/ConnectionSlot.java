@@ -89,7 +89,6 @@ final class ConnectionSlot {
     return isReserved;
   }
 
-  /** Cancels {@link #reserve}; does nothing if there is no reservation. */
   void endReservation() {
     if (isReserved || isReservationWanted) {
       isReserved = false;
@@ -142,7 +141,7 @@ final class ConnectionSlot {
             }
           });
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=stopping a granted slot stays unused", e);
+      LOG.debug("event=stopping the node is stopping; a granted connection slot is not used", e);
     }
   }
 

@@ -7,9 +7,10 @@ import java.util.Locale;
  * {@code bindery_leasequery_..._total}.
  */
 public enum LeasequeryCounter {
-  /** Excludes rejected connections. */
-  CONNECTIONS("Connections that were accepted."),
-  TURNED_AWAY("Connections of requestors not listed."),
+  CONNECTIONS("Leasequery connections accepted."),
+  TURNED_AWAY(
+      "Connections rejected because the address is not in leasequery.requestors, or because the TLS"
+          + " handshake or the certificate check failed."),
   OVER_CAP("Connections closed because the wait queue was full."),
   OVER_REQUESTOR_CAP(
       "Connections closed because their address had used its share of the wait queue."),
@@ -18,19 +19,15 @@ public enum LeasequeryCounter {
   WAIT_TIMEOUTS("Connections closed because they waited longer than max-wait."),
   /** The longest-idle ones first (RFC 5460 7.4). */
   IDLE_EVICTED("Idle connections closed because more than max-connections were open."),
-  GUESSED("Connections closed after too many empty replies in a row."),
-  /** A frame or an answer made too little progress. */
-  STALLED("Connections dropped because they stalled."),
-  IDLE_CLOSED("Connections closed since they were idle."),
-  OVER_TIME("Answers ended since they took too long."),
-  /** TCP only. */
-  BINDINGS("Messages with client data that were sent."),
-  /** TCP only. */
-  BYTES("Octets of answers that were sent."),
-  /** Includes refused queries. */
-  ACTIVE_QUERIES("Active queries that were read."),
-  /** UDP only. */
-  UDP_LINKS_LEFT_OUT("Links not named to a client's requestor, since no address leads to them.");
+  GUESSED("Connections closed after too many consecutive empty replies (max-empty-replies)."),
+  STALLED("Connections closed because the requestor sent or read data too slowly."),
+  IDLE_CLOSED("Connections closed because they were idle for longer than idle-timeout."),
+  OVER_TIME("Answers terminated because they took longer than max-answer-time."),
+  BINDINGS("Messages with client data sent over TCP."),
+  BYTES("Bytes of answers sent over TCP."),
+  ACTIVE_QUERIES("Active leasequeries received, including refused ones."),
+  UDP_LINKS_LEFT_OUT(
+      "Links omitted from UDP replies because they have no usable address of their own.");
 
   private final String help;
 

@@ -128,7 +128,7 @@ public record LeasequeryLimits(
   static void checkTimeout(String name, Duration value) {
     if (value.compareTo(TIMEOUT_MIN) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(
-          name + " of " + value.toMillis() + " ms (expected 10 ms .. 1 day)");
+          name + " is " + value.toMillis() + " ms (expected 10 ms .. 1 day)");
     }
   }
 
@@ -139,7 +139,7 @@ public record LeasequeryLimits(
   static void checkRange(String name, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          name + " of " + value + " (expected " + min + ".." + max + ")");
+          name + " is " + value + " (expected " + min + ".." + max + ")");
     }
   }
 }

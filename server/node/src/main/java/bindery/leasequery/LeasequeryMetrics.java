@@ -29,7 +29,7 @@ public final class LeasequeryMetrics {
     }
     metrics.counters(
         "queries",
-        "Queries by what they came by, type (0: not known) and outcome.",
+        "Finished leasequeries by transport, query type (0 if unknown) and outcome.",
         List.of("transport", "type", "outcome"),
         callback -> {
           collectQueryCounts(callback, Transport.TCP, stats.queries());
@@ -37,7 +37,7 @@ public final class LeasequeryMetrics {
         });
     metrics.counters(
         "udp_dropped",
-        "Datagrams that got no reply.",
+        "UDP datagrams dropped without a reply, by reason.",
         List.of("reason"),
         callback -> {
           for (UdpDropReason reason : UdpDropReason.values()) {
@@ -45,37 +45,56 @@ public final class LeasequeryMetrics {
                 (double) stats.udp().dropped(reason), reason.name().toLowerCase(Locale.ROOT));
           }
         });
-    metrics.gauge("udp_queries", "Queries by UDP in work now.", stats.udp()::inFlight);
+    metrics.gauge("udp_queries", "UDP queries in progress.", stats.udp()::inFlight);
     metrics.counters(
         "withheld",
-        "Answers not given, since they might be wrongly taken for \"there is nothing\".",
+        "Queries that got an error status because an empty or incomplete answer could have been"
+            + " wrong, by reason.",
         List.of("reason"),
         callback -> {
           for (WithheldReason reason : WithheldReason.values()) {
             callback.call((double) withheld.count(reason), reason.name().toLowerCase(Locale.ROOT));
           }
         });
-    metrics.counter("stale_reads", "Reads let through without a majority.", staleReads::getAsLong);
-    metrics.gauge("queries_held", "Queries waiting for others of theirs.", stats::deferredQueries);
-    metrics.gauge("output_bytes", "Octets of answers in memory now.", stats::outputBytes);
-    metrics.gauge("connections_open", "Connections open now.", stats::connections);
+    metrics.counter(
+        "stale_reads",
+        "Reads served from the local store without a quorum.",
+        staleReads::getAsLong);
     metrics.gauge(
-        "connections_waiting", "Connections waiting for a slot.", stats::connectionsWaiting);
+        "queries_held",
+        "Queries waiting because their requestor has reached its limit of concurrent queries.",
+        stats::deferredQueries);
     metrics.gauge(
-        "slots_used", "Connections being answered, of max-connections.", stats::slotsUsed);
+        "output_bytes",
+        "Bytes of answers buffered in memory, waiting to be sent.",
+        stats::outputBytes);
+    metrics.gauge("connections_open", "Open leasequery connections.", stats::connections);
+    metrics.gauge(
+        "connections_waiting",
+        "Connections waiting for one of the max-connections slots.",
+        stats::connectionsWaiting);
+    metrics.gauge(
+        "slots_used",
+        "Slots in use by connections that are being answered. The limit is max-connections.",
+        stats::slotsUsed);
     metrics.timings(
-        "slot_wait_seconds", "Time that a connection waited for a slot.", stats.slotWaits());
-    metrics.gauge("active_open", "Active queries answered now.", stats::activeQueries);
-    metrics.gauge("answers_open", "Answers in progress now.", stats::answersInProgress);
+        "slot_wait_seconds",
+        "Time that a connection waited for one of the max-connections slots.",
+        stats.slotWaits());
+    metrics.gauge("active_open", "Open active leasequery subscriptions.", stats::activeQueries);
+    metrics.gauge("answers_open", "TCP answers in progress.", stats::answersInProgress);
     metrics.timings(
         "first_octet_seconds",
-        "From a query by TCP to the first octet of its answer that a socket took.",
+        "Time from receiving a TCP query to writing the first byte of its answer to the socket.",
         stats.firstByteTimes());
     metrics.timings(
         "answer_seconds",
-        "From a query by TCP to the end of its answer, of those answered in full.",
+        "Time from receiving a TCP query to the end of its answer. Counts only complete answers.",
         stats.answerTimes());
-    metrics.gauge("snapshots_pinned", "Snapshots held by answers.", stats::snapshotsPinned);
+    metrics.gauge(
+        "snapshots_pinned",
+        "Store snapshots held open by answers in progress.",
+        stats::snapshotsPinned);
   }
 
   private static void collectQueryCounts(

@@ -45,12 +45,13 @@ public record LeasequeryOptions(
     }
     if (active.allowsStartTls() && tls.isEmpty()) {
       throw new IllegalArgumentException(
-          "STARTTLS without TLS (expected an address to listen on for TLS, too)");
+          "STARTTLS is enabled, but TLS is not configured (expected leasequery.tls-listen to be set"
+              + " too)");
     }
     LeasequeryLimits.checkTimeout("barrier-timeout", barrierTimeout);
     LeasequeryLimits.checkRange("scan-threads", scanThreads, 1, 256);
     for (int code : sensitiveOptions) {
-      LeasequeryLimits.checkRange("sensitive option", code, 0, 65_535);
+      LeasequeryLimits.checkRange("sensitive option code", code, 0, 65_535);
       QueryScope.checkHidden(code);
     }
   }

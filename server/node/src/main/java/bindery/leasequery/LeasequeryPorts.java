@@ -110,11 +110,11 @@ public final class LeasequeryPorts implements AutoCloseable {
     String text = String.valueOf(cause.getMessage());
     String advice =
         text.contains("Permission denied")
-            ? " (a port below 1024 needs the capability CAP_NET_BIND_SERVICE; give it to the"
-                + " program, or choose another port by the option "
+            ? " (a port below 1024 needs the capability CAP_NET_BIND_SERVICE; grant it to the"
+                + " process, or set another port in "
                 + kind.option
                 + ")"
-            : " (choose another address or port by the option " + kind.option + ")";
+            : " (set another address or port in " + kind.option + ")";
     return "cannot listen for leasequery on " + address + ": " + text + advice;
   }
 
@@ -158,7 +158,7 @@ public final class LeasequeryPorts implements AutoCloseable {
       try {
         socket.close();
       } catch (IOException e) {
-        LOG.debug("event=port_kept whoever listens next says what is the matter", e);
+        LOG.debug("event=port_kept cannot release a reserved port; listening on it may fail", e);
       }
     }
     reserved.clear();

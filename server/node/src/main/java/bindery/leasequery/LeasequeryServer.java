@@ -226,7 +226,7 @@ public final class LeasequeryServer implements AutoCloseable {
     try {
       scanExecutor.execute(step);
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=stopping nothing is listened on any more", e);
+      LOG.debug("event=stopping the node is stopping; skipping the leasequery startup step", e);
     }
   }
 
@@ -236,7 +236,7 @@ public final class LeasequeryServer implements AutoCloseable {
           eventLoops.schedule(
               this::checkReadiness, READINESS_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=stopping nothing is listened on any more", e);
+      LOG.debug("event=stopping the node is stopping; skipping the leasequery readiness check", e);
     }
   }
 
@@ -244,7 +244,8 @@ public final class LeasequeryServer implements AutoCloseable {
     if (!isWaitLogged) {
       isWaitLogged = true;
       LOG.warn(
-          "event=leasequery_waiting this node cannot answer yet, and listens when it can: {}",
+          "event=leasequery_waiting this node cannot answer queries yet, and will open its"
+              + " leasequery ports when it can: {}",
           cause.getMessage());
     }
   }
@@ -340,15 +341,16 @@ public final class LeasequeryServer implements AutoCloseable {
   private void warnIfLoopbackOnly() {
     if (access.isLoopbackOnly()) {
       LOG.warn(
-          "event=requestors_loopback_only no requestor is listed, so only this host may ask;"
-              + " name the relays by the option leasequery.requestors");
+          "event=requestors_loopback_only no requestors are configured, so only this host may send"
+              + " queries; add the addresses of the relays to leasequery.requestors");
     }
   }
 
   private void logListening() {
     LeasequeryLimits limits = options.limits();
     LOG.info(
-        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={} waiting={}",
+        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={}"
+            + " waiting={}",
         addresses(),
         limits.maxConnections(),
         limits.maxQueriesPerConnection(),

@@ -115,7 +115,6 @@ public final class LeasequeryStats {
     snapshots.decrementAndGet();
   }
 
-  /** Returns the counts of TCP queries. */
   public QueryCounts queries() {
     return queries;
   }

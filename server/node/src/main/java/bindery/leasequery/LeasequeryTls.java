@@ -79,8 +79,8 @@ final class LeasequeryTls {
       return principal.role() == Role.FEEDER
           ? Optional.of(
               principal
-                  + " may not ask (expected a certificate of the role viewer or operator, or of a"
-                  + " node)")
+                  + " is not allowed to send leasequeries (expected a viewer, operator or node"
+                  + " certificate)")
           : Optional.empty();
     } catch (CertificateException e) {
       return Optional.of(String.valueOf(e.getMessage()));

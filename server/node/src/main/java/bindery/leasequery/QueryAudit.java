@@ -57,7 +57,7 @@ final class QueryAudit {
     if (incoming instanceof Incoming.Active active) {
       return of(transport, from, active.query());
     }
-    throw new IllegalArgumentException("no query: " + incoming);
+    throw new IllegalArgumentException("not a query: " + incoming);
   }
 
   /** Returns the query type code for the metrics; 0 if there is none. */

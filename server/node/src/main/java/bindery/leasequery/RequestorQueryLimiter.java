@@ -74,7 +74,7 @@ final class RequestorQueryLimiter {
     synchronized (this) {
       RequestorState state = states.get(requestor);
       if (state == null || state.inFlight == 0) {
-        throw new IllegalStateException("a query ended that was not begun");
+        throw new IllegalStateException("a query permit was released that was never acquired");
       }
       state.inFlight--;
       granted = grantPermits(state, limit);

@@ -51,9 +51,9 @@ final class ScanExecutor implements AutoCloseable {
                 LOG.warn("event=scans_full limit={}", queueCapacity);
               }
               throw new RejectedExecutionException(
-                  "the node has too much to read: "
+                  "the server is overloaded: its read queue is full (limit "
                       + queueCapacity
-                      + " steps wait (expected fewer; ask again later)");
+                      + "); try again later");
             });
     page = ThreadLocal.withInitial(() -> new byte[pageBytes]);
   }

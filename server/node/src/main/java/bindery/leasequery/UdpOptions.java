@@ -36,7 +36,8 @@ public record UdpOptions(
   public static void checkListen(InetSocketAddress listen) {
     InetAddress address = listen.getAddress();
     if (address == null || address.isAnyLocalAddress() || address.isMulticastAddress()) {
-      throw new IllegalArgumentException("not one address that replies could leave from");
+      throw new IllegalArgumentException(
+          "not a specific unicast address, which UDP replies need as their source address");
     }
   }
 }

@@ -57,11 +57,11 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
     InetSocketAddress from = datagram.sender();
     Optional<RequestorRule> rule = access.get().find(from);
     if (rule.isEmpty()) {
-      drop(UdpDropReason.NOT_LISTED, from, "not listed by the option leasequery.requestors");
+      drop(UdpDropReason.NOT_LISTED, from, "the sender is not in leasequery.requestors");
       return;
     }
     if (!rateLimiter.tryAcquire(from.getAddress())) {
-      drop(UdpDropReason.TOO_MANY, from, "over the option leasequery.udp-max-rate");
+      drop(UdpDropReason.TOO_MANY, from, "the sender exceeded leasequery.udp-max-rate");
       return;
     }
     byte[] bytes = new byte[datagram.content().readableBytes()];
@@ -69,18 +69,24 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
     try {
       dispatch(ctx, from, rule.get(), RelayPath.read(bytes));
     } catch (MalformedMessageException e) {
-      drop(UdpDropReason.DISCARDED, from, "a message that cannot be read: " + e.getMessage());
+      drop(UdpDropReason.DISCARDED, from, "malformed message: " + e.getMessage());
     }
   }
 
   private void dispatch(
       ChannelHandlerContext ctx, InetSocketAddress from, RequestorRule rule, RelayPath path) {
     if (path.isRelayed() && !options.answersRelayed()) {
-      drop(UdpDropReason.RELAYED, from, "relayed, see the option leasequery.udp-relayed");
+      drop(
+          UdpDropReason.RELAYED,
+          from,
+          "the query came through a relay, and leasequery.udp-relayed is off");
       return;
     }
     if (UdpQuery.maxReplySize(from, path) < UdpReplyFactory.REPLY_SIZE_LIMIT_MIN) {
-      drop(UdpDropReason.DISCARDED, from, "its way back leaves no room for a reply");
+      drop(
+          UdpDropReason.DISCARDED,
+          from,
+          "the relay headers leave no space for a reply in the datagram");
       return;
     }
     Duid serverId =
@@ -102,7 +108,7 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       ChannelHandlerContext ctx, UdpQuery udpQuery, LeaseQuery query, RequestorRule rule) {
     InetSocketAddress from = udpQuery.from();
     if (inFlight.contains(udpQuery)) {
-      drop(UdpDropReason.REPEATED, from, "sent again while in work");
+      drop(UdpDropReason.REPEATED, from, "retransmission of a query that is still in progress");
       return;
     }
     if (inFlight.countFor(from.getAddress())
@@ -110,11 +116,15 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       drop(
           UdpDropReason.TOO_MANY,
           udpQuery,
-          "over its max-queries, or leasequery.udp-max-queries-per-requestor");
+          "the sender has too many queries in progress; see max-queries of its requestor entry, or"
+              + " leasequery.udp-max-queries-per-requestor");
       return;
     }
     if (inFlight.isFull()) {
-      drop(UdpDropReason.BUSY, udpQuery, "over the option leasequery.udp-max-queries");
+      drop(
+          UdpDropReason.BUSY,
+          udpQuery,
+          "too many UDP queries are in progress; see leasequery.udp-max-queries");
       return;
     }
     inFlight.add(udpQuery);
@@ -170,14 +180,14 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
     try {
       ctx.channel().eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=stopping a query by UDP goes unanswered", e);
+      LOG.debug("event=stopping the node is stopping; a UDP query gets no reply", e);
     }
   }
 
   private void onReplyBuilt(
       ChannelHandlerContext ctx, UdpQuery udpQuery, @Nullable UdpReply reply, long startNanos) {
     if (reply == null) {
-      onReplyFailed(udpQuery, "its reply could not be made");
+      onReplyFailed(udpQuery, "cannot build the reply");
       return;
     }
     inFlight.remove(udpQuery);
@@ -193,7 +203,7 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
 
   private void send(ChannelHandlerContext ctx, UdpQuery udpQuery, UdpReply reply, long startNanos) {
     if (!ctx.channel().isWritable()) {
-      drop(UdpDropReason.UNSENT, udpQuery, "the socket takes no more");
+      drop(UdpDropReason.UNSENT, udpQuery, "the send buffer of the UDP socket is full");
       return;
     }
     byte[] bytes = udpQuery.path().wrap(reply.message());
@@ -215,8 +225,9 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       serverContext.stats().count(LeasequeryCounter.UDP_LINKS_LEFT_OUT, reply.omittedLinks());
       if (serverContext.logLimiter().admits()) {
         LOG.warn(
-            "event=links_left_out from={} count={}: all of their addresses lead to other links;"
-                + " give each a prefix or an alias of its own (bindery link put)",
+            "event=links_left_out from={} count={}: a UDP reply omits links of the client, because"
+                + " all their addresses resolve to other links; give each link its own prefix or"
+                + " alias with bindery link put",
             udpQuery.from(),
             reply.omittedLinks());
       }

@@ -1,5 +1,6 @@
 package bindery.node;
 
+import bindery.base.Plural;
 import bindery.leasequery.LeasequeryLimits;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
@@ -55,29 +56,29 @@ public final class DirectMemoryCheck {
     }
     return Optional.of(
         "leasequery.max-active: "
-            + subscriptions
-            + " subscriptions and the bulk queries may hold "
+            + Plural.of(subscriptions, "subscription")
+            + " and the bulk queries can buffer "
             + mebibytes(totalBytes)
-            + " MiB of answers, and this process has "
+            + " MiB of answers, but this process has only "
             + (directBytes >> 20)
-            + " MiB of direct memory (expected twice what the answers take: lower the option, or"
-            + " set BINDERY_JAVA_OPTS=-XX:MaxDirectMemorySize="
+            + " MiB of direct memory (expected twice the buffer size); lower the option, or set"
+            + " BINDERY_JAVA_OPTS=-XX:MaxDirectMemorySize="
             + mebibytes(totalBytes * OVERHEAD_FACTOR)
-            + "m)");
+            + "m");
   }
 
   private static String shortageMessage(long directBytes, LeasequeryLimits limits) {
     long needed = mebibytes(limits.maxPageMemoryBytes() * OVERHEAD_FACTOR);
     return "leasequery.max-connections times leasequery.output-memory: "
-        + limits.maxConnections()
-        + " connections may hold "
+        + Plural.of(limits.maxConnections(), "connection")
+        + " can buffer "
         + mebibytes(limits.maxPageMemoryBytes())
-        + " MiB of answers, and this process has "
+        + " MiB of answers, but this process has only "
         + (directBytes >> 20)
-        + " MiB of direct memory (expected twice what the answers take: lower one of the two"
-        + " options, or set BINDERY_JAVA_OPTS=-XX:MaxDirectMemorySize="
+        + " MiB of direct memory (expected twice the buffer size); lower one of the two options, or"
+        + " set BINDERY_JAVA_OPTS=-XX:MaxDirectMemorySize="
         + needed
-        + "m)";
+        + "m";
   }
 
   private static long mebibytes(long bytes) {

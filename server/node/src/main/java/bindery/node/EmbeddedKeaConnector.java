@@ -85,13 +85,13 @@ final class EmbeddedKeaConnector implements AutoCloseable {
   private void disable(ApiException reason, HaOptions options) {
     String advice =
         reason.kind() == ApiException.Kind.FENCED
-            ? " (another program feeds as source "
+            ? " (another feeder is connected as source "
                 + options.source()
                 + ", feeder "
                 + options.feeder()
-                + ": end it, or give another kea-ha.source, and start this node again)"
-            : " (mend it, and start this node again)";
-    failure = "the endpoint for Kea is off: " + reason.getMessage() + advice;
+                + "; stop it or change kea-ha.source, then restart this node)"
+            : " (fix the cause, then restart this node)";
+    failure = "the Kea HA listener has stopped: " + reason.getMessage() + advice;
     LOG.error("event=kea_ha_off {}", failure);
     connector.close();
   }

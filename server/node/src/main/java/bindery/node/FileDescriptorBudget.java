@@ -31,12 +31,11 @@ final class FileDescriptorBudget {
         : Long.MAX_VALUE;
   }
 
-  /** Logs a warning if the limit of this process is too low. */
   static void check(NodeConfig config) {
     int waiting = leasequeryLimits(limit(), config).waiting().maxWaiting();
     String lowered =
         waiting < config.leasequery().limits().waiting().maxWaiting()
-            ? "; leasequery.max-waiting is lowered to " + waiting
+            ? "; leasequery.max-waiting has been lowered to " + waiting
             : "";
     findShortage(limit(), leasequeryConnections(config))
         .ifPresent(text -> LOG.warn("event=open_files_few {}{}", text, lowered));
@@ -66,11 +65,11 @@ final class FileDescriptorBudget {
     return limit >= needed
         ? Optional.empty()
         : Optional.of(
-            "this process may have "
+            "the open file limit of this process is "
                 + limit
-                + " files open (expected at least "
+                + " (expected at least "
                 + needed
-                + ", for all connections and its data): "
+                + " for all connections and data files); "
                 + FileShortage.RAISE);
   }
 }

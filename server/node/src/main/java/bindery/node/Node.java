@@ -127,7 +127,7 @@ public final class Node implements AutoCloseable {
 
   private IOException startAborted() {
     String reason = fatalError.get();
-    return new IOException(reason == null ? "told to stop during the start" : reason);
+    return new IOException(reason == null ? "the node was stopped during startup" : reason);
   }
 
   private void startComponents() throws IOException {
@@ -193,7 +193,7 @@ public final class Node implements AutoCloseable {
                 new ReplicaReadBarrier(replica),
                 replica.store()::view,
                 replica.store(),
-                e -> fail("the store cannot be trusted: " + e.getMessage())));
+                e -> fail("the store is corrupt or unreadable: " + e.getMessage())));
     leasequeryServer = leasequery;
     health.monitor(leasequery);
     var unused =
@@ -275,7 +275,8 @@ public final class Node implements AutoCloseable {
     LeasequeryServer server = leasequeryServer;
     if (server != null && server.isLoopbackOnly()) {
       warnings.add(
-          "leasequery.requestors names nobody: only this host may ask (name the relays there)");
+          "leasequery.requestors is empty, so only this host can send queries; add the addresses of"
+              + " your relays to it");
     }
     NodeTls nodeTls = tls;
     if (nodeTls != null) {
@@ -347,7 +348,7 @@ public final class Node implements AutoCloseable {
   private void awaitStopped() {
     try {
       if (!terminated.await(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        LOG.error("event=stop_slow not stopped within {} s", STOP_TIMEOUT.toSeconds());
+        LOG.error("event=stop_slow the node did not stop within {} s", STOP_TIMEOUT.toSeconds());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -53,7 +53,8 @@ final class NodeHealth implements Readiness {
             ? HealthCheck.ok(CheckType.START, text)
             : HealthCheck.failed(
                 CheckType.START,
-                "no leasequery is taken yet: requestors are let in when it can answer"));
+                "the leasequery port is not open yet; it opens as soon as the node can answer"
+                    + " queries"));
     checks.addAll(ReplicaHealthChecks.readinessChecks(running.status()));
     return checks;
   }

@@ -56,24 +56,24 @@ final class NodeTls implements AutoCloseable {
     CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_tls_");
     metrics.gauge(
         "certificate_end_seconds",
-        "When this node's certificate ends, in seconds since 1970.",
+        "Expiry time of this node's certificate, in Unix seconds.",
         () -> live.expiry().getEpochSecond());
     metrics.gauge(
         "authority_end_seconds",
-        "When the authority ends that vouches for it, in seconds since 1970.",
+        "Expiry time of the CA certificate that signed this node's certificate, in Unix seconds.",
         () -> live.caExpiry().getEpochSecond());
     if (live.files().crl().isPresent()) {
       metrics.gauge(
           "revocations_next_update_seconds",
-          "When a newer list of revoked certificates was to follow, in seconds since 1970.",
+          "Time at which the next CRL update is due, in Unix seconds.",
           () -> live.crlNextUpdate().getEpochSecond());
     }
   }
 
   /**
-   * Reads the files and begins to look after them.
+   * Reads the TLS files and starts polling them for changes.
    *
-   * @throws IOException as of {@link TlsConfig#problems}
+   * @throws IOException if {@link TlsConfig#problems} finds any
    */
   static NodeTls start(TlsFiles files, String cluster, String node) throws IOException {
     List<String> problems = TlsConfig.problems(files, cluster, node);
@@ -144,13 +144,13 @@ final class NodeTls implements AutoCloseable {
             Set<String> members = endpoint.isEmpty() ? Set.of() : expected.at(endpoint);
             if (!members.isEmpty() && !members.contains(name)) {
               throw new CertificateException(
-                  "at "
+                  "the node at "
                       + endpoint
-                      + " answers the node with the certificate of "
+                      + " presented the certificate of "
                       + name
-                      + " (expected that of "
+                      + " (expected the certificate of "
                       + String.join(" or ", members)
-                      + ", by the members of this cluster)");
+                      + ", according to the member list)");
             }
           },
           this::logRefusal);
@@ -172,14 +172,18 @@ final class NodeTls implements AutoCloseable {
       CertificatePrincipal principal = TlsConfig.principal(certificate, cluster);
       if (principal.role() != Role.NODE) {
         throw new CertificateException(
-            principal + " is no node of cluster " + cluster + " (expected the certificate of one)");
+            "the certificate of "
+                + principal
+                + " is not a node certificate of cluster "
+                + cluster
+                + " (expected one created by bindery cert node)");
       }
       return principal.name();
     }
 
     @Override
     public void logRefusal(String from, String reason) {
-      refusals.write(from.isEmpty() ? "a caller" : from, reason);
+      refusals.write(from.isEmpty() ? "unknown" : from, reason);
     }
   }
 
@@ -190,7 +194,7 @@ final class NodeTls implements AutoCloseable {
             CheckType.TLS,
             "the certificate is valid until "
                 + live.expiry()
-                + ", its authority until "
+                + ", and the CA certificate until "
                 + live.caExpiry())
         : HealthCheck.warning(CheckType.TLS, String.join("; ", warnings));
   }

@@ -138,19 +138,19 @@ final class OutOfMemoryDetector extends TurboFilter implements AutoCloseable {
   private static String describe(OutOfMemoryError error) {
     String message = String.valueOf(error.getMessage());
     if (isThreadExhaustion(error)) {
-      return "this process can have no more threads: "
+      return "this process cannot start more threads: "
           + message
           + " (raise TasksMax of the service, the pids limit of the container, or ulimit -u)";
     }
     String remedy;
     if (message.contains("direct")) {
-      remedy = "give it more: -XX:MaxDirectMemorySize in BINDERY_JAVA_OPTS";
+      remedy = "raise -XX:MaxDirectMemorySize in BINDERY_JAVA_OPTS";
     } else if (message.contains("heap")) {
-      remedy = "give it more: -Xmx in BINDERY_JAVA_OPTS";
+      remedy = "raise -Xmx in BINDERY_JAVA_OPTS";
     } else {
-      remedy = "let the machine or the container have more memory";
+      remedy = "give the host or container more memory";
     }
-    return "this process lacks memory: " + message + " (" + remedy + ")";
+    return "this process is out of memory: " + message + " (" + remedy + ")";
   }
 
   @Override

@@ -15,12 +15,12 @@ final class StatusPageCharts {
   static MetricHistory start(Replica replica, LeasequeryStats stats) {
     return MetricHistory.start(
         List.of(
-            Series.rate("exchanges fed a second", () -> exchanges(replica)),
-            Series.rate("bindings told a second", () -> stats.sum(LeasequeryCounter.BINDINGS)),
-            Series.rate("connections a second", () -> stats.sum(LeasequeryCounter.CONNECTIONS)),
-            Series.gauge("answers in progress", stats::answersInProgress),
-            Series.rate("log entries a second", () -> replica.status().applied().index()),
-            Series.gauge("a write to disk, ms", () -> replica.status().disk().syncMillis())));
+            Series.rate("Exchanges received per second", () -> exchanges(replica)),
+            Series.rate("Bindings sent per second", () -> stats.sum(LeasequeryCounter.BINDINGS)),
+            Series.rate("Connections per second", () -> stats.sum(LeasequeryCounter.CONNECTIONS)),
+            Series.gauge("Answers in progress", stats::answersInProgress),
+            Series.rate("Raft log entries per second", () -> replica.status().applied().index()),
+            Series.gauge("Disk write latency (ms)", () -> replica.status().disk().syncMillis())));
   }
 
   private static long exchanges(Replica replica) {

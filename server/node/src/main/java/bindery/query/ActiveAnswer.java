@@ -156,12 +156,12 @@ public final class ActiveAnswer implements AutoCloseable {
         }
       }
     } catch (StoreException e) {
-      LOG.error("event=store_fault an active answer ends", e);
-      end(page, new Status(StatusCode.QUERY_TERMINATED, "the store failed"));
+      LOG.error("event=store_fault cannot read the store; terminating an active leasequery", e);
+      end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       service.reportStoreFailure(e);
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault an active answer ends", e);
-      end(page, new Status(StatusCode.QUERY_TERMINATED, "the server failed"));
+      LOG.error("event=answer_fault internal error; terminating an active leasequery", e);
+      end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;
   }

@@ -155,10 +155,15 @@ public final class ActiveAnswerService implements AutoCloseable {
         index.all().forEach(answer -> answer.terminate(ChangeSource.STALL_REASON));
       }
     } catch (StoreException e) {
-      LOG.error("event=store_fault active answers end", e);
+      LOG.error(
+          "event=store_fault cannot read the store to find expired leases for active leasequeries",
+          e);
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
-      LOG.error("event=run_outs_untold looked up again", e);
+      LOG.error(
+          "event=run_outs_untold cannot find expired leases for active leasequeries; retrying in 1"
+              + " s",
+          e);
       expiryTracker.reset();
     }
   }
@@ -207,7 +212,8 @@ public final class ActiveAnswerService implements AutoCloseable {
   }
 
   static AnswerPlan.Refuse linksChangedRefusal() {
-    return AnswerPlan.Refuse.with(StatusCode.QUERY_TERMINATED, "links were changed; ask again");
+    return AnswerPlan.Refuse.with(
+        StatusCode.QUERY_TERMINATED, "the link configuration has changed; query again");
   }
 
   @Override

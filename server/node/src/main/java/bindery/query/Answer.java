@@ -125,7 +125,7 @@ public final class Answer implements AutoCloseable {
   public int fill(byte[] page) {
     if (page.length < PAGE_BYTES_MIN) {
       throw new IllegalArgumentException(
-          "a page of " + page.length + " octets (expected >= " + PAGE_BYTES_MIN + ")");
+          "the page has " + page.length + " bytes (expected at least " + PAGE_BYTES_MIN + ")");
     }
     filledBytes = 0;
     try {
@@ -137,12 +137,12 @@ public final class Answer implements AutoCloseable {
         writeRows(page, cursor);
       }
     } catch (StoreException e) {
-      LOG.error("event=store_fault an answer ends early", e);
-      end(page, new Status(StatusCode.QUERY_TERMINATED, "the store failed"));
+      LOG.error("event=store_fault cannot read the store; terminating a leasequery answer", e);
+      end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault an answer ends early", e);
-      end(page, new Status(StatusCode.QUERY_TERMINATED, "the server failed"));
+      LOG.error("event=answer_fault internal error; terminating a leasequery answer", e);
+      end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;
   }

@@ -142,7 +142,9 @@ public final class AnswerFactory {
    * @throws IllegalStateException if the cluster's DUID is not loaded yet
    */
   public Answer startWarmup() {
-    Duid duid = serverId().orElseThrow(() -> new IllegalStateException("no DUID yet"));
+    Duid duid =
+        serverId()
+            .orElseThrow(() -> new IllegalStateException("the cluster's DUID is not loaded yet"));
     return start(
         LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid)),
         QueryScope.ALL,
@@ -184,12 +186,15 @@ public final class AnswerFactory {
 
   private Answer failed(
       LeaseQuery query, RuntimeException cause, Consumer<StoreException> onFailure) {
-    LOG.error("event=answer_fault a query is not begun", cause);
+    LOG.error("event=answer_fault cannot start the answer to a leasequery", cause);
     if (cause instanceof StoreException failure) {
       onFailure.accept(failure);
     }
     return terminated(
-        query, cause instanceof StoreException ? "the store failed" : "the server failed");
+        query,
+        cause instanceof StoreException
+            ? "the server cannot read its store"
+            : "internal server error");
   }
 
   /**
@@ -255,11 +260,12 @@ public final class AnswerFactory {
       return OptionalLong.of(
           new AnswerClock(true, view.clusterTimeMillis(), local, nanoClock).baseTime());
     } catch (StoreException e) {
-      LOG.error("event=store_fault an answer ends without its base-time", e);
+      LOG.error(
+          "event=store_fault cannot read the store; sending an error reply without base-time", e);
       onStoreFailure.accept(e);
       return OptionalLong.empty();
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault an answer ends without its base-time", e);
+      LOG.error("event=answer_fault internal error; sending an error reply without base-time", e);
       return OptionalLong.empty();
     }
   }
@@ -280,7 +286,7 @@ public final class AnswerFactory {
   ReplyEncoder newEncoder(Duid requestor, int transactionId, OptionalLong baseTime) {
     Duid known = serverId;
     if (known == null) {
-      throw new IllegalStateException("a query before the server's DUID was found");
+      throw new IllegalStateException("a query arrived before the cluster's DUID was loaded");
     }
     return new ReplyEncoder(known, requestor, transactionId, baseTime);
   }

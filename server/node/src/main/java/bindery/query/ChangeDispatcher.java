@@ -110,7 +110,10 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) {
-        LOG.error("event=changes_untold active answers look up what has changed", e);
+        LOG.error(
+            "event=changes_untold cannot pass changes to active leasequeries; they will find the"
+                + " missed changes by scanning the store",
+            e);
         isOverrun = true;
       }
     }

@@ -50,7 +50,8 @@ final class ChangeReport {
    * Returns the next binding to send; null if this step has none.
    *
    * @param previous the binding that the subscriber got last; null if none
-   * @param reachedMillis cluster time until which all changes were pending before this item
+   * @param reachedMillis all changes up to this cluster time were queued before this item was
+   *     dequeued
    */
   @Nullable ChangedBinding next(
       StoreView view, @Nullable ChangedBinding previous, long reachedMillis) {

@@ -70,7 +70,7 @@ final class ChangeScan implements AutoCloseable {
       history = view.historySince(since).orElse(null);
     }
     if (history == null) {
-      missingReason = "the history does not reach back to that time";
+      missingReason = "the change history does not go back to the start time";
     }
   }
 
@@ -115,7 +115,7 @@ final class ChangeScan implements AutoCloseable {
     BindingSelector.MatchFields former = entry.formerBinding().orElse(null);
     if (former == null) {
       if (entry.formerLink().filter(subscription::selectsDifferently).isPresent()) {
-        giveUp("the query selected other links at that time");
+        giveUp("the links that this query selects have changed since the start time");
       }
     } else if (isFindingOwners) {
       addOwner(former);
@@ -142,7 +142,10 @@ final class ChangeScan implements AutoCloseable {
     if (subscription.trigger().matches(former)) {
       owners.add(former.key());
       if (owners.size() > FORMER_OWNERS_MAX) {
-        giveUp("the address had more than " + FORMER_OWNERS_MAX + " owners since that time");
+        giveUp(
+            "more than "
+                + FORMER_OWNERS_MAX
+                + " clients have held this address since the start time");
       }
     }
   }

@@ -33,7 +33,8 @@ final class ChangedBinding {
    * Captures a binding as the snapshot has it.
    *
    * @param live null if the subscriber gets no live lease of it
-   * @param reachedMillis cluster time until which all changes were pending before this one
+   * @param reachedMillis all changes up to this cluster time were queued before this one was
+   *     dequeued
    */
   ChangedBinding(
       BindingKey key,

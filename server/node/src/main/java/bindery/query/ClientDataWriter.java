@@ -1,5 +1,6 @@
 package bindery.query;
 
+import bindery.base.Plural;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
 import bindery.store.row.EncodedClientData;
@@ -64,7 +65,10 @@ final class ClientDataWriter {
         row.copyLeases(page, leasesStart, available - relaySize - optionsSize, now, from);
     if (position == leasesStart && row.hasMoreLeases(now)) {
       throw new IllegalStateException(
-          "no lease fits into " + (available - relaySize - optionsSize) + " octets: " + row);
+          "no lease fits in the remaining "
+              + Plural.of(available - relaySize - optionsSize, "byte")
+              + " of the message: "
+              + row);
     }
     if (relaySize > 0) {
       page[position] = (byte) (OptionCode.LQ_RELAY_DATA >>> 8);

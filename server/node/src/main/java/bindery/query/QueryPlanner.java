@@ -57,7 +57,7 @@ final class QueryPlanner {
     }
     if (!scope.queryTypes().isEmpty() || !scope.relayIds().isEmpty()) {
       return AnswerPlan.Refuse.with(
-          StatusCode.NOT_ALLOWED, "this requestor may not ask for all bindings");
+          StatusCode.NOT_ALLOWED, "this requestor is not allowed to subscribe to all bindings");
     }
     return switch (view.syncState()) {
       case NEVER_FED -> AnswerPlan.Refuse.withheld(WithheldReason.NEVER_FED);
@@ -66,7 +66,7 @@ final class QueryPlanner {
         List<Integer> links = allowedLinks(scope, List.of(), view);
         yield !scope.links().isEmpty() && links.isEmpty()
             ? AnswerPlan.Refuse.with(
-                StatusCode.NOT_ALLOWED, "this requestor may be told of no such link")
+                StatusCode.NOT_ALLOWED, "none of the links that this requestor may query exists")
             : new AnswerPlan.Scan(
                 new BindingSelector.All(links), true, Optional.empty(), OptionalLong.empty());
       }
@@ -97,7 +97,7 @@ final class QueryPlanner {
       links = allowedLinks(scope, links, view);
       if (links.isEmpty()) {
         return AnswerPlan.Refuse.with(
-            StatusCode.NOT_ALLOWED, "this requestor may be told of no such link");
+            StatusCode.NOT_ALLOWED, "this requestor is not allowed to query any matching link");
       }
     }
     if (!links.isEmpty()) {
@@ -169,7 +169,7 @@ final class QueryPlanner {
       if (refusalIfEmpty.isEmpty() && links.isEmpty() && !view.topology().covers(address)) {
         refusalIfEmpty =
             Optional.of(
-                notConfigured(address + " is in no configured link, pool or lease that is held"));
+                notConfigured(address + " is not in any configured link, pool or current lease"));
       }
       return new AnswerPlan.Scan(selector, false, refusalIfEmpty, silentSince);
     }

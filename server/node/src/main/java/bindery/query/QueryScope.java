@@ -40,10 +40,12 @@ public record QueryScope(
   public static void checkHidden(int code) {
     if (RequestedOptions.RELAY_OPTIONS.contains(code)) {
       throw new IllegalArgumentException(
-          code
-              + " is told inside relay data alone, whole or not at all (expected "
+          "option "
+              + code
+              + " cannot be hidden separately, because it is returned only inside relay data"
+              + " (expected "
               + OptionCode.LQ_RELAY_DATA
-              + ", which hides relay data)");
+              + ", which hides all relay data)");
     }
   }
 
@@ -51,13 +53,13 @@ public record QueryScope(
   Optional<String> denialReason(LeaseQuery query) {
     int type = query.type().code();
     if (!queryTypes.isEmpty() && !queryTypes.contains(type)) {
-      return Optional.of("this requestor may not ask by query type " + type);
+      return Optional.of("this requestor is not allowed to use query type " + type);
     }
     boolean isAllowedRelay =
         query.key() instanceof QueryKey.ByRelayId relay && relayIds.contains(relay.relay());
     return relayIds.isEmpty() || isAllowedRelay
         ? Optional.empty()
-        : Optional.of("this requestor may ask by its own relay-ID alone");
+        : Optional.of("this requestor may query only by its own relay-ID");
   }
 
   QueryScope restrictToLink(String name) {

@@ -121,7 +121,7 @@ public final class ReadGate {
     String reason =
         cause instanceof ReadRefusedException
             ? String.valueOf(cause.getMessage())
-            : "no majority of the cluster answered: " + cause.getMessage();
+            : "this node cannot reach a quorum: " + cause.getMessage();
     ReadPoint latest = lastReadPoint.get();
     return switch (mode.kind()) {
       case LINEARIZABLE -> throw new ReadRefusedException(reason, cause);
@@ -133,15 +133,18 @@ public final class ReadGate {
   private ReadPoint bounded(@Nullable ReadPoint latest, String reason, Throwable cause) {
     if (latest == null) {
       throw new ReadRefusedException(
-          reason + "; the age of the local snapshot is unknown since the start", cause);
+          reason
+              + "; the age of its local data is unknown, because it has had no quorum since it"
+              + " started",
+          cause);
     }
     long age = nanoClock.getAsLong() - latest.sentNanos();
     if (age > mode.maxStaleness().toNanos()) {
       throw new ReadRefusedException(
           reason
-              + "; the local snapshot is "
+              + "; its local data is "
               + Duration.ofNanos(age).toSeconds()
-              + " s old (at most "
+              + " s old (limit "
               + mode.maxStaleness().toSeconds()
               + " s)",
           cause);

@@ -35,9 +35,9 @@ public record ReadMode(Kind kind, Duration maxStaleness) {
     boolean hasBound = maxStaleness.compareTo(Duration.ZERO) > 0;
     if (hasBound != (kind == Kind.BOUNDED)) {
       throw new IllegalArgumentException(
-          "a max-staleness of "
+          "max-staleness is "
               + maxStaleness
-              + " for reads "
+              + " in read mode "
               + kind
               + " (expected above zero for BOUNDED, zero otherwise)");
     }

@@ -7,7 +7,6 @@ import java.util.OptionalLong;
  * bounds are inclusive, in seconds since 2000.
  */
 record TimeWindow(long first, long last) {
-  /** Creates a window; a missing bound is unlimited. */
   static TimeWindow of(OptionalLong start, OptionalLong end) {
     return new TimeWindow(start.orElse(Long.MIN_VALUE), end.orElse(Long.MAX_VALUE));
   }

@@ -99,7 +99,7 @@ public final class UdpReplyFactory {
       LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
     return query.wantsRelayData()
         ? answer(query.withoutRelayData(), scope, point, page, maxSize)
-        : tooLarge(query, "the binding", page);
+        : requireTcp(query, "the binding is too large for a datagram", page);
   }
 
   private UdpReply clientLinks(
@@ -107,7 +107,11 @@ public final class UdpReplyFactory {
     List<Ipv6Address> addresses = links.addresses();
     int size = REPLY_SIZE_LIMIT_MIN + addresses.size() * Ipv6Address.SIZE;
     if (addresses.isEmpty() || links.isTruncated() || size > maxSize) {
-      return tooLarge(query, "the list of the client's links", page);
+      return requireTcp(
+          query,
+          "the client has too many links to list in a datagram, or none of them has a usable"
+              + " address",
+          page);
     }
     int end = newEncoder(query).writeClientLinks(page, 0, addresses);
     byte[] message = Arrays.copyOfRange(page, Frame.PREFIX_SIZE, end);
@@ -115,10 +119,10 @@ public final class UdpReplyFactory {
         message, Answer.Result.ANSWERED, Status.SUCCESS, 0, links.omittedCount(), revision);
   }
 
-  private UdpReply tooLarge(LeaseQuery query, String subject, byte[] page) {
+  private UdpReply requireTcp(LeaseQuery query, String reason, byte[] page) {
     return refusal(
         newEncoder(query),
-        new Status(StatusCode.UNSPEC_FAIL, subject + " cannot be told in a datagram: use TCP"),
+        new Status(StatusCode.UNSPEC_FAIL, reason + "; use TCP"),
         Answer.Result.REFUSED,
         page);
   }

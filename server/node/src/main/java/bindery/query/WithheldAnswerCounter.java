@@ -31,7 +31,7 @@ public final class WithheldAnswerCounter {
   private ReasonCounter counter(WithheldReason reason) {
     ReasonCounter counter = counters.get(reason);
     if (counter == null) {
-      throw new IllegalStateException("no tally for " + reason);
+      throw new IllegalStateException("no counter for " + reason);
     }
     return counter;
   }

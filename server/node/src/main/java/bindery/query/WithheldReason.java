@@ -12,44 +12,40 @@ public enum WithheldReason {
   /** Nothing was ever committed. */
   NEVER_FED(
       StatusCode.QUERY_TERMINATED,
-      "no DHCPv6 server has fed any bindings yet",
-      "start a feeder, see bindery feed"),
-  /** The only source's first sync is still running. */
+      "no bindings have been received from any DHCPv6 server yet",
+      "start a feeder (see bindery feed --help)"),
   FIRST_SYNC(
       StatusCode.QUERY_TERMINATED,
       "the first sync of the DHCPv6 server's bindings is still running",
-      "wait for it, see bindery source list"),
-  /** Nothing was found, and a later source's first sync is still running. */
+      "wait for the sync to finish (see bindery source list)"),
   LATER_FIRST_SYNC(
       StatusCode.QUERY_TERMINATED,
       "nothing found, but the first sync of another DHCPv6 server's bindings is still running",
-      "wait for it, see bindery source list"),
-  /** Nothing was found, and a source's first sync ended incomplete. */
+      "wait for the sync to finish (see bindery source list)"),
   PARTLY_FED(
       StatusCode.QUERY_TERMINATED,
-      "nothing found, but not all of the DHCPv6 server's bindings could be fed",
-      "mend what the feeder rejected and resync, see bindery source list"),
-  /** The only leases found expired after their source went silent. */
+      "nothing found, but the first sync of a DHCPv6 server's bindings was incomplete",
+      "fix the leases that the feeder rejected, then resync (see bindery source list)"),
   SILENT(
       StatusCode.QUERY_TERMINATED,
-      "what was held has run out since its DHCPv6 server was last heard of: it may hold all the"
-          + " same",
-      "have the source's feeder reach its server, see bindery source list"),
+      "the matching leases expired after the last contact with their DHCPv6 server, which may have"
+          + " renewed them",
+      "check that the source's feeder is running and can reach its DHCPv6 server (see bindery"
+          + " source list)"),
   /** The bindings of the queried link are being re-homed. */
   REHOMING(
       StatusCode.QUERY_TERMINATED,
-      "links were changed, and the bindings of this one are still being moved; ask again shortly",
-      "wait for the job, see bindery status"),
-  /** The query is by relay-ID, and no source supplies relay-IDs. */
+      "the link configuration has changed, and this link's bindings are still being moved; try"
+          + " again shortly",
+      "wait for the job to finish (see bindery status)"),
   RELAY_ID_NEVER_FED(
       StatusCode.UNKNOWN_QUERY_TYPE,
-      "no binding of a current source has carried a relay-ID",
-      "a Kea server keeps it only with store-extended-info: true"),
-  /** The query is by remote-ID, and no source supplies remote-IDs. */
+      "cannot query by relay-ID: no current source has supplied a relay-ID",
+      "check that the relays send one, and that Kea has store-extended-info: true"),
   REMOTE_ID_NEVER_FED(
       StatusCode.UNKNOWN_QUERY_TYPE,
-      "no binding of a current source has carried a remote-ID",
-      "a Kea server keeps it only with store-extended-info: true");
+      "cannot query by remote-ID: no current source has supplied a remote-ID",
+      "check that the relays send one, and that Kea has store-extended-info: true");
 
   // StatusCode is an immutable record, although its type is not annotated.
   @SuppressWarnings("ImmutableEnumChecker")

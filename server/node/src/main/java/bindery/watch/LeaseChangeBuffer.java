@@ -70,11 +70,12 @@ final class LeaseChangeBuffer implements ChangeListener {
 
     private CompactedException(long requested, long first) {
       super(
-          "compacted: changes behind revision "
+          "compacted: this node no longer has the changes after revision "
               + requested
-              + " are not remembered here (expected "
+              + " (expected revision "
               + first
-              + " or later; ask for what is held, or another node)");
+              + " or later); restart the watch with held set to get the current leases, or connect"
+              + " to another node");
     }
   }
 
@@ -87,7 +88,7 @@ final class LeaseChangeBuffer implements ChangeListener {
 
   @GuardedBy("this") private long tail;
 
-  // until the first revision is known
+  // {@code Long.MAX_VALUE} until the first revision is known.
   @GuardedBy("this") private long compactedTo = Long.MAX_VALUE;
 
   @GuardedBy("this") private long revision;

@@ -64,7 +64,7 @@ record WatchFilter(BindingSelector selector) {
             () ->
                 Status.NOT_FOUND
                     .withDescription(
-                        "no link named " + name + " (expected one that bindery link list shows)")
+                        "no link named " + name + " (expected a name from bindery link list)")
                     .asRuntimeException());
   }
 

@@ -74,9 +74,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase implements AutoC
     } catch (RejectedExecutionException e) {
       response.onError(
           (threads.isShutdown()
-                  ? Status.UNAVAILABLE.withDescription("this node is stopping; go on at another")
+                  ? Status.UNAVAILABLE.withDescription(
+                      "this node is stopping; connect to another node")
                   : Status.RESOURCE_EXHAUSTED.withDescription(
-                      WATCHES_MAX + " watch at this node; ask another"))
+                      "too many watch streams on this node (limit "
+                          + WATCHES_MAX
+                          + "); connect to another node"))
               .asRuntimeException());
     }
   }
@@ -103,13 +106,16 @@ public final class WatchService extends WatchGrpc.WatchImplBase implements AutoC
     } catch (StatusRuntimeException e) {
       status = e.getStatus();
     } catch (InterruptedException e) {
-      status = Status.UNAVAILABLE.withDescription("this node is stopping; go on at another");
+      status = Status.UNAVAILABLE.withDescription("this node is stopping; connect to another node");
     } catch (StoreException e) {
       LOG.error("event=watch_failed", e);
-      status = Status.INTERNAL.withDescription("the store failed; go on at another node");
+      status =
+          Status.INTERNAL.withDescription(
+              "this node cannot read its store; connect to another node");
     } catch (RuntimeException e) {
       LOG.error("event=watch_failed", e);
-      status = Status.INTERNAL.withDescription("the server failed; go on at another node");
+      status =
+          Status.INTERNAL.withDescription("internal error on this node; connect to another node");
     }
     if (!response.isCancelled()) {
       response.onError(status.asRuntimeException());

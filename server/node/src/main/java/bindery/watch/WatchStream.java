@@ -63,7 +63,8 @@ final class WatchStream {
   void run() throws InterruptedException {
     if (request.getHeld() && request.getAfterRevision() != 0) {
       throw Status.INVALID_ARGUMENT
-          .withDescription("after_revision with held (expected one of them)")
+          .withDescription(
+              "the request sets both after_revision and held (expected at most one of them)")
           .asRuntimeException();
     }
     try {
@@ -101,7 +102,7 @@ final class WatchStream {
         lastProgressNanos = System.nanoTime();
       } else if (System.nanoTime() - lastProgressNanos > timeouts.stallTimeout().toNanos()) {
         throw Status.UNAVAILABLE
-            .withDescription(ChangeSource.STALL_REASON + "; continue at another node")
+            .withDescription(ChangeSource.STALL_REASON + "; connect to another node")
             .asRuntimeException();
       }
       long from = deliveredRevision;
@@ -144,7 +145,9 @@ final class WatchStream {
           if (System.nanoTime() - deadlineNanos > 0) {
             throw Status.ABORTED
                 .withDescription(
-                    "what is held was not taken within " + SNAPSHOT_MINUTES_MAX + " minutes")
+                    "the client did not finish reading the current leases within "
+                        + SNAPSHOT_MINUTES_MAX
+                        + " minutes")
                 .asRuntimeException();
           }
         }

@@ -34,7 +34,7 @@ final class BulkQueryRounds implements AutoCloseable {
 
   private static final int FULL_POLL_INTERVAL = 10;
 
-  // Clocks of two servers with one view may differ, and a repeated binding does no harm.
+  // The clocks of two servers with the same leases may differ, and a repeated binding does no harm.
   private static final long OVERLAP_SECONDS = 60;
 
   // Pipelined queries share read barriers at a node. A few are not worth a second connection.
@@ -217,7 +217,7 @@ final class BulkQueryRounds implements AutoCloseable {
 
   static String describe(QueryResult result) {
     return result.outcome() == Outcome.REFUSED
-        ? "refused: " + result.status()
+        ? "the server refused the query: " + result.status()
         : result.reason().isEmpty() ? result.status().toString() : result.reason();
   }
 

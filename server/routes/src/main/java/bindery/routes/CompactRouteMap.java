@@ -193,7 +193,7 @@ final class CompactRouteMap {
     }
     int number = egresses.size();
     if (number > DEVICES_MAX) {
-      throw new IllegalStateException("routes to more than " + DEVICES_MAX + " interfaces");
+      throw new IllegalStateException("the routes use more than " + DEVICES_MAX + " interfaces");
     }
     egresses.add(egress);
     egressNumbers.put(egress, number);

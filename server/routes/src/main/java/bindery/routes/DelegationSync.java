@@ -103,8 +103,8 @@ final class DelegationSync implements AutoCloseable {
     }
     if (subjects.all().isEmpty()) {
       receiver.onUnavailable(
-          "no interface of this host has an IPv6 address to query (expected one, or --link or"
-              + " --relay)");
+          "no link to query: no interface of this host has a usable IPv6 address (expected an"
+              + " address that is not link-local, or --link or --relay)");
     }
     return !subjects.all().isEmpty();
   }
@@ -231,8 +231,8 @@ final class DelegationSync implements AutoCloseable {
     if (!round.failed.isEmpty() && warningLimit.admits()) {
       Map.Entry<QuerySubject, QueryResult> first = round.failed.entrySet().iterator().next();
       LOG.warn(
-          "event=delegations_partly {} queries failed, and their routes stay until the leases"
-              + " expire; the first is for {}: {}",
+          "event=delegations_partly {} of the bulk queries failed; keeping the affected routes"
+              + " until their leases expire. The first failure is for {}: {}",
           round.failed.size(),
           first.getKey(),
           BulkQueryRounds.describe(first.getValue()));
@@ -250,9 +250,9 @@ final class DelegationSync implements AutoCloseable {
         && subscriptions.subscribedCount() > 0
         && ++blockedRounds >= BLOCKED_ROUNDS_MAX) {
       LOG.warn(
-          "event=changes_given_up no server accepts a query beside the open subscriptions; polling"
-              + " for an hour instead (to have both, raise max-connections-per-requestor at the"
-              + " servers)");
+          "event=changes_given_up no server accepts a bulk query while the subscriptions are open;"
+              + " closing them and polling for one hour. To allow both, raise"
+              + " max-connections-per-requestor on the servers");
       subscriptions.suspend();
       blockedRounds = 0;
     }
@@ -263,7 +263,8 @@ final class DelegationSync implements AutoCloseable {
     if (subscriptions.subscribedCount() > 0 && !next.equals(mode)) {
       mode = next;
       LOG.info(
-          "event=routes_mode mode={} the server sends each change of {} links or relay-IDs",
+          "event=routes_mode mode={} the server sends changes as they happen for {} of this relay's"
+              + " links or relay-IDs",
           mode,
           subscriptions.subscribedCount());
     }
@@ -273,8 +274,8 @@ final class DelegationSync implements AutoCloseable {
     if (!mode.equals("polling")) {
       mode = "polling";
       LOG.warn(
-          "event=routes_polling mode=polling querying {} links or relay-IDs every {} s, because"
-              + " they have no subscription: {}",
+          "event=routes_polling mode=polling polling {} of this relay's links or relay-IDs every {}"
+              + " s, because there is no working subscription: {}",
           count,
           options.pollInterval().toSeconds(),
           hasBaseTime ? subscriptions.lastError() : "the server sends no base-time");

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.Plural;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
@@ -120,7 +121,8 @@ final class DelegationTable {
     }
   }
 
-  // That one client lost a prefix does not show whether another client holds it.
+  // Returns true if a change in this round overrides the answer. A change in which one client lost
+  // the prefix does not show whether another client holds it.
   private boolean isOutdated(QuerySubject subject, Ipv6Prefix prefix, long holder) {
     Change change = changes.get(new Target(null, prefix));
     change = change == null ? changes.get(new Target(subject, prefix)) : change;
@@ -315,7 +317,9 @@ final class DelegationTable {
   }
 
   private String routeLimitReason() {
-    return "there are " + plan.capacity() + " routes already, see --routes-max";
+    return "the limit of "
+        + Plural.of(plan.capacity(), "route")
+        + " is reached; raise --routes-max";
   }
 
   private void skip(Ipv6Prefix prefix, String reason) {

@@ -82,9 +82,9 @@ final class DelegationTracker implements DelegationReceiver {
     int held = plan.removeMissing(isCovered);
     if (held > 0 && held != heldBack) {
       LOG.warn(
-          "event=routes_held_back {} of {} routes are not in the answer, which is more than"
-              + " --remove-limit allows; they stay until their leases expire. If the server is"
-              + " right, start once with --remove-limit 100%",
+          "event=routes_held_back {} of {} routes are missing from the server's answer, more than"
+              + " --remove-limit allows to remove; keeping them until their leases expire. If the"
+              + " answer is correct, restart once with --remove-limit 100%",
           held, plan.stats().wanted());
     }
     heldBack = held;
@@ -120,7 +120,10 @@ final class DelegationTracker implements DelegationReceiver {
   @Override
   public synchronized void onUnavailable(String reason) {
     if (!reason.equals(unavailableReason)) {
-      LOG.warn("event=delegations_unknown no server answers; keeping existing routes: {}", reason);
+      LOG.warn(
+          "event=delegations_unknown cannot get the delegated prefixes from any server; keeping"
+              + " existing routes: {}",
+          reason);
     }
     unavailableReason = reason;
   }
@@ -142,7 +145,7 @@ final class DelegationTracker implements DelegationReceiver {
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();
       LOG.warn(
-          "event=prefixes_without_route {} delegated prefixes have no route: {}",
+          "event=prefixes_without_route no route for {} of the delegated prefixes: {}",
           table.skippedCount(),
           String.join("; ", descriptions));
     }

@@ -49,7 +49,9 @@ record IpCommand(List<String> commandPrefix) {
       return process;
     } catch (IOException e) {
       throw new IOException(
-          "ip cannot be run: " + e.getMessage() + " (expected iproute2: apt-get install iproute2)",
+          "cannot run the ip command: "
+              + e.getMessage()
+              + " (expected iproute2: apt-get install iproute2)",
           e);
     }
   }
@@ -81,9 +83,9 @@ record IpCommand(List<String> commandPrefix) {
     } catch (InterruptedException e) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while ip was running", e);
+      throw new IOException("interrupted while waiting for the ip command", e);
     } catch (ExecutionException e) {
-      throw new IOException("the errors of ip cannot be read: " + e.getCause(), e);
+      throw new IOException("cannot read the error output of the ip command: " + e.getCause(), e);
     }
   }
 
@@ -105,7 +107,7 @@ record IpCommand(List<String> commandPrefix) {
     String errorOutput = awaitExit(process, errors).trailingMessage();
     if (failure != null || process.exitValue() != 0) {
       throw new IOException(
-          "ip could not list the "
+          "the ip command could not list the "
               + description
               + ": "
               + (errorOutput.isEmpty() && failure != null ? failure.getMessage() : errorOutput)

@@ -108,7 +108,8 @@ final class IpInterfaceReader {
                   address, Integer.parseInt(fields.getOrDefault("prefixlen", ""))));
         }
       } catch (IllegalArgumentException e) {
-        throw new IOException("an address of " + name + " cannot be read: " + e.getMessage(), e);
+        throw new IOException(
+            "cannot parse an address of interface " + name + ": " + e.getMessage(), e);
       }
     }
 

@@ -44,7 +44,8 @@ final class IpRouteParser {
         parseRoute(json, skipped).ifPresent(receiver);
       }
       if (json.currentToken() != JsonToken.END_ARRAY) {
-        throw new IOException("ip lists something that is no route: " + json.currentToken());
+        throw new IOException(
+            "the output has an entry that is not a route: " + json.currentToken());
       }
     }
   }

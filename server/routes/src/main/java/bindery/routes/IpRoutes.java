@@ -58,7 +58,7 @@ final class IpRoutes implements KernelRoutes {
 
   private void logSkipped(String reason) {
     if (warningLimit.admits()) {
-      LOG.warn("event=route_unreadable skipping a kernel route: {}", reason);
+      LOG.warn("event=route_unreadable skipping a kernel route that cannot be parsed: {}", reason);
     }
   }
 
@@ -89,7 +89,7 @@ final class IpRoutes implements KernelRoutes {
     IpBatchErrors errorOutput = IpCommand.awaitExit(process, errors);
     if (failure != null || (process.exitValue() != 0 && errorOutput.reasons().isEmpty())) {
       throw new IOException(
-          "ip could not change routes: " + errorOutput.trailingMessage(), failure);
+          "the ip command could not change routes: " + errorOutput.trailingMessage(), failure);
     }
     return refusals(errorOutput, submitted, removed);
   }
@@ -118,7 +118,7 @@ final class IpRoutes implements KernelRoutes {
       return Long.parseLong(
           Files.readString(STATISTICS).strip().split(" ", -1)[ROUTE_COUNT_FIELD], 16);
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw new IOException(STATISTICS + " has no number of routes", e);
+      throw new IOException("cannot parse the route count in " + STATISTICS, e);
     }
   }
 }

@@ -74,7 +74,10 @@ final class KernelRouteSync {
     } catch (RoutesForbiddenException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("event=kernel_routes_failed tried again in 10 s: {}", e.getMessage());
+      LOG.warn(
+          "event=kernel_routes_failed cannot read or change the kernel's routes; retrying in 10 s:"
+              + " {}",
+          e.getMessage());
       isRead = false; // the result of the last changes is unknown
       hasFailed = true;
       readNanos = nanos.getAsLong();
@@ -102,13 +105,16 @@ final class KernelRouteSync {
     hasRefused = false;
     int lost = before - plan.stats().routes();
     if (lost > 0) {
-      LOG.info("event=routes_lost count={} set again as far as they are wanted", lost);
+      LOG.info(
+          "event=routes_lost count={} routes have disappeared from the kernel; reinstalling those"
+              + " that are still needed",
+          lost);
     }
     int found = plan.stats().conflicts();
     if (found > 0 && found != conflicts) {
       LOG.warn(
-          "event=routes_taken {} prefixes have a route of somebody else's that leads elsewhere, which"
-              + " stays: {}",
+          "event=routes_taken a foreign route (added manually or by another program) points"
+              + " elsewhere for {} of the delegated prefixes; leaving it unchanged: {}",
           found,
           String.join("; ", plan.conflicts()));
     }
@@ -123,8 +129,8 @@ final class KernelRouteSync {
     refused.forEach(refusal -> plan.markRefused(refusal.prefix()));
     if (warningLimit.admits()) {
       LOG.warn(
-          "event=routes_refused count={} the kernel refused to change routes, tried again in 10 s; the"
-              + " first is {}: {}{}",
+          "event=routes_refused count={} the kernel refused route changes; retrying in 10 s. The"
+              + " first is for {}: {}{}",
           refused.size(),
           refused.get(0).prefix(),
           refused.get(0).reason(),

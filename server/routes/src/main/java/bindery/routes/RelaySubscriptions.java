@@ -248,7 +248,8 @@ final class RelaySubscriptions implements AutoCloseable {
       try (follower) {
         follower.followChanges(scope.subscription(subject).since(OptionalLong.of(since)), this);
       } catch (FollowRefusedException e) {
-        LOG.info("event=changes_refused no subscription to {}: {}", name(), e.getMessage());
+        LOG.info(
+            "event=changes_refused the subscription to {} was refused: {}", name(), e.getMessage());
         ifCurrent(() -> recordRefusal(String.valueOf(e.getMessage())));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -274,7 +275,11 @@ final class RelaySubscriptions implements AutoCloseable {
     @Override
     public void dataMissing(HostPort server) {
       ifCurrent(() -> hasGap = true);
-      LOG.info("event=changes_missing {} lacks changes of {}; querying again", server, name());
+      LOG.info(
+          "event=changes_missing server {} cannot send all missed changes for {}; repeating the"
+              + " bulk query",
+          server,
+          name());
     }
 
     @Override
@@ -294,7 +299,10 @@ final class RelaySubscriptions implements AutoCloseable {
     public void interrupted(String reason, Duration wait) {
       synchronized (RelaySubscriptions.this) {
         if (isActive) {
-          LOG.info("event=changes_interrupted {}: {}", name(), reason);
+          LOG.info(
+              "event=changes_interrupted the subscription to {} was interrupted; reconnecting: {}",
+              name(),
+              reason);
         }
         isActive = false;
         lastError = reason;

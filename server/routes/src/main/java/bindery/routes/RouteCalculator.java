@@ -153,7 +153,8 @@ public final class RouteCalculator {
               .toList();
       if (usable.isEmpty()) {
         return new Skipped(
-            "no next hop: the server has neither relay data nor an address for its client", true);
+            "no next hop: the server has neither relay data nor a leased address for the client",
+            true);
       }
       for (LeasedAddress leased : usable) {
         List<HostInterface> found = host.onLink(leased.address());
@@ -172,9 +173,9 @@ public final class RouteCalculator {
       return device.isPresent()
           ? routed(first.address(), device.get(), Math.min(expiry, first.expiry()))
           : new Skipped(
-              "the server has no relay data, and its client's address "
+              "the server has no relay data for the client, and the client's address "
                   + first.address()
-                  + " is not on exactly one interface's network",
+                  + " does not match the network of exactly one interface",
               true);
     }
 
@@ -190,7 +191,7 @@ public final class RouteCalculator {
       // Otherwise another relay on the same link forwarded the message.
       Hop hop = own.orElseGet(location::nearest);
       if (!RouteRules.isNextHop(hop.peer())) {
-        return new Skipped("its next hop would be " + hop.peer());
+        return new Skipped("the client's peer-address " + hop.peer() + " is not a valid next hop");
       }
       if (device.isPresent()) {
         return routed(hop.peer(), device.get(), expiry);
@@ -247,7 +248,7 @@ public final class RouteCalculator {
       if (found.kind() == HostInterface.Kind.PPP
           && host.findByNameId(id).isPresent()
           && location.lastExchange() + CLOCK_SLACK_SECONDS < host.createdAfter(found)) {
-        return new Skipped("its lease is from an earlier PPP session on " + found.name());
+        return new Skipped("the lease is from an earlier PPP session on " + found.name());
       }
       return routed(hop.peer(), found.name(), expiry);
     }

@@ -19,15 +19,16 @@ final class RouteMetrics {
         stat -> stat.apply(plan.stats()).doubleValue();
     metrics.gauge(
         "kept",
-        "Routes to delegated prefixes that the kernel has.",
+        "Routes to delegated prefixes that are installed in the kernel.",
         () -> read.apply(RoutePlan.Stats::routes));
     metrics.gauge(
         "wanted",
-        "Routes to delegated prefixes that the kernel should have.",
+        "Routes to delegated prefixes that should be installed in the kernel.",
         () -> read.apply(RoutePlan.Stats::wanted));
     metrics.gauge(
         "taken",
-        "Delegated prefixes for which somebody else has a route that leads elsewhere.",
+        "Delegated prefixes with a conflicting route that was added manually or by another"
+            + " program.",
         () -> read.apply(RoutePlan.Stats::conflicts));
     metrics.gauge(
         "left_out",
@@ -35,33 +36,36 @@ final class RouteMetrics {
         delegations::skippedCount);
     metrics.gauge(
         "failing",
-        "Routes that are missing because the kernel refuses them.",
+        "Routes that are missing because the kernel refused to install them.",
         () -> read.apply(RoutePlan.Stats::failing));
     metrics.gauge(
         "held_back",
-        "Routes that the last whole answer did not have, and that stay since they are too many.",
+        "Routes that were missing from the last full answer, but are kept because removing them"
+            + " would exceed --remove-limit.",
         () -> read.apply(RoutePlan.Stats::heldBack));
-    metrics.counter("added", "Routes set.", () -> read.apply(RoutePlan.Stats::added));
+    metrics.counter(
+        "added", "Routes added to the kernel.", () -> read.apply(RoutePlan.Stats::added));
     metrics.counter(
         "replaced",
-        "Routes that were led elsewhere, or given another end.",
+        "Routes whose next hop, interface or expiry time was changed.",
         () -> read.apply(RoutePlan.Stats::replaced));
-    metrics.counter("removed", "Routes removed.", () -> read.apply(RoutePlan.Stats::removed));
+    metrics.counter(
+        "removed", "Routes removed from the kernel.", () -> read.apply(RoutePlan.Stats::removed));
     metrics.counter(
         "refused",
-        "Changes of routes that the kernel refused.",
+        "Route changes that the kernel refused.",
         () -> read.apply(RoutePlan.Stats::refused));
     metrics.gauge(
         "answered",
-        "Whether a server tells of delegations.",
+        "1 if a leasequery server answers this relay's queries, 0 otherwise.",
         () -> delegations.unavailableReason().isEmpty() ? 1 : 0);
     metrics.gauge(
         "followed",
-        "Links and relay-IDs of which a server tells each change as it happens.",
+        "Links and relay-IDs with a working active leasequery subscription.",
         subscribedCount);
     metrics.gauge(
         "answer_age_seconds",
-        "How long ago a server told all delegations last.",
+        "Seconds since the last full query of all links and relay-IDs was answered.",
         delegations::ageSeconds);
   }
 }

@@ -47,7 +47,7 @@ final class RoutePlan {
   private static final int CLAIMED = 1; // a server reports the prefix
   private static final int ENDED = 2;
   private static final int INSTALLED = 4; // the kernel has the route
-  private static final int STALE = 8; // but with another next hop, interface or end
+  private static final int STALE = 8; // installed, but with another next hop, interface or expiry
   private static final int FOREIGN = 16; // a foreign route exists for the prefix
   private static final int REFUSED = 32; // by the kernel, since its routes were last read
   private static final int ADOPTED = 64; // its next hop comes from an earlier run
@@ -288,7 +288,9 @@ final class RoutePlan {
           if (conflicts.size() < REPORTED_MAX) {
             conflicts.put(
                 route.prefix(),
-                kernelRoute.hasSingleNextHop() ? "via " + route.nextHop() : "elsewhere");
+                kernelRoute.hasSingleNextHop()
+                    ? "via " + route.nextHop()
+                    : "without a single next hop");
           }
         }
       }

@@ -37,10 +37,10 @@ public record RouteRules(int shortest) {
   /** Returns why a prefix gets no route; empty if it may have one. */
   Optional<String> rejectionReason(Ipv6Prefix prefix) {
     if (UNICAST.stream().noneMatch(block -> block.contains(prefix))) {
-      return Optional.of("neither global nor unique-local unicast");
+      return Optional.of("not a global or unique-local unicast prefix");
     }
     if (IPV4_DERIVED.stream().anyMatch(block -> block.contains(prefix))) {
-      return Optional.of("made of IPv4 addresses, by Teredo or 6to4");
+      return Optional.of("a Teredo or 6to4 prefix, which is derived from an IPv4 address");
     }
     return prefix.length() < shortest
         ? Optional.of("shorter than /" + shortest + ", see --shortest")

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.Plural;
 import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
@@ -96,7 +97,7 @@ public final class RouteService implements AutoCloseable {
     // Adopt the kernel's routes before the first answer arrives.
     var unused = kernelSync.sync();
     LOG.info(
-        "event=routes_begun {} routes of protocol {} were there",
+        "event=routes_begun started; adopted {} of the kernel's existing routes (protocol {})",
         plan.stats().routes(),
         options.protocol());
     CompletableFuture<Void> running = startDelegationSync();
@@ -121,7 +122,7 @@ public final class RouteService implements AutoCloseable {
       }
     }
     running.join();
-    LOG.info("event=routes_ended {} routes stay", plan.stats().routes());
+    LOG.info("event=routes_ended stopped; routes left in the kernel: {}", plan.stats().routes());
   }
 
   private boolean refreshInterfaces() {
@@ -129,7 +130,10 @@ public final class RouteService implements AutoCloseable {
       return interfaces.refresh();
     } catch (IOException e) {
       if (warningLimit.admits()) {
-        LOG.warn("event=interfaces_unreadable using the last known interfaces: {}", e.getMessage());
+        LOG.warn(
+            "event=interfaces_unreadable cannot list this host's interfaces; using the last known"
+                + " ones: {}",
+            e.getMessage());
       }
       return false;
     }
@@ -184,7 +188,10 @@ public final class RouteService implements AutoCloseable {
     RoutePlan.Stats stats = plan.stats();
     int missing = delegations.skippedCount() + stats.failing();
     String detail =
-        missing == 0 ? "" : missing + " delegated prefixes have no route; see the log\n";
+        missing == 0
+            ? ""
+            : Plural.of(missing, "delegated prefix has", "delegated prefixes have")
+                + " no route; see the log\n";
     return problem.isEmpty() && (missing == 0 || stats.routes() > 0)
         ? PageResponse.text(PageResponse.OK, "ready\n" + detail)
         : PageResponse.text(

@@ -10,7 +10,7 @@ public final class RoutesForbiddenException extends IOException {
 
   RoutesForbiddenException() {
     super(
-        "this process may not change routes (expected the capability CAP_NET_ADMIN: run it as root,"
-            + " or as the service of its package)");
+        "no permission to change routes (expected the capability CAP_NET_ADMIN: run as root, or use"
+            + " the bindery-routes service)");
   }
 }

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The beat by which a replica does its duties: once a second, and more often until it has settled.
- * One thread, which nothing here blocks for long.
+ * Runs a replica's periodic tasks once a second, and more often until the first read barrier has
+ * succeeded or while Ratis is stopped. All tasks share one thread, so none may block for long.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -50,7 +50,7 @@ final class Housekeeping {
   private final ClusterBootstrap bootstrap;
   private final List<PeriodicTask> everySecond;
   private final List<PeriodicTask> tasks;
-  private @Nullable Long lastNanos; // when eachSecond last ran; only the timer's thread uses it
+  private @Nullable Long lastNanos; // when runEachSecond last ran; timer thread only
   private volatile boolean isStarted;
   private @Nullable Long stoppedNanos; // since when Ratis is stopped; timer thread only
 
@@ -142,9 +142,9 @@ final class Housekeeping {
     try {
       runTasks();
     } catch (IOException e) {
-      fatal.report("cannot write to the data folder " + parts.directory.path(), e);
+      fatal.report("cannot write to the data directory " + parts.directory.path(), e);
     } catch (StoreException e) {
-      fatal.report("cannot read the rows in " + parts.directory.store(), e);
+      fatal.report("cannot read the store in " + parts.directory.store(), e);
     } catch (RuntimeException e) {
       LOG.warn("event=housekeeping-failed {}", e.toString(), e);
     }
@@ -168,7 +168,9 @@ final class Housekeeping {
     if (since == null) {
       stoppedNanos = now;
     } else if (now - since > LocalMembership.REMOVAL_DELAY.toNanos()) {
-      fatal.report("the Raft engine has stopped by itself; its log says why");
+      fatal.report(
+          "the Raft server (Ratis) stopped unexpectedly; see the earlier log messages for the"
+              + " cause");
     }
     membership.checkRemovalNow();
   }
@@ -243,9 +245,10 @@ final class Housekeeping {
             parts.checkpointFetcher.isInProgress(),
             System.nanoTime())) {
       fatal.report(
-          "this node has stood at entry "
+          "this node's applied index has been stuck at "
               + applied
-              + " for two minutes while others went on: it is to be started anew");
+              + " for 2 minutes while other members advanced; exiting so that the service manager"
+              + " restarts this node");
     }
   }
 

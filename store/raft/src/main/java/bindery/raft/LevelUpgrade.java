@@ -82,14 +82,14 @@ public record LevelUpgrade(
   static Optional<String> obstacle(
       String member, Optional<Reply> lastReply, int target, long nowNanos) {
     if (lastReply.isEmpty()) {
-      return Optional.of("member " + member + " has not been heard of");
+      return Optional.of("member " + member + " has not answered any peer heartbeat");
     }
     long ageNanos = nowNanos - lastReply.get().nanos();
     if (ageNanos > HEARTBEAT_AGE_MAX.toNanos()) {
       return Optional.of(
           "member "
               + member
-              + " was last heard of "
+              + " last answered a peer heartbeat "
               + TimeUnit.NANOSECONDS.toSeconds(ageNanos)
               + " s ago");
     }
@@ -99,7 +99,7 @@ public record LevelUpgrade(
         : Optional.of(
             "member "
                 + member
-                + (supported == 0 ? " tells no level" : " supports level " + supported)
+                + (supported == 0 ? " reports no supported level" : " supports level " + supported)
                 + " (expected "
                 + target
                 + " or above)");

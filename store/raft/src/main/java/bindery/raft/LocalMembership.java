@@ -52,7 +52,6 @@ final class LocalMembership {
     return isMember;
   }
 
-  /** Reads the Raft configuration and updates the peer connections. */
   void refresh() {
     List<Member> configured = ratis.members();
     boolean wasMember = isMember;
@@ -87,7 +86,7 @@ final class LocalMembership {
     stopIfRemoved(exchange.isRemovedByAllResponsive());
   }
 
-  // Permanent, and only for a node that has been a member.
+  // Removal is permanent, and applies only to a node that has been a member.
   private void stopIfRemoved(boolean isRemoved) {
     if (!isRemoved || directory.marker().state() != DirectoryMarker.State.JOINED) {
       return;

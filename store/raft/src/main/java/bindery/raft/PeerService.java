@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.base.Plural;
 import bindery.log.v1.Command;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Chunk;
@@ -167,9 +168,9 @@ final class PeerService implements GrpcServices.Customizer {
         reject(
             request,
             Outcome.REFUSED,
-            "a command of "
+            "the forwarded command is too large: "
                 + request.getCommand().size()
-                + " octets (expected at most "
+                + " bytes (expected at most "
                 + CommandLimits.COMMAND_BYTES_MAX
                 + ")");
         return;
@@ -178,19 +179,26 @@ final class PeerService implements GrpcServices.Customizer {
         reject(
             request,
             Outcome.REFUSED,
-            "a client of " + request.getClient().size() + " octets (expected 16)");
+            "the forwarded proposal has a client ID of "
+                + Plural.of(request.getClient().size(), "byte")
+                + " (expected 16)");
         return;
       }
       if (inFlight.incrementAndGet() > FORWARDED_MAX) {
         inFlight.decrementAndGet();
-        reject(request, Outcome.OVERLOADED, "more than " + FORWARDED_MAX + " in flight");
+        reject(
+            request,
+            Outcome.OVERLOADED,
+            "more than "
+                + FORWARDED_MAX
+                + " proposals from one member are in flight at the leader; retry later");
         return;
       }
       try {
         current.appendForwarded(request, Command.parseFrom(request.getCommand()), this::sendResult);
       } catch (InvalidProtocolBufferException e) {
         inFlight.decrementAndGet();
-        reject(request, Outcome.REFUSED, "no command of this program's grammar: " + e.getMessage());
+        reject(request, Outcome.REFUSED, "cannot parse the forwarded command: " + e.getMessage());
       }
     }
 
@@ -245,7 +253,7 @@ final class PeerService implements GrpcServices.Customizer {
       reply.onError(
           Status.FAILED_PRECONDITION
               .withDescription(
-                  "this is "
+                  "the read index request reached node "
                       + self.getNode()
                       + " of cluster "
                       + self.getCluster()
@@ -275,7 +283,10 @@ final class PeerService implements GrpcServices.Customizer {
           || admission.verify(request.getIdentity()) != HelloReply.Verdict.WELCOME) {
         reply.onError(
             Status.PERMISSION_DENIED
-                .withDescription("no copy for " + node + ": not another member as known here")
+                .withDescription(
+                    "refused to send a checkpoint to "
+                        + node
+                        + ": this node does not recognize it as another member")
                 .asRuntimeException());
         return;
       }
@@ -329,9 +340,10 @@ final class PeerService implements GrpcServices.Customizer {
         reply.onError(
             Status.PERMISSION_DENIED
                 .withDescription(
-                    "no change for "
+                    "refused a membership change from "
                         + request.getIdentity().getNode()
-                        + ": not another member as known here, or this one is starting")
+                        + ": the receiving node is still starting, or does not recognize the sender"
+                        + " as a member")
                 .asRuntimeException());
         return;
       }

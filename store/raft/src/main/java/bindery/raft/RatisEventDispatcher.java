@@ -82,7 +82,7 @@ final class RatisEventDispatcher implements BindingStateMachine.Listener {
     try {
       knownMembers.retain(names);
     } catch (IOException e) {
-      fatal.report("cannot write who the members are", e);
+      fatal.report("cannot write the list of known members to disk", e);
     }
   }
 

@@ -98,7 +98,7 @@ public final class Replica implements AutoCloseable {
   }
 
   public void reportCorruption(StoreException cause) {
-    parts.fatal.report("the rows cannot be trusted", cause);
+    parts.fatal.report("the store is corrupt", cause);
   }
 
   /**

@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.base.Plural;
 import bindery.base.ResourceCloser;
 import bindery.model.DaemonThreads;
 import bindery.raft.checkpoint.CheckpointFetcher;
@@ -270,15 +271,16 @@ public final class ReplicaAssembly {
     boolean isRestored = marker.state() == DirectoryMarker.State.NEW && marker.checkpoint() >= 0;
     if (isRestored && (identity.members().size() != 1 || identity.isJoining())) {
       throw new IOException(
-          "the data folder "
+          "the data directory "
               + directory.path()
-              + " was restored from a snapshot and begins a new cluster, alone: start it with "
+              + " was restored from a snapshot and must bootstrap a new cluster alone: start it"
+              + " with "
               + identity.node()
-              + " as its only member and without join (given: "
-              + identity.members().size()
-              + " members, join: "
+              + " as its only member and without join (configured: "
+              + Plural.of(identity.members().size(), "member")
+              + ", join: "
               + identity.isJoining()
-              + "), then add each further node with an empty folder (bindery member add)");
+              + "), then add each other node with an empty data directory (bindery member add)");
     }
   }
 
@@ -325,7 +327,8 @@ public final class ReplicaAssembly {
     }
     if (closer.isAlive()) {
       LOG.warn(
-          "event=replica-close-late {} is not closed after {} s; left as it is",
+          "event=replica-close-late node {} did not close its Raft log and store within {} s;"
+              + " giving up, the next start recovers as after a crash",
           node,
           CLOSE_MAX.toSeconds());
     }

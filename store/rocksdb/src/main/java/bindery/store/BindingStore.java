@@ -166,7 +166,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       AppliedIndex position = new AppliedIndex(term, index);
       RocksDbHandle database = current;
       try {
-        options.checkLevel("entry " + index, command.getLevel());
+        options.checkLevel("log entry " + index, command.getLevel());
         batch.clear();
         RowBatch entryBatch = batch;
         Result result =
@@ -187,7 +187,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
         failure = e;
         throw e instanceof StoreException storeError
             ? storeError
-            : new StoreException("cannot apply entry " + index + " of term " + term, e);
+            : new StoreException("cannot apply log entry " + index + " of term " + term, e);
       }
     }
   }
@@ -206,7 +206,11 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     try {
       listener.onApplied(index, timeMillis, changes);
     } catch (RuntimeException e) {
-      LOG.error("event=change_untold entry {}: whoever follows looks it up", index, e);
+      LOG.error(
+          "event=change_untold cannot notify a subscriber of the changes in log entry {}; it will"
+              + " read them from the store instead",
+          index,
+          e);
       listener.onReplaced(index);
     }
   }
@@ -238,7 +242,11 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private void checkAboveApplied(long index) {
     if (index <= applied.index()) {
       throw new IllegalArgumentException(
-          "entry " + index + " is not above the applied " + applied.index());
+          "cannot apply log entry "
+              + index
+              + " (expected an index above the applied index "
+              + applied.index()
+              + ")");
     }
   }
 
@@ -248,7 +256,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
     if (failure != null) {
       throw new StoreException(
-          "the store in " + directory + " has failed before; stop and start the node", failure);
+          "the store in "
+              + directory
+              + " accepts no writes after an earlier failure; restart the node",
+          failure);
     }
   }
 
@@ -362,11 +373,11 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       AppliedIndex checkpointIndex = readAppliedIndex(checkpoint);
       if (checkpointIndex.index() < applied.index()) {
         throw new StoreException(
-            "the checkpoint in "
+            "cannot install the checkpoint in "
                 + checkpoint
-                + " ends at entry "
+                + ": it ends at log entry "
                 + checkpointIndex.index()
-                + ", before the applied "
+                + ", but this node has already applied entry "
                 + applied.index());
       }
       Path from =
@@ -411,7 +422,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       StoreDirectory.delete(databasePath);
     } catch (StoreException e) {
       LOG.warn(
-          "event=store-left {} is of no use any more and could not be deleted", databasePath, e);
+          "event=store-left cannot delete the unused store directory {}; delete it manually to free"
+              + " disk space",
+          databasePath,
+          e);
     }
   }
 
@@ -435,7 +449,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
         flushAndRelease();
         if (!current.awaitClosed(CLOSE_SECONDS_MAX)) {
           LOG.warn(
-              "event=store-views-open views of the store in {} are still open {} s after its end",
+              "event=store-views-open read snapshots of the store in {} are still open {} s after"
+                  + " it was closed; its files stay open until they are released",
               directory,
               CLOSE_SECONDS_MAX);
         }

@@ -10,7 +10,8 @@ public interface ChangeSource {
    */
   Duration STALL_TIMEOUT = Duration.ofSeconds(15);
 
-  String STALL_REASON = "this node applies no changes: it reaches no majority, or is stalled";
+  String STALL_REASON =
+      "this node is not applying changes: it cannot reach a quorum, or replication has stalled";
 
   /** Registers a listener for all entries applied after this call. */
   void addListener(ChangeListener listener);

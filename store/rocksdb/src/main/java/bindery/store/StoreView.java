@@ -75,7 +75,8 @@ public final class StoreView implements AutoCloseable {
 
   private RowReader checkOpen() {
     if (closed) {
-      throw new IllegalStateException("a closed view of revision " + applied.index());
+      throw new IllegalStateException(
+          "the store view at revision " + applied.index() + " is closed");
     }
     return reader;
   }

@@ -8,7 +8,7 @@ final class FormatArguments {
       names = {"-o", "--output"},
       paramLabel = "table|json",
       defaultValue = "table",
-      description = "How it is written. Default: ${DEFAULT-VALUE}.")
+      description = "Output format. Default: ${DEFAULT-VALUE}.")
   private OutputFormat format = OutputFormat.table;
 
   OutputFormat format() {

@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "hash",
     description = {
-      "Compares what nodes hold at one revision, while the feed goes on: each node named reads all"
-          + " it holds once and tells a hash of it. All hashes must be alike.",
-      "Exit code 1 if they differ, 7 if a node cannot be reached or is far behind. Reading takes a"
-          + " while: some seconds for a million bindings; give large stores a longer --timeout."
+      "Checks that the nodes hold identical data. Each node hashes its store at the same revision,"
+          + " while feeding continues.",
+      "Exits with 1 if the hashes differ, 7 if a node is unreachable or far behind. A million"
+          + " bindings take a few seconds; increase --timeout for large stores."
     },
     footer = {"", "Example: bindery hash --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -51,7 +51,9 @@ public final class HashCommand implements Callable<Integer> {
     if (api.addresses().stream().distinct().count() < 2) {
       spec.commandLine()
           .getErr()
-          .println("Warning: one node alone is compared with nothing; name others with --server");
+          .println(
+              "Warning: only one node is given, so nothing is compared; add the other nodes with"
+                  + " --server");
     }
     BeginHashResponse beginResponse;
     try (ServerList servers = api.servers()) {
@@ -137,8 +139,9 @@ public final class HashCommand implements Callable<Integer> {
               + nodesByHash.values().stream()
                   .map(names -> String.join(", ", names))
                   .collect(Collectors.joining(" against "))
-              + ". Stop the one that differs from the majority, move the folder store in its data"
-              + " folder away and keep it for a report, and start it: it fetches its rows anew");
+              + ". Stop the node that differs from the majority, move the directory \"store\" out"
+              + " of its data directory (keep it for a bug report), and start the node. It then"
+              + " rebuilds its store");
       worst = ExitCode.ERROR;
     }
     err.flush();

@@ -29,10 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "health",
     description = {
-      "Has each node named prove that it serves: an entry goes through the Raft log, the node"
-          + " applies it, and reads a row as of then.",
-      "Exit code 3 if one cannot, or cannot be reached. What is only to be seen to (disk, feed,"
-          + " clock), and members that were not named, are warnings."
+      "Checks that each node can write and read. The node commits a Raft log entry, applies it, and"
+          + " reads from its store.",
+      "Exits with 3 if a node fails or is unreachable. Lesser disk, feed and clock problems, and"
+          + " members that were not checked, are warnings."
     },
     footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -152,9 +152,9 @@ public final class HealthCommand implements Callable<Integer> {
     if (!uncheckedMembers.isEmpty()
         && replies.stream().allMatch(reply -> reply.response() != null)) {
       err.println(
-          "Warning: not asked: "
+          "Warning: members not checked: "
               + String.join(", ", uncheckedMembers)
-              + " (name each member's API with --server)");
+              + " (give each member's API address with --server)");
     }
     err.flush();
     return isHealthy;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "delete",
     description = {
-      "Removes a link. Its bindings stay, on the link that their relays or subnets lead to then.",
+      "Deletes a link. Its bindings are kept and reassigned by their relay data or subnet.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {"", "Example: bindery link delete access-7"},
@@ -33,13 +33,13 @@ public final class LinkDeleteCommand implements Callable<Integer> {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The link's name.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the link.")
   private String name = "";
 
   @Option(
       names = "--expected-version",
       paramLabel = "N",
-      description = "Remove it only if this is its version now.")
+      description = "Deletes the link only if its current version is N.")
   private @Nullable Long expectedVersion;
 
   @Override

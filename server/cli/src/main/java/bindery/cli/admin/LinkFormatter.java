@@ -33,7 +33,7 @@ final class LinkFormatter {
   static String describeMoved(long moved, long job) {
     return moved
         + (moved == 1 ? " binding moved" : " bindings moved")
-        + (job == 0 ? "" : " so far; the rest follows in steps (bindery status)");
+        + (job == 0 ? "" : " so far; the rest are moved in the background (see bindery status)");
   }
 
   private static String join(List<String> values) {

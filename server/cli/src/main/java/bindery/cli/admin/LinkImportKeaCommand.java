@@ -32,16 +32,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import-kea",
     description = {
-      "Makes links of the subnets and shared networks of a Kea configuration: named by the shared"
-          + " network, else SOURCE/SUBNET-ID.",
-      "A subnet whose prefix a link already has joins that link, so that the two servers of a pair"
-          + " have one. A subnet that the file has on another link than before moves there; what it"
-          + " does not name stays.",
-      "Files that it includes are read, too; each is looked for beside the one that names it.",
-      "What cannot be taken of the file is named, and the rest is imported; the exit code is 1. If"
-          + " the cluster refuses a link, that is named and none is put; the exit code is 5. With a"
-          + " feeder's certificate, and by earlier nodes, links are put one by one: then the others"
-          + " are put.",
+      "Creates links from the subnets and shared networks of a Kea configuration. A link is named"
+          + " after its shared network, or else SOURCE/SUBNET-ID.",
+      "A subnet joins the link that already has its prefix, so the servers of an HA pair share"
+          + " links. A subnet that the file now puts on another link is moved. Anything not in the"
+          + " file is kept.",
+      "Included files are looked up next to the file that includes them.",
+      "Invalid parts of the file are reported and skipped (exit code 1). If the cluster refuses a"
+          + " link, no link is changed (exit code 5); with a feeder certificate or older nodes, the"
+          + " other links are still imported.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {
@@ -58,13 +57,13 @@ public final class LinkImportKeaCommand implements Callable<Integer> {
       names = "--source",
       paramLabel = "NAME",
       defaultValue = "kea",
-      description = "The name under which this Kea feeds. Default: ${DEFAULT-VALUE}.")
+      description = "Source name under which this Kea server is fed. Default: ${DEFAULT-VALUE}.")
   private Name source = new Name("kea");
 
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "Such as kea-dhcp6.conf, or what Kea answers to its command config-get.")
+      description = "Kea's configuration file (kea-dhcp6.conf), or a saved response to config-get.")
   private Path file = Path.of("");
 
   @Override

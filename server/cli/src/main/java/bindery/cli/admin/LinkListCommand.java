@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 /** Implements {@code bindery link list}, which prints all links. */
 @Command(
     name = "list",
-    description = "Lists all links, by name.",
+    description = "Lists all links, sorted by name.",
     footer = {"", "Example: bindery link list -o json --server n1"},
     mixinStandardHelpOptions = true)
 public final class LinkListCommand extends ListCommand<List<Link>> {

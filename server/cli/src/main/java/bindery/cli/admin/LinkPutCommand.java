@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "put",
     description = {
-      "Makes a link, or replaces the one of that name as a whole. Bindings move to the link that"
-          + " their relays or subnets lead to then.",
+      "Creates a link, or completely replaces the link of that name. Bindings are then reassigned"
+          + " to links by their relay data or subnet.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {
@@ -53,10 +53,13 @@ public final class LinkPutCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "1.." + UpdateLimits.LINK_NAME_MAX + " printable characters without blanks.")
+      description =
+          "Name of the link: 1.."
+              + UpdateLimits.LINK_NAME_MAX
+              + " printable characters, no spaces.")
   private String name = "";
 
-  @Parameters(index = "1..*", paramLabel = "PREFIX", description = "The prefixes on the link.")
+  @Parameters(index = "1..*", paramLabel = "PREFIX", description = "On-link prefixes.")
   // Strings, because picocli would report an unconvertible value here as a surplus argument.
   private List<String> prefixes = new ArrayList<>();
 
@@ -65,7 +68,8 @@ public final class LinkPutCommand implements Callable<Integer> {
       paramLabel = "PREFIX",
       split = ",",
       description =
-          "A pool of delegated prefixes on this link. Needed if the server reports neither relays nor subnet IDs, as ISC dhcpd does. May be repeated.")
+          "Prefix delegation pool of the link. Needed if the DHCPv6 server reports neither relay"
+              + " data nor subnet IDs, like ISC dhcpd. Repeatable.")
   private List<Ipv6Prefix> pools = new ArrayList<>();
 
   @Option(
@@ -73,20 +77,22 @@ public final class LinkPutCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       split = ",",
       description =
-          "Further link-addresses that mean this link, such as link-local ones. May be repeated.")
+          "Additional link-address that identifies the link, such as a link-local address."
+              + " Repeatable.")
   private List<Ipv6Address> aliases = new ArrayList<>();
 
   @Option(
       names = "--subnet",
       paramLabel = "SOURCE:ID",
       split = ",",
-      description = "What a source calls it: its subnet id. May be repeated.")
+      description = "Subnet ID that a source uses for the link. Repeatable.")
   private List<String> subnets = new ArrayList<>();
 
   @Option(
       names = "--expected-version",
       paramLabel = "N",
-      description = "Put it only if this is its version now; 0 for: only if there is none.")
+      description =
+          "Changes the link only if its current version is N. With 0, the link must not exist yet.")
   private @Nullable Long expectedVersion;
 
   @Override
@@ -99,8 +105,8 @@ public final class LinkPutCommand implements Callable<Integer> {
     if (prefixes.isEmpty() && pools.isEmpty() && aliases.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
-          "a link of nothing (expected a prefix, --pool or --alias,"
-              + " such as: bindery link put access-7 2001:db8:a::/64)");
+          "the link has no prefix or address (expected a prefix, --pool or --alias, such as:"
+              + " bindery link put access-7 2001:db8:a::/64)");
     }
     OptionalLong expected =
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);

@@ -65,17 +65,21 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
   @Command(
       name = "add",
       description = {
-        "Has a node take the log as a learner, which has no vote yet. It must run already, with a new"
-            + " name, an empty data folder and join: true.",
-        "It fetches a copy of the store first. That goes on if the time is over before."
+        "Adds a node to the cluster as a learner (a non-voting member). The node must already be"
+            + " running, with a new name, an empty data directory and join: true.",
+        "The node first downloads a checkpoint of the store. The download continues if this command"
+            + " times out."
       },
       footer = {"", "Example: bindery member add n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Add extends MemberCommands {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The newcomer's name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the new member.")
     private Name name = new Name("");
 
-    @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Its Raft endpoint.")
+    @Parameters(
+        index = "1",
+        paramLabel = "HOST:PORT",
+        description = "Raft address of the new member.")
     private RaftEndpoint address = new RaftEndpoint("");
 
     @Override
@@ -85,17 +89,19 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
     @Override
     String successMessage() {
-      return name.text() + " is a learner; bindery member promote " + name.text() + " lets it vote";
+      return name.text()
+          + " is now a learner; to make it a voter, run: bindery member promote "
+          + name.text();
     }
   }
 
   @Command(
       name = "promote",
-      description = "Has a learner vote, once it is near the end of the log.",
+      description = "Promotes a learner to a voter, once it has caught up with the Raft log.",
       footer = {"", "Example: bindery member promote n4 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Promote extends MemberCommands {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The learner's name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the learner.")
     private Name name = new Name("");
 
     @Override
@@ -105,20 +111,20 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
     @Override
     String successMessage() {
-      return name.text() + " votes";
+      return name.text() + " is now a voter";
     }
   }
 
   @Command(
       name = "remove",
       description = {
-        "Has a member go, for good: its data folder is of no more use. Refused for the one that leads,"
-            + " and if of those left no majority is up."
+        "Permanently removes a member. Its data directory cannot be reused. Fails if the member is"
+            + " the leader, or if the remaining members would have no quorum."
       },
       footer = {"", "Example: bindery member remove n4 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Remove extends MemberCommands {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The member's name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the member.")
     private Name name = new Name("");
 
     @Override
@@ -128,31 +134,31 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
     @Override
     String successMessage() {
-      return name.text() + " is no member any more";
+      return name.text() + " was removed from the cluster";
     }
   }
 
   @Command(
       name = "replace",
       description = {
-        "Has a newcomer vote in the place of a member, dead or alive: adds it, waits until it is near"
-            + " the end of the log, and lets it vote in the step in which the other goes.",
-        "The newcomer must run already, with a new name, an empty data folder and join: true. Asked"
-            + " again it goes on where it was."
+        "Replaces a running or failed member with a new node. Adds the node, waits until it has"
+            + " caught up, then promotes it and removes the old member in one step.",
+        "The new node must already be running, with a new name, an empty data directory and join:"
+            + " true. To resume after an interruption, run the command again."
       },
       footer = {"", "Example: bindery member replace n3 n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Replace extends MemberCommands {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The member that goes.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the member to remove.")
     private Name name = new Name("");
 
-    @Parameters(index = "1", paramLabel = "NEWCOMER", description = "The newcomer's name.")
+    @Parameters(index = "1", paramLabel = "NEWCOMER", description = "Name of the new member.")
     private Name replacement = new Name("");
 
     @Parameters(
         index = "2",
         paramLabel = "HOST:PORT",
-        description = "The newcomer's Raft endpoint.")
+        description = "Raft address of the new member.")
     private RaftEndpoint address = new RaftEndpoint("");
 
     @Override
@@ -167,15 +173,14 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
     @Override
     String successMessage() {
-      return replacement.text() + " votes in the place of " + name.text();
+      return replacement.text() + " has replaced " + name.text() + " as a voter";
     }
   }
 
   @Command(
       name = "move-leader",
       description = {
-        "Has another voter lead, such as before its machine is taken down. Without a name: the one"
-            + " nearest to the end of the log."
+        "Transfers leadership to another voter. Use it before you shut down the leader's machine."
       },
       footer = {"", "Example: bindery move-leader n2 --server n1"},
       mixinStandardHelpOptions = true)
@@ -183,7 +188,11 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
     private static final Duration NEW_LEADER_TIMEOUT = Duration.ofSeconds(3);
     private static final long POLL_MILLIS = 100;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Who is to lead.")
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "NAME",
+        description = "Name of the new leader. Default: the voter with the most up-to-date log.")
     private @Nullable Name name;
 
     @Override
@@ -203,7 +212,7 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
     @Override
     String successMessage() {
-      return name == null ? "another member leads" : name.text() + " leads";
+      return name == null ? "another member is now the leader" : name.text() + " is now the leader";
     }
 
     /** Polls briefly, because the node learns of the new leader shortly after the transfer. */
@@ -214,7 +223,7 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
         String leader = leader(admin);
         if (!leader.isEmpty() && !leader.equals(previousLeader)) {
           return leader
-              + " leads"
+              + " is now the leader"
               + (previousLeader.isEmpty() ? "" : " instead of " + previousLeader);
         }
         Thread.sleep(POLL_MILLIS);

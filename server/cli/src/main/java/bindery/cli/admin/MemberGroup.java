@@ -6,10 +6,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "member",
     description = {
-      "Shows and changes the members of the cluster.",
-      "A newcomer is started first, with a name of its own, an empty data folder and join: true. A"
-          + " member that lost its disk does not come back under its old name: it could vote twice."
-          + " It is replaced."
+      "Manages the members of the cluster.",
+      "Start a joining node first, with a new name, an empty data directory and join: true. Replace"
+          + " a member that lost its disk: under its old name it could vote twice."
     },
     footer = {"", "Example: bindery member list --server n1"},
     mixinStandardHelpOptions = true,

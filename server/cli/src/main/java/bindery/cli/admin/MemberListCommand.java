@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "Shows each member as the asked node knows it: its Raft endpoint, whether it votes, how many"
-          + " entries it is behind what that node knows to be committed, and when it was heard of."
+      "Lists the members as the queried node sees them. Shows each member's Raft address, role, lag"
+          + " in log entries (BEHIND) and last heartbeat (HEARD)."
     },
     footer = {"", "Example: bindery member list --server n1"},
     mixinStandardHelpOptions = true)

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** Groups the {@code bindery settings} subcommands, which manage cluster-wide settings. */
 @Command(
     name = "settings",
-    description = "The settings that the whole cluster goes by; bindery status shows them.",
+    description = "Manages cluster-wide settings. bindery status shows their values.",
     footer = {"", "Example: bindery settings set --retain-ended 48h --server n1"},
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

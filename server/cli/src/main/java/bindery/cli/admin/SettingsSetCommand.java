@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "set",
     description = {
-      "Changes settings of the whole cluster. They hold from the next log entry on, at every node,"
-          + " whatever a node's own configuration says; what is not named stays.",
-      "bindery status shows what holds."
+      "Changes cluster-wide settings. The new values apply at once and override every node's"
+          + " configuration file. Omitted settings are unchanged.",
+      "bindery status shows the current values."
     },
     footer = {"", "Example: bindery settings set --sweep-limit 20%% --server n1"},
     mixinStandardHelpOptions = true)
@@ -39,19 +39,23 @@ public final class SettingsSetCommand implements Callable<Integer> {
   @Option(
       names = "--retain-ended",
       paramLabel = "DURATION",
-      description = "How long ended and moved leases are kept, such as 24h; whole seconds.")
+      description =
+          "How long to keep records of ended and moved leases, in whole seconds, such as 24h.")
   private @Nullable Duration retainEnded;
 
   @Option(
       names = "--source-silent-after",
       paramLabel = "DURATION",
-      description = "How long a source may say nothing before it is silent, such as 15m.")
+      description =
+          "Time without an update or heartbeat after which a source is marked silent, such as 15m.")
   private @Nullable Duration sourceSilentAfter;
 
   @Option(
       names = "--sweep-limit",
       paramLabel = "PERCENT",
-      description = "The part of a source's live leases that a resync may end by itself, 10%%.")
+      description =
+          "Largest share of a source's active leases that a resync may remove without approval,"
+              + " such as 10%%.")
   private @Nullable String sweepLimit;
 
   @Override
@@ -60,7 +64,7 @@ public final class SettingsSetCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     try (ServerList servers = api.servers()) {
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
-      err.println("set from revision " + revision + " on");
+      err.println("settings changed at revision " + revision);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery status");
     }

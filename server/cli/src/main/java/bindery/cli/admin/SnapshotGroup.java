@@ -8,10 +8,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "snapshot",
     description = {
-      "Keeps all that the cluster holds in a file, and founds a new cluster of one.",
-      "If a majority of the members is lost for good: bindery recover; or, at one that still runs,"
-          + " save --local, restore, and have new members added. What was acknowledged last may be"
-          + " missing then; every feeder tells all it knows anew."
+      "Backs up the cluster's data to a file, and restores it.",
+      "If a majority of the members is permanently lost, use bindery recover. Alternatively, run"
+          + " save --local against a surviving node, restore, and add new members. The latest"
+          + " acknowledged updates may be missing; every feeder then resyncs."
     },
     footer = {"", "Example: bindery snapshot save north.snapshot --server n1"},
     mixinStandardHelpOptions = true,

@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.base.DurableFiles;
+import bindery.base.Plural;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
@@ -31,9 +32,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "save",
     description = {
-      "Saves all that the cluster holds, as of one revision, while it goes on. Any node will do; it"
-          + " asks a majority first, so that nothing acknowledged is missing.",
-      "The file is readable by its owner alone: bindings are personal data."
+      "Saves a consistent backup of the running cluster. Any node can serve it; the node first"
+          + " checks with a quorum that it has every acknowledged update.",
+      "Only the owner can read the file, because bindings are personal data."
     },
     footer = {"", "Example: bindery snapshot save bindery.snapshot --server n2"},
     mixinStandardHelpOptions = true)
@@ -42,21 +43,25 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "Where to; must not exist.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "File to create (must not exist), or - to write to standard output.")
   private Path file = Path.of("");
 
   @Option(
       names = "--local",
       description =
-          "Take what the node has without asking a majority: what was acknowledged last may be"
-              + " missing.")
+          "Saves the node's data without checking with a quorum. The latest acknowledged updates"
+              + " may be missing.")
   private boolean isLocal;
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     if (Files.exists(file)) {
       throw new CommandException(
-          ExitCode.ERROR, file + " is there already (expected a new file: nothing is overwritten)");
+          ExitCode.ERROR,
+          file + " already exists and is not overwritten (expected a new file name)");
     }
     // A unique name, because another run may save to the same file.
     Path tempFile =
@@ -69,7 +74,14 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
       long revision = save(tempFile);
       DurableFiles.move(tempFile, file);
       PrintWriter err = spec.commandLine().getErr();
-      err.println("saved revision " + revision + ", " + Files.size(file) + " octets, in " + file);
+      err.println(
+          "saved revision "
+              + revision
+              + " to "
+              + file
+              + " ("
+              + Plural.of(Files.size(file), "byte")
+              + ")");
       err.flush();
       return ExitCode.OK.number();
     } finally {

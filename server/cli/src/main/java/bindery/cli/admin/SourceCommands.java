@@ -25,7 +25,7 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The source's name.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the source.")
   private Name name = new Name("");
 
   /**
@@ -46,7 +46,7 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
     err.println(
         "source "
             + name.text()
-            + (job == 0 ? ": done" : ": begun; bindery status shows how far it is"));
+            + (job == 0 ? ": done" : ": started; bindery status shows the progress"));
     err.flush();
     return ExitCode.OK.number();
   }
@@ -54,9 +54,9 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
   @Command(
       name = "accept-sweep",
       description = {
-        "Lets go on what a full resync would end, though it is more than sweep-limit allows. See"
-            + " first, with bindery source list, how much that is: a DHCPv6 server that came back"
-            + " with an empty lease file would end all its leases."
+        "Approves a resync that is on hold because it would remove more leases than sweep-limit"
+            + " allows. Check the count with bindery source list first: if the DHCPv6 server"
+            + " restarted with an empty lease file, all its leases would be removed."
       },
       footer = {"", "Example: bindery source accept-sweep kea1"},
       mixinStandardHelpOptions = true)
@@ -70,8 +70,8 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
   @Command(
       name = "remove",
       description = {
-        "Lets go of all that a source held, and forgets its feeders. A lease that no other source"
-            + " holds ends. A feeder of it that still runs is fenced."
+        "Removes a source, its feeders and its leases. Leases that another source also holds are"
+            + " kept. Further updates from its running feeders are refused."
       },
       footer = {"", "Example: bindery source remove old-kea"},
       mixinStandardHelpOptions = true)

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
  */
 @Command(
     name = "source",
-    description = "Shows the DHCPv6 servers that feed the store, and decides about them.",
+    description = "Manages sources, the DHCPv6 servers whose leases are fed into the cluster.",
     footer = {"", "Example: bindery source list --server n1"},
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

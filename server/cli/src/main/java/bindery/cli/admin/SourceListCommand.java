@@ -25,9 +25,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "Shows each source: its feeders with the last item of each, when it told something last, how"
-          + " far its clock is off, what the node warns of (bindery status has the sentences), and"
-          + " how a full resync stands."
+      "Lists the sources. Shows each source's feeders (NAME@last sequence number), last contact,"
+          + " clock offset, warnings (explained by bindery status) and resync state."
     },
     footer = {"", "Example: bindery source list --server n1"},
     mixinStandardHelpOptions = true)

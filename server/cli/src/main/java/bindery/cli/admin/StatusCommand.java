@@ -23,10 +23,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Asks each node named what it knows of itself and its cluster, and shows the answers side by"
-          + " side.",
-      "Exit code 3 if a node or a member cannot be reached, or there is no leader; 7 if no node"
-          + " could be reached at all."
+      "Shows the status of each node and of the cluster, one column per node.",
+      "Exits with 3 if a node or member is unreachable or there is no leader, 7 if no node is"
+          + " reachable."
     },
     footer = {"", "Example: bindery status --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -88,7 +87,7 @@ public final class StatusCommand implements Callable<Integer> {
   private static List<String> findErrors(HostPort server, StatusResponse status) {
     List<String> errors = new ArrayList<>();
     if (status.getLeader().isEmpty()) {
-      errors.add(server + ": node " + name(status) + " knows no leader");
+      errors.add(server + ": node " + name(status) + " has no leader");
     }
     if (status.getRole() == Role.NOT_SERVING) {
       errors.add(server + ": node " + name(status) + " is starting or stopping");
@@ -97,12 +96,12 @@ public final class StatusCommand implements Callable<Integer> {
       if (!isReachable(member)) {
         errors.add(
             server
-                + ": member "
-                + member.getName()
+                + ": node "
+                + name(status)
                 + " "
                 + describeLastSeen(member)
-                + " by "
-                + name(status));
+                + " from member "
+                + member.getName());
       }
     }
     return errors;
@@ -116,7 +115,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static String describeLastSeen(MemberStatus member) {
     return member.getHeardMillis() < 0
-        ? "has not been heard of yet"
-        : "was last heard of " + Durations.format(member.getHeardMillis() / 1_000) + " ago";
+        ? "has not yet received a heartbeat"
+        : "has received no heartbeat for " + Durations.format(member.getHeardMillis() / 1_000);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.cli.admin;
 
+import bindery.base.Plural;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.command.TableWriter;
 import bindery.v1.FeederStatus;
@@ -80,7 +81,7 @@ final class StatusFormatter {
   private static String level(StatusResponse status) {
     return status.getLevel()
         + (status.getLevelSupported() > status.getLevel()
-            ? ", knows " + status.getLevelSupported()
+            ? ", supports " + status.getLevelSupported()
             : "");
   }
 
@@ -138,7 +139,7 @@ final class StatusFormatter {
       case SWEEP_HELD -> "";
       case REHOME -> " " + Math.min(99, 100 * job.getVisited() / Math.max(1, bindings)) + "%";
       case SWEEP_COUNTING, SWEEPING, REMOVAL, KIND_UNSPECIFIED, UNRECOGNIZED ->
-          " " + job.getVisited() + " leases";
+          " (" + Plural.of(job.getVisited(), "lease") + " checked)";
     };
   }
 
@@ -163,13 +164,12 @@ final class StatusFormatter {
       if (source.getName().equals(name)) {
         List<String> feeders = new ArrayList<>();
         for (FeederStatus feeder : source.getFeedersList()) {
-          feeders.add(feeder.getName() + "@" + feeder.getLastSequence());
+          feeders.add("feeder " + feeder.getName() + " at item " + feeder.getLastSequence());
         }
-        return String.join(",", feeders)
-            + " "
+        return SourceListCommand.state(status, source)
+            + ", last contact "
             + SourceListCommand.lastSeen(source, status.getClusterTimeMillis())
-            + ", "
-            + SourceListCommand.state(status, source);
+            + (feeders.isEmpty() ? "" : " (" + String.join(", ", feeders) + ")");
       }
     }
     return "-";

@@ -22,10 +22,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "finalize",
     description = {
-      "Has the cluster follow the next level of rules, after every node was started with a program"
-          + " that knows it. Until then the nodes work by the old rules, and an older program may"
-          + " be started again; afterwards it stops and says so.",
-      "Exit code 5 if a member cannot follow, with each by name; 0 if there is no higher level."
+      "Raises the cluster level (the version of its data format and rules) by one. Run it after"
+          + " upgrading every node. Until then you can roll back; afterwards, older versions refuse"
+          + " to run.",
+      "Exits with 5 and lists the members that do not support the new level, if any. Exits with 0"
+          + " if there is no higher level."
     },
     footer = {"", "Example: bindery upgrade finalize --server n1"},
     mixinStandardHelpOptions = true)
@@ -52,14 +53,15 @@ public final class UpgradeFinalizeCommand implements Callable<Integer> {
     if (!response.getRaised()) {
       return "already at level "
           + response.getLevel()
-          + ", the highest the program of node "
+          + ", the highest level that node "
           + response.getNode()
-          + " knows";
+          + " supports";
     }
     return "now at level "
         + response.getLevel()
         + (response.getLevel() < response.getLevelSupported()
-            ? "; ask again for the next, up to level " + response.getLevelSupported()
+            ? "; run the command again for each further level, up to level "
+                + response.getLevelSupported()
             : "");
   }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** Groups the {@code bindery upgrade} subcommands, which complete a cluster upgrade. */
 @Command(
     name = "upgrade",
-    description = "Ends an upgrade of the whole cluster to a newer program.",
+    description = "Completes a rolling upgrade of the cluster.",
     footer = {"", "Example: bindery upgrade finalize --server n1"},
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

@@ -21,17 +21,17 @@ public final class ApiArguments {
       converter = ServerAddressConverters.ApiAddress.class,
       defaultValue = "127.0.0.1:" + NodeApi.PORT,
       description =
-          "The API of a node; port "
+          "API address of a node (default port "
               + NodeApi.PORT
-              + " if left out. May be repeated: status, health and hash ask"
-              + " each, others try the next when one cannot be reached. Default: ${DEFAULT-VALUE}.")
+              + "). Repeatable: status, health and hash call every node; other commands use the"
+              + " first that is reachable. Default: ${DEFAULT-VALUE}.")
   private List<HostPort> servers = List.of();
 
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
       defaultValue = "60s",
-      description = "How long to try without any progress. Default: ${DEFAULT-VALUE}.")
+      description = "Gives up after this time without progress. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(60);
 
   @Mixin private TlsArguments tls = new TlsArguments();

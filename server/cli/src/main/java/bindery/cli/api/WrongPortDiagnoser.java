@@ -53,8 +53,8 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
   }
 
   private static String wrongPortMessage(HostPort server) {
-    return "this port answers leasequery, which is for bindery query; this command needs the API"
-        + " of a node ("
+    return "this is a leasequery port, used by bindery query; this command needs the node's API"
+        + " port ("
         + DevPorts.apiBeside(server.port())
         + ")";
   }
@@ -62,7 +62,7 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
   @Override
   public String unreachableHint(HostPort server) {
     return server.equals(DEFAULT_API)
-        ? " (name a node with --server HOST:PORT; the first one of bindery dev is --server "
+        ? " (specify a node with --server HOST:PORT; for bindery dev, use --server "
             + new HostPort(DEFAULT_API.host(), DevPorts.BASE + DevPorts.API)
             + ")"
         : "";

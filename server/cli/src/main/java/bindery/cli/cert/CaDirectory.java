@@ -86,11 +86,12 @@ record CaDirectory(Path path) {
       throw new CommandException(
           ExitCode.ERROR,
           path
-              + ": there is no authority (expected "
+              + ": no CA found (expected "
               + certificateFile(CA)
               + " and "
               + keyFile(CA)
-              + ": make one by bindery cert ca --cluster NAME, or name its folder by --dir)");
+              + "); create one with bindery cert ca --cluster NAME, or specify its directory with"
+              + " --dir");
     }
     try {
       return CertificateAuthority.of(read(CA));
@@ -135,17 +136,17 @@ record CaDirectory(Path path) {
     }
     throw new IOException(
         crlFile()
-            + ": not the list of revoked certificates of "
+            + ": not a CRL signed by "
             + ca.credentials()
-            + " (expected the one that bindery cert revoke wrote last: bring it back, or all that"
-            + " were on it are let in)");
+            + " (expected the file that bindery cert revoke wrote last); restore that file, or the"
+            + " certificates it revoked will be accepted again");
   }
 
   void write(X509CRL crl) throws IOException {
     try {
       replace(crlFile(), PUBLIC_PERMISSIONS, "X509 CRL", List.of(crl.getEncoded()));
     } catch (CRLException e) {
-      throw new IOException("a list that cannot be written: " + e.getMessage(), e);
+      throw new IOException("cannot encode the CRL: " + e.getMessage(), e);
     }
   }
 
@@ -173,7 +174,7 @@ record CaDirectory(Path path) {
           "CERTIFICATE",
           List.of(credentials.certificate().getEncoded()));
     } catch (CertificateEncodingException e) {
-      throw new IOException("a certificate that cannot be written: " + e.getMessage(), e);
+      throw new IOException("cannot encode the certificate: " + e.getMessage(), e);
     }
   }
 

@@ -22,8 +22,8 @@ final class CertArguments {
       paramLabel = "DIR",
       defaultValue = "bindery-ca",
       description =
-          "The folder of the authority, with its key and all that it signed. Whoever can read it"
-              + " can be anybody in the cluster: keep it off the nodes. Default: ${DEFAULT-VALUE}.")
+          "Directory with the CA key and the issued certificates. It gives full access to the"
+              + " cluster, so keep it off the nodes. Default: ${DEFAULT-VALUE}.")
   private Path dir = Path.of("bindery-ca");
 
   CaDirectory caDirectory() {
@@ -57,7 +57,11 @@ final class CertArguments {
   static String checkFileName(String text, CommandLine command) {
     if (text.equals(CaDirectory.CA) || text.startsWith(".")) {
       throw new ParameterException(
-          command, "\"" + text + "\" cannot be the name of what is signed (expected another name)");
+          command,
+          "\""
+              + text
+              + "\" cannot be used as a certificate name (expected a name that is not \"ca\" and"
+              + " does not start with a dot)");
     }
     return checkName("name", text, command);
   }

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ca",
     description = {
-      "Makes the authority of a cluster: ca.crt, which every end gets, ca.key, and ca.crl, its list of"
-          + " revoked certificates, which every node gets."
+      "Creates the CA of a cluster. Writes ca.crt (for all nodes and clients), ca.key and the CRL"
+          + " ca.crl (for all nodes)."
     },
     footer = {"", "Example: bindery cert ca --cluster edge-north"},
     mixinStandardHelpOptions = true)
@@ -32,7 +32,7 @@ final class CertCaCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       required = true,
-      description = "The cluster's name, as `cluster` in the configuration of its nodes.")
+      description = "Name of the cluster, as in the `cluster` key of the node configuration.")
   private String cluster = "";
 
   @Option(
@@ -40,7 +40,7 @@ final class CertCaCommand implements Callable<Integer> {
       paramLabel = "DAYS",
       defaultValue = "3650",
       description =
-          "How long it is valid; nothing that it signs is valid for longer. Default:"
+          "Validity of the CA in days. Issued certificates expire no later than the CA. Default:"
               + " ${DEFAULT-VALUE}.")
   private int days = 3_650;
 
@@ -53,8 +53,8 @@ final class CertCaCommand implements Callable<Integer> {
       throw new CommandException(
           ExitCode.ERROR,
           directory.path()
-              + ": there is an authority already, which is not replaced: what it signed would be"
-              + " refused (expected another --dir)");
+              + ": a CA already exists; replacing it would invalidate its certificates (expected"
+              + " another --dir)");
     }
     CertificateAuthority ca =
         CertificateAuthority.create(name, CertArguments.notBefore(), notAfter);
@@ -67,13 +67,13 @@ final class CertCaCommand implements Callable<Integer> {
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
     err.println(
-        "the authority of cluster "
+        "created the CA of cluster "
             + name
-            + ", until "
+            + ", valid until "
             + CaDirectory.formatExpiry(ca.credentials().certificate())
-            + ". Every node and client gets "
+            + ". Copy "
             + directory.certificateFile(CaDirectory.CA).getFileName()
-            + "; its key stays here.");
+            + " to every node and client; keep the CA key here.");
     err.flush();
     return ExitCode.OK.number();
   }

@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "client",
     description = {
-      "Signs the certificate of a feeder, an operator or a viewer: NAME.crt and NAME.key.",
-      "A feeder feeds as the sources that it is given, and keeps their links. An operator may do"
-          + " everything. A viewer reads: status, links, sources, hashes, and leasequery over TLS."
+      "Issues a certificate for a feeder, operator or viewer. Writes NAME.crt and NAME.key.",
+      "A feeder may feed the given sources and manage their links. An operator may do everything. A"
+          + " viewer may read status, links, sources and hashes, and use leasequery over TLS."
     },
     footer = {
       "",
@@ -48,21 +48,21 @@ final class CertClientCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "Who it is, as the nodes' log names it.")
+      description = "Name of the client, as shown in the nodes' logs.")
   private String client = "";
 
   @Option(
       names = "--role",
       paramLabel = "feeder|operator|viewer",
       required = true,
-      description = "What it may do.")
+      description = "Role that sets the client's permissions.")
   private Role role = Role.VIEWER;
 
   @Option(
       names = "--source",
       paramLabel = "NAME",
       split = ",",
-      description = "A source that a feeder may feed as. May be repeated.")
+      description = "Source for which the feeder may send updates. Repeatable.")
   private List<String> sources = new ArrayList<>();
 
   @Override
@@ -74,10 +74,11 @@ final class CertClientCommand implements Callable<Integer> {
     }
     if (role == Role.FEEDER && sources.isEmpty()) {
       throw usageError(
-          "--role feeder: without --source (expected each source that it may feed as)");
+          "--role feeder: --source is missing (expected one for each source that the feeder may"
+              + " feed)");
     }
     if (role != Role.FEEDER && !sources.isEmpty()) {
-      throw usageError("--source: of no feeder (expected --role feeder)");
+      throw usageError("--source is valid only for feeders (expected --role feeder)");
     }
     Set<String> sourceNames = new LinkedHashSet<>();
     for (String source : sources) {
@@ -90,17 +91,17 @@ final class CertClientCommand implements Callable<Integer> {
             arguments.caDirectory(), principal, List.of(), notAfter, spec.commandLine().getOut());
     PrintWriter err = spec.commandLine().getErr();
     err.println(
-        "the certificate of "
+        "issued a certificate for "
             + principal
             + " in cluster "
             + issued.cluster()
-            + ", until "
+            + ", valid until "
             + issued.notAfter()
-            + ". Its commands take: --ca ca.crt --cert "
+            + ". Use it with --ca ca.crt --cert "
             + name
             + ".crt --key "
             + name
-            + ".key, or BINDERY_CA, BINDERY_CERT and BINDERY_KEY.");
+            + ".key, or set BINDERY_CA, BINDERY_CERT and BINDERY_KEY.");
     err.flush();
     return ExitCode.OK.number();
   }

@@ -7,8 +7,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cert",
     description = {
-      "Makes a private authority for one cluster, and the certificates of its nodes and of who may"
-          + " use them (docs/secure.md). Asks nobody: works on files alone."
+      "Manages a private CA and the TLS certificates of nodes and clients. Works offline, on local"
+          + " files (see docs/secure.md)."
     },
     footer = {
       "",

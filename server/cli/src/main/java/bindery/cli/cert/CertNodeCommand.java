@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "node",
     description = {
-      "Signs the certificate of a member: NAME.crt and NAME.key. It names the member to the others,"
-          + " and to clients the hosts by which they ask it: its name, localhost, and each"
+      "Issues a certificate for a node. Writes NAME.crt and NAME.key. The certificate identifies"
+          + " the node to other members, and is valid for the hosts NAME, localhost and each"
           + " --address."
     },
     footer = {"", "Example: bindery cert node n1 --address 10.0.0.1 --address n1.example.net"},
@@ -49,15 +49,14 @@ final class CertNodeCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "The member's name, as `node` in its configuration.")
+      description = "Name of the node, as in the `node` key of its configuration.")
   private String node = "";
 
   @Option(
       names = "--address",
       paramLabel = "HOST",
       split = ",",
-      description =
-          "An address or a name by which clients reach it, without a port. May be repeated.")
+      description = "IP address or host name that clients connect to, without a port. Repeatable.")
   private List<String> addresses = new ArrayList<>();
 
   @Override
@@ -73,7 +72,8 @@ final class CertNodeCommand implements Callable<Integer> {
             spec.commandLine(),
             "--address \""
                 + address
-                + "\" (expected a name or an address without a port or brackets, such as 10.0.0.1)");
+                + "\" (expected a name or an address without a port or brackets, such as"
+                + " 10.0.0.1)");
       }
       hosts.add(address);
     }
@@ -88,14 +88,14 @@ final class CertNodeCommand implements Callable<Integer> {
             spec.commandLine().getOut());
     PrintWriter err = spec.commandLine().getErr();
     err.printf(
-        """
-        the certificate of node %s of cluster %s, until %s. Copy both files, ca.crt and ca.crl to the node, then in its configuration:
-        tls:
-          ca: /etc/bindery/tls/ca.crt
-          cert: /etc/bindery/tls/%s.crt
-          key: /etc/bindery/tls/%s.key
-          crl: /etc/bindery/tls/ca.crl
-        """,
+"""
+issued a certificate for node %s of cluster %s, valid until %s. Copy both files, ca.crt and ca.crl to the node, and add this to its configuration:
+tls:
+  ca: /etc/bindery/tls/ca.crt
+  cert: /etc/bindery/tls/%s.crt
+  key: /etc/bindery/tls/%s.key
+  crl: /etc/bindery/tls/ca.crl
+""",
         name, issued.cluster(), issued.notAfter(), name, name);
     err.flush();
     return ExitCode.OK.number();

@@ -25,9 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "renew",
     description = {
-      "Signs the certificates of those names again, each with a new key, for the same names and"
-          + " rights. Running nodes and feeders take the new files without a restart, the key's and"
-          + " the certificate's in any order."
+      "Reissues certificates with new keys and the same names and roles. Running nodes and feeders"
+          + " load the new files without a restart; copy key and certificate in any order."
     },
     footer = {"", "Example: bindery cert renew n1 n2 n3", "         bindery cert renew --all"},
     mixinStandardHelpOptions = true)
@@ -38,17 +37,21 @@ final class CertRenewCommand implements Callable<Integer> {
 
   @Mixin private ValidityArguments validity = new ValidityArguments();
 
-  @Parameters(arity = "0..*", paramLabel = "NAME", description = "Whose.")
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "NAME",
+      description = "Names of the certificates to renew.")
   private List<String> names = new ArrayList<>();
 
-  @Option(names = "--all", description = "Those of all names in the folder.")
+  @Option(names = "--all", description = "Renews all certificates in the CA directory.")
   private boolean isAll;
 
   @Override
   public Integer call() throws CommandException, IOException {
     if (isAll != names.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "whose? (expected one or more NAMEs, or --all)");
+          spec.commandLine(),
+          "specify which certificates to renew (expected either one or more NAMEs, or --all)");
     }
     Instant notAfter = validity.notAfter();
     CaDirectory directory = arguments.caDirectory();
@@ -59,7 +62,7 @@ final class CertRenewCommand implements Callable<Integer> {
         throw new CommandException(
             ExitCode.ERROR,
             directory.certificateFile(name)
-                + ": is not there (expected one of "
+                + ": no such certificate (expected one of "
                 + directory.names()
                 + ")");
       }
@@ -75,7 +78,7 @@ final class CertRenewCommand implements Callable<Integer> {
               CertArguments.notBefore(),
               notAfter);
       CertificateIssuer.write(directory, name, issued, spec.commandLine().getOut());
-      err.println(name + ": until " + CaDirectory.formatExpiry(issued.certificate()));
+      err.println(name + ": valid until " + CaDirectory.formatExpiry(issued.certificate()));
     }
     err.flush();
     return ExitCode.OK.number();

@@ -1,5 +1,6 @@
 package bindery.cli.cert;
 
+import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
@@ -27,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "revoke",
     description = {
-      "Puts certificates on the authority's list of revoked ones, ca.crl: all that it has signed for"
-          + " those names so far. Nodes with that file as tls.crl refuse them without a restart, and"
-          + " end their connections. A certificate that is signed afterwards is not concerned."
+      "Revokes all certificates issued so far for the given names. Adds them to the CRL, ca.crl."
+          + " Nodes that have this file as tls.crl refuse them and close their connections, without"
+          + " a restart. Certificates issued later are not affected."
     },
     footer = {
       "",
@@ -49,8 +50,8 @@ final class CertRevokeCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "NAME",
       description =
-          "Whose: the name of the files; or the certificate's number where they are gone, as"
-              + " `bindery cert show` and the nodes' log tell it.")
+          "Name of the certificate, or its serial number as shown by `bindery cert show` and in the"
+              + " nodes' logs.")
   private List<String> names = new ArrayList<>();
 
   @Override
@@ -75,9 +76,10 @@ final class CertRevokeCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     if (previousCrl.isEmpty()) {
       err.println(
-          "Warning: there was no "
+          "Warning: "
               + directory.crlFile()
-              + ", so this is the first list. If somebody was revoked before, name them again.");
+              + " did not exist, so a new CRL was created. If you revoked certificates before,"
+              + " revoke them again.");
     }
     serialsByName.forEach(
         (name, serials) -> {
@@ -92,13 +94,13 @@ final class CertRevokeCommand implements Callable<Integer> {
               name
                   + ": "
                   + (alreadyRevoked == serials.size()
-                      ? "was revoked already"
-                      : "revoked, certificates: " + (serials.size() - alreadyRevoked)));
+                      ? "already revoked"
+                      : "revoked " + Plural.of(serials.size() - alreadyRevoked, "certificate")));
         });
     err.println(
         "Copy "
             + directory.crlFile().getFileName()
-            + " to every node, over the file that tls.crl names there.");
+            + " to every node, replacing the file set in tls.crl.");
     err.flush();
     return ExitCode.OK.number();
   }
@@ -116,8 +118,8 @@ final class CertRevokeCommand implements Callable<Integer> {
     throw new CommandException(
         ExitCode.ERROR,
         directory.certificateFile(name)
-            + ": is not there (expected one of "
+            + ": no such certificate (expected one of "
             + directory.names()
-            + ", or a certificate's number, 16 to 40 hexadecimal digits)");
+            + ", or a serial number of 16 to 40 hexadecimal digits)");
   }
 }

@@ -1,5 +1,6 @@
 package bindery.cli.cert;
 
+import bindery.base.Plural;
 import bindery.command.ExitCode;
 import bindery.tls.CertificateSubject;
 import bindery.tls.PemFile;
@@ -29,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "show",
     description = {
-      "Shows what stands in each certificate of the files, and who is on each list of revoked ones.",
-      "Exit code 3 if one is not valid now, or not for the days of --within any more."
+      "Shows the contents of certificates and CRLs.",
+      "Exits with 3 if one is not valid now, or expires within the days given by --within."
     },
     footer = {"", "Example: bindery cert show /etc/bindery/tls/n1.crt --within 30"},
     mixinStandardHelpOptions = true)
@@ -44,7 +45,7 @@ final class CertShowCommand implements Callable<Integer> {
       names = "--within",
       paramLabel = "DAYS",
       defaultValue = "0",
-      description = "For how long each has to be valid. Default: ${DEFAULT-VALUE}.")
+      description = "Number of days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
   private int withinDays;
 
   @Override
@@ -139,8 +140,8 @@ final class CertShowCommand implements Callable<Integer> {
                 + from
                 + " until "
                 + until
-                + " (expected now"
-                + (withinDays > 0 ? " and for " + withinDays + " days" : "")
+                + " (expected to be valid now"
+                + (withinDays > 0 ? " and for the next " + Plural.of(withinDays, "day") : "")
                 + ")");
     return false;
   }

@@ -79,7 +79,7 @@ final class CertificateAuthority {
       return new CertificateAuthority(
           new CertificateAndKey(sign(builder, keys.getPrivate()), keys.getPrivate()), cluster);
     } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new IOException("cannot make an authority: " + e.getMessage(), e);
+      throw new IOException("cannot create the CA: " + e.getMessage(), e);
     }
   }
 
@@ -94,8 +94,8 @@ final class CertificateAuthority {
     if (credentials.certificate().getBasicConstraints() < 0 || !matcher.find()) {
       throw new IOException(
           credentials
-              + " is not the authority of a cluster (expected one that bindery cert ca made, which"
-              + " names the cluster as its organization)");
+              + " is not a cluster CA (expected a CA created by bindery cert ca, with the cluster"
+              + " name as its organization)");
     }
     return new CertificateAuthority(credentials, matcher.group(1));
   }
@@ -193,7 +193,7 @@ final class CertificateAuthority {
       return new JcaX509CRLConverter()
           .getCRL(builder.build(new JcaContentSignerBuilder(SIGNATURE).build(credentials.key())));
     } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new IOException("cannot sign a list of revoked certificates: " + e.getMessage(), e);
+      throw new IOException("cannot sign the CRL: " + e.getMessage(), e);
     }
   }
 

@@ -47,10 +47,9 @@ final class CertificateIssuer {
       throw new CommandException(
           ExitCode.ERROR,
           directory.certificateFile(name)
-              + ": is there already (expected another name; for a new one of the same holder:"
-              + " bindery cert renew "
+              + ": already exists (expected another name); to renew it, run bindery cert renew "
               + name
-              + "; for one with other addresses or rights, move this file and its key away first)");
+              + "; to change its addresses or role, first move this file and its key away");
     }
   }
 

@@ -14,7 +14,7 @@ final class ValidityArguments {
       names = "--days",
       paramLabel = "DAYS",
       defaultValue = "365",
-      description = "How long it is valid. Default: ${DEFAULT-VALUE}.")
+      description = "Validity of the certificate in days. Default: ${DEFAULT-VALUE}.")
   private int days = 365;
 
   Instant notAfter() {

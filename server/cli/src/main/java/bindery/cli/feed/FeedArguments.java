@@ -15,17 +15,17 @@ final class FeedArguments {
       names = "--source",
       paramLabel = "NAME",
       description =
-          "The DHCPv6 server, or pair of servers with one view, whose bindings these are. Default:"
-              + " kea for kea-csv and kea-ha, else the command's name.")
+          "Name of the DHCPv6 server or HA pair that the leases come from. Default: kea for kea-csv"
+              + " and kea-ha, otherwise the command name.")
   private @Nullable Name source;
 
   @Option(
       names = "--feeder",
       paramLabel = "NAME",
       description =
-          "The name of this import within its source. A second import under one name ends the"
-              + " first. Default: the command's name, with -once behind it where a file"
-              + " that can be followed is fed once.")
+          "Name of this feeder within its source. Starting a second feeder with the same name stops"
+              + " the first. Default: the command name, plus -once for a lease file without"
+              + " --follow.")
   private @Nullable Name feeder;
 
   ApiArguments api() {

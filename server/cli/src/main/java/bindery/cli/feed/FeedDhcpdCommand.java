@@ -20,15 +20,17 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dhcpd",
     description = {
-      "Feeds the lease file of an ISC dhcpd that serves DHCPv6 (dhcpd6.leases).",
-      "The file is taken for all that the source holds: what it does not name is let go of at the"
-          + " end, unless a lease is rejected or it were more than sweep-limit (bindery source"
-          + " list). To feed a file again is safe. With --follow it goes on with each lease that"
-          + " dhcpd grants.",
-      "dhcpd keeps no relay data, so relays find their customers by link, not by relay-ID or"
-          + " remote-ID. Put the links first, with --pool for each prefix6 range; a query by link finds no delegated prefix without it: bindery link put access-3 2001:db8:3::/64 --pool 3fff:3::/32.",
-      "dhcpd writes no lease for fixed-address6 and fixed-prefix6. Feed those hosts with bindery feed json, under another --source.",
-      "A file that is not a lease file is refused (exit code 1). A lease with an invalid DUID is reported and skipped."
+      "Feeds the DHCPv6 lease file of ISC dhcpd into the cluster.",
+      "This is a full resync and is safe to repeat. The source's leases that are not in the file"
+          + " are removed, unless a lease was rejected or sweep-limit would be exceeded (see"
+          + " bindery source list).",
+      "dhcpd stores no relay data, so relays must query by link, not by relay-ID or remote-ID."
+          + " Create the links first, with --pool for each prefix6 range, or queries by link find"
+          + " no delegated prefixes: bindery link put access-3 2001:db8:3::/64 --pool 3fff:3::/32.",
+      "dhcpd writes no lease for fixed-address6 and fixed-prefix6. Feed those hosts with bindery"
+          + " feed json, under another --source.",
+      "Exits with 1 if FILE is not a lease file. A lease with an invalid DUID is reported and"
+          + " skipped."
     },
     footer = {
       "",
@@ -43,14 +45,12 @@ public final class FeedDhcpdCommand implements Callable<Integer> {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
-  @Option(
-      names = "--add",
-      description = "Let go of nothing: the file is not all that the source holds.")
+  @Option(names = "--add", description = "Keeps the source's leases that are not in the file.")
   private boolean isAdding;
 
   @Mixin private FollowArguments followArguments = new FollowArguments();
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "Such as dhcpd6.leases.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "Lease file, such as dhcpd6.leases.")
   private Path file = Path.of("");
 
   public FeedDhcpdCommand(Invocation invocation) {

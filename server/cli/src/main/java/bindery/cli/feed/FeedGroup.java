@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "Example: bindery feed kea-csv /var/lib/kea/kea-leases6.csv --server n1",
-      "Each form takes --server HOST:PORT, the API of a node; port 5470 if left out."
+      "Each subcommand takes --server HOST:PORT, the API address of a node (default port 5470)."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

@@ -22,31 +22,30 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "json",
     description = {
-      "Feeds updates, one JSON object a line. Adds and ends what the lines say, and lets go of"
-          + " nothing else, save with --sync.",
-      "Lines of one client with one cltt, one after another, are one exchange; so the last exchange"
-          + " is sent when another line or the end of the input follows. A bad line is reported by"
-          + " its number and skipped."
+      "Feeds lease updates from JSON lines into the cluster. Other leases are kept, unless --sync"
+          + " is given.",
+      "Consecutive lines with the same client and cltt form one exchange, which is sent when a"
+          + " different line or the end of input follows. An invalid line is reported and skipped."
     },
     footer = {
       "",
-      "Keys of a line (instants are seconds since 1970, lifetimes seconds, 4294967295 is infinite):",
-      "  op             put: the lease is granted or renewed; end: it is over; seen: the client was",
-      "                 heard of, and nothing about its leases changed",
-      "  client         DUID in hexadecimal; an end by decline needs none",
-      "  address | prefix   the lease, 2001:db8::1 or 3fff:0:1::/56; seen may name none",
-      "  iaid           0..4294967295; 0 if left out",
-      "  preferred, valid   lifetimes of a put, from granted on",
-      "  cltt           the instant of the exchange",
-      "  granted        the instant the lifetimes run from; cltt if left out",
-      "  reason         of an end: released (if left out), declined, expired, removed",
-      "  link           name of the link the client is on, if known",
-      "  subnet_id      the server's own number of its subnet, if known",
+      "Keys (times are Unix seconds; lifetimes are seconds, 4294967295 is infinite):",
+      "  op             put: lease granted or renewed; end: lease ended; seen: the client",
+      "                 sent a message, but its leases did not change",
+      "  client         DUID in hexadecimal; optional for an end with reason declined",
+      "  address | prefix   the lease, 2001:db8::1 or 3fff:0:1::/56; optional for seen",
+      "  iaid           0..4294967295; default 0",
+      "  preferred, valid   lifetimes for put, counted from granted",
+      "  cltt           time of the exchange (client last transaction time)",
+      "  granted        start of the lifetimes; default cltt",
+      "  reason         for end: released (default), declined, expired, removed",
+      "  link           name of the client's link, if known",
+      "  subnet_id      the DHCPv6 server's subnet ID, if known",
       "  relays         outermost first, each {\"hop\":0,\"link\":ADDRESS,\"peer\":ADDRESS,",
-      "                 \"options\":HEX}; none means a direct exchange",
-      "  relay_source   source address of the relayed packet; the outermost link if left out",
-      "  options        returnable options, HEX of whole options",
-      "  hostname       kept for operators",
+      "                 \"options\":HEX}; omit if the client is not behind a relay",
+      "  relay_source   source address of the relayed packet; default the outermost link",
+      "  options        complete DHCPv6 options that queries may request, as HEX",
+      "  hostname       client's host name, stored for operators",
       "",
       "Example: echo '{\"op\":\"put\",\"client\":\"0003000102005e20000b\",\"address\":"
           + "\"2001:db8:a::1\",\"iaid\":1,\"preferred\":3600,\"valid\":7200,"
@@ -63,15 +62,16 @@ public final class FeedJsonCommand implements Callable<Integer> {
   @Option(
       names = "--sync",
       description =
-          "The input is all that the source holds: at its end, let go of what it did not name. A"
-              + " lease that no other source holds ends then. Nothing is let go of if a line is"
-              + " rejected (a line that is skipped for its DUID does not count), or if it were more than sweep-limit (bindery source accept-sweep).")
+          "Runs a full resync: removes the source's leases that are not in the input, unless"
+              + " another source holds them. Removes nothing if a line is rejected (not merely"
+              + " skipped for its DUID) or sweep-limit would be exceeded (see bindery source"
+              + " accept-sweep).")
   private boolean isSync;
 
   @Parameters(
       index = "0",
       paramLabel = "FILE|-",
-      description = "The file, or - for standard input.")
+      description = "Input file, or - for standard input.")
   private String file = "-";
 
   public FeedJsonCommand(Invocation invocation) {
@@ -102,7 +102,7 @@ public final class FeedJsonCommand implements Callable<Integer> {
     }
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
-      throw new IOException(file + ": a folder (expected a file of JSON lines)");
+      throw new IOException(file + ": is a directory (expected a file of JSON lines)");
     }
     if (Files.isRegularFile(path)) { // a pipe cannot be read twice
       try (InputStream in = Files.newInputStream(path)) {

@@ -25,17 +25,16 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kea-csv",
     description = {
-      "Feeds the lease file of a Kea with the memfile back end, row by row, with what its clean-up"
-          + " left beside it (FILE.completed, else FILE.2 and FILE.1).",
-      "The files are taken for all that the source holds: what they do not name is let go of at the"
-          + " end, unless a row is rejected or it were more than sweep-limit (bindery source list)."
-          + " To feed a file again is safe. Import the links of its configuration first: bindery"
-          + " link import-kea."
+      "Feeds Kea's memfile lease file into the cluster. Also reads the files left by lease file"
+          + " cleanup (FILE.completed, or else FILE.2 and FILE.1).",
+      "This is a full resync and is safe to repeat. The source's leases that are not in the files"
+          + " are removed, unless a row was rejected or sweep-limit would be exceeded (see bindery"
+          + " source list). Run bindery link import-kea first."
     },
     footer = {
       "",
-      "Example: bindery feed kea-csv /var/lib/kea/kea-leases6.csv --source kea1 --server n1 --server"
-          + " n2"
+      "Example: bindery feed kea-csv /var/lib/kea/kea-leases6.csv --source kea1 --server n1"
+          + " --server n2"
     },
     mixinStandardHelpOptions = true)
 public final class FeedKeaCsvCommand implements Callable<Integer> {
@@ -45,9 +44,7 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
-  @Option(
-      names = "--add",
-      description = "Let go of nothing: the file is not all that the source holds.")
+  @Option(names = "--add", description = "Keeps the source's leases that are not in the file.")
   private boolean isAdding;
 
   @Mixin private FollowArguments followArguments = new FollowArguments();
@@ -56,21 +53,24 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
       names = "--control-socket",
       paramLabel = "PATH",
       description =
-          "With --follow: Kea's control socket. While Kea answers there, signs of life are told in"
-              + " a third of source-silent-after. Without it Kea's silence cannot be told from"
-              + " quiet: an answer that is empty only because Kea is down is given as empty. Kea's"
-              + " links are taken from there too (config-get), unless --kea-config names a file.")
+          "With --follow: Kea's control socket. While Kea responds, the feeder sends a heartbeat"
+              + " every third of source-silent-after. Without it, an outage of Kea is not detected"
+              + " and empty answers are still trusted. Also used to import links (config-get),"
+              + " unless --kea-config is given.")
   private @Nullable Path controlSocket;
 
   @Option(
       names = "--kea-config",
       paramLabel = "FILE",
       description =
-          "With --follow: Kea's configuration, whose links are imported before the first row and"
-              + " whenever it changes, as by bindery link import-kea.")
+          "With --follow: Kea's configuration file. Its links are imported at startup and whenever"
+              + " it changes.")
   private @Nullable Path keaConfig;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "Such as kea-leases6.csv.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "Lease file, such as kea-leases6.csv.")
   private Path file = Path.of("");
 
   public FeedKeaCsvCommand(Invocation invocation) {

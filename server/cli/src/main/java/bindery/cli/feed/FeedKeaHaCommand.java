@@ -44,12 +44,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kea-ha",
     description = {
-      "Feeds what Kea tells a backup server of its high availability, as which Kea takes this"
-          + " command: add it to Kea's configuration as a peer of role backup (docs/kea.md)."
-          + " Runs until it is told to stop, on the host of Kea.",
-      "Kea is answered after the commit, and after --ack-within all the same: Kea holds the truth,"
-          + " and what may be missing is repaired by comparing everything with Kea, at the start,"
-          + " after each gap and from time to time."
+      "Receives lease updates as a Kea HA backup server and feeds them into the cluster. Run it on"
+          + " Kea's host, and add it to Kea's configuration as a peer with role backup (see"
+          + " docs/kea.md). Runs until stopped.",
+      "Each update is acknowledged to Kea once it is committed, or after --ack-within at the"
+          + " latest. Missed updates are repaired by reconciliation with Kea: at startup, after"
+          + " each gap, and periodically."
     },
     footer = {
       "",
@@ -71,13 +71,15 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
       names = "--state",
       paramLabel = "DIR",
       description =
-          "The folder that keeps what must outlive this program. Default: kea-ha/SOURCE/FEEDER"
-              + " below $XDG_STATE_HOME/bindery, or ~/.local/state/bindery.")
+          "Directory for state that must survive a restart. Default: kea-ha/SOURCE/FEEDER under"
+              + " $XDG_STATE_HOME/bindery or ~/.local/state/bindery.")
   private @Nullable Path stateDirectory;
 
   @Option(
       names = "--insecure",
-      description = "Listen beyond this host without HTTPS, where anybody may read and change all.")
+      description =
+          "Allows listening on a non-loopback address without HTTPS. Anyone on the network can then"
+              + " read and change leases.")
   private boolean isInsecure;
 
   private FeedKeaHaCommand(Invocation invocation) {
@@ -158,11 +160,11 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
         ApiErrors.of(failure.get()).exitCode(),
         failure.get().getMessage()
             + (failure.get().kind() == ApiException.Kind.FENCED
-                ? " (another connector feeds as source "
+                ? " (another feeder is running as source "
                     + options.source()
                     + ", feeder "
                     + options.feeder()
-                    + ": end one of them, or name another --feeder)"
+                    + "; stop one of them, or use a different --feeder)"
                 : ""),
         failure.get());
   }
@@ -236,8 +238,8 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
         problems.add(
             "--listen "
                 + listen
-                + " is open to others without HTTPS (name --kea-certificate and --kea-key, or"
-                + " --insecure)");
+                + " is reachable from other hosts without HTTPS (specify --kea-certificate and"
+                + " --kea-key, or --insecure)");
       }
       return address;
     } catch (IllegalArgumentException e) {

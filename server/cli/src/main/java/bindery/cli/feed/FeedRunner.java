@@ -100,7 +100,7 @@ final class FeedRunner {
     return tally.counts().failures() == 0 ? ExitCode.OK : ExitCode.REJECTS;
   }
 
-  /** Returns whether the run skipped lines because of their client. */
+  /** Returns true if lines were skipped because of an invalid client DUID. */
   boolean hasSkipped() {
     return tally.counts().skipped() > 0;
   }
@@ -143,11 +143,14 @@ final class FeedRunner {
   private void put(FeedEntryWriter feed, FeedEntry entry)
       throws ApiException, InterruptedException {
     if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.UNFINISHED)) {
-      rejected.add(omitted.lines() + ": not finished, left out"); // at most one per file
+      rejected.add(
+          omitted.lines()
+              + ": incomplete entry at the end of the file, ignored"); // at most one per file
     } else if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.EMPTY)) {
       rejected.add(
           omitted.lines().name()
-              + ": empty (expected the header that the server writes when it starts)");
+              + ": the file is empty (expected the header that the DHCPv6 server writes at"
+              + " startup)");
     }
     Malformed error = feed.put(entry, EntryLocation.NONE);
     if (error != null) {
@@ -159,16 +162,16 @@ final class FeedRunner {
     String hint =
         switch (e.kind()) {
           case FENCED ->
-              " (another import runs under source "
+              " (another feeder is running as source "
                   + feeder.source()
                   + ", feeder "
                   + feeder.feeder()
-                  + ", or this clock is behind: name another --feeder)";
+                  + ", or this host's clock is behind; use a different --feeder)";
           case UNREACHABLE, UNKNOWN_OUTCOME, RESTORED ->
               tally.counts().read() == 0
                   ? ""
-                  : " (what is not acknowledged may or may not be held; to feed it all again is"
-                      + " safe)";
+                  : " (unacknowledged updates may or may not be stored; it is safe to run the feed"
+                      + " again)";
           case REFUSED, NOT_FOUND, OTHER -> "";
         };
     return new CommandException(ApiErrors.of(e).exitCode(), e.getMessage() + hint, e);
@@ -197,11 +200,11 @@ final class FeedRunner {
           switch (syncPhase) {
             case COMPLETE -> sweepSummary;
             case INCOMPLETE ->
-                "nothing is let go of, since not every line could be fed: mend the input and feed"
-                    + " it again";
+                "the resync removed no leases, because some lines could not be fed; fix the input"
+                    + " and run the feed again";
             case OPEN ->
-                "the end of the resync is not acknowledged: feed it again, until then nothing may"
-                    + " be let go of";
+                "the cluster did not acknowledge the end of the resync, so leases missing from the"
+                    + " input may not have been removed; run the feed again";
           });
     }
     err.flush();

@@ -71,11 +71,11 @@ final class FileTailRunner {
   private CommandException toCommandException(ApiException e) {
     String hint =
         e.kind() == ApiException.Kind.FENCED
-            ? " (another program feeds as source "
+            ? " (another feeder is running as source "
                 + options.source()
                 + ", feeder "
                 + options.feeder()
-                + ", or this clock is behind: end one of them, or name another --feeder)"
+                + ", or this host's clock is behind; stop one of them, or use a different --feeder)"
             : "";
     return new CommandException(ApiErrors.of(e).exitCode(), e.getMessage() + hint, e);
   }

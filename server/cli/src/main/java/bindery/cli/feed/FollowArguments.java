@@ -14,15 +14,17 @@ import picocli.CommandLine.ParameterException;
 final class FollowArguments {
   @Option(
       names = "--follow",
-      description = "Go on with what the server appends, until SIGTERM or Ctrl-C.")
+      description =
+          "Keeps running and feeds what the DHCPv6 server appends to the file, until SIGTERM or"
+              + " Ctrl-C.")
   private boolean isFollowing;
 
   @Option(
       names = "--position",
       paramLabel = "FILE",
       description =
-          "With --follow: keep there how far the cluster has acknowledged, and go on from there at"
-              + " the next start. Without it every start feeds everything.")
+          "With --follow: saves the acknowledged position in FILE and resumes from it. Without it,"
+              + " every start feeds the whole lease file.")
   private @Nullable Path positionFile;
 
   @Option(
@@ -30,7 +32,7 @@ final class FollowArguments {
       paramLabel = "DURATION",
       defaultValue = "200ms",
       description =
-          "With --follow: how often to look for new rows, 500ms at most. Default:"
+          "With --follow: interval between checks for new leases, at most 500ms. Default:"
               + " ${DEFAULT-VALUE}.")
   private Duration interval = Duration.ofMillis(200);
 
@@ -60,8 +62,7 @@ final class FollowArguments {
   private static void rejectIfGiven(CommandLine command, String... options) {
     for (String option : options) {
       if (command.getParseResult().hasMatchedOption(option)) {
-        throw new ParameterException(
-            command, option + " says how to follow (expected --follow with it)");
+        throw new ParameterException(command, option + " requires --follow");
       }
     }
   }

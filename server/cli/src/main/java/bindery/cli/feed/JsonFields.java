@@ -36,7 +36,7 @@ final class JsonFields {
                 + key
                 + "\""
                 + NameSuggester.nearest(key, allowedKeys)
-                    .map(name -> " (the nearest known one is \"" + name + "\")")
+                    .map(name -> " (did you mean \"" + name + "\"?)")
                     .orElse(" (expected " + String.join(", ", allowedKeys) + ")"));
       }
     }
@@ -52,7 +52,7 @@ final class JsonFields {
       return Optional.empty();
     }
     if (!node.isTextual()) {
-      throw new IllegalArgumentException(keyPrefix + key + " is " + node + " (expected a text)");
+      throw new IllegalArgumentException(keyPrefix + key + " is " + node + " (expected a string)");
     }
     try {
       return Optional.of(parse.apply(node.textValue()));
@@ -98,13 +98,13 @@ final class JsonFields {
       return List.of();
     }
     if (!node.isArray()) {
-      throw new IllegalArgumentException(keyPrefix + key + " is no list (expected [ ... ])");
+      throw new IllegalArgumentException(keyPrefix + key + " is not an array (expected [ ... ])");
     }
     return node;
   }
 
   private static String range(long min, long max) {
-    return "a whole number of " + min + ".." + max;
+    return "an integer in " + min + ".." + max;
   }
 
   private IllegalArgumentException missing(String key, String expected) {

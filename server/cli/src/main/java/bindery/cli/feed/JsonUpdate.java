@@ -69,7 +69,7 @@ record JsonUpdate(
           "hostname");
 
   static final String ARRAY_ERROR =
-      "not a JSON object, but an array (expected an object a line, as jq -c '.[]' makes of it)";
+      "found a JSON array (expected one JSON object per line; convert with jq -c '.[]')";
 
   private static final String OPERATIONS = "put, end or seen";
   private static final List<String> RELAY_KEYS = List.of("hop", "link", "peer", "options");
@@ -118,7 +118,7 @@ record JsonUpdate(
     }
     if (key.isEmpty() && update.link.isEmpty() && update.relays.isEmpty()) {
       throw new IllegalArgumentException(
-          "seen, but nothing named (expected an address, a prefix, a link or relays)");
+          "op \"seen\" names no lease or link (expected an address, a prefix, a link or relays)");
     }
     return update;
   }
@@ -126,7 +126,7 @@ record JsonUpdate(
   private static ObjectNode parseObject(byte[] bytes) {
     if (bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe) {
       throw new IllegalArgumentException(
-          "UTF-16 (expected UTF-8, as iconv -f UTF-16 -t UTF-8 makes it)");
+          "the input is UTF-16 (expected UTF-8; convert with iconv -f UTF-16 -t UTF-8)");
     }
     if (bytes.length > 0 && bytes[0] == '[') {
       throw new IllegalArgumentException(ARRAY_ERROR);
@@ -139,7 +139,7 @@ record JsonUpdate(
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("not JSON: " + JsonText.describeError(e), e);
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("not JSON: octets that are no UTF-8", e);
+      throw new IllegalArgumentException("not JSON: invalid UTF-8", e);
     }
     throw new IllegalArgumentException("not a JSON object (expected { \"op\": ... })");
   }
@@ -168,7 +168,8 @@ record JsonUpdate(
 
   private static Optional<LeaseKey> leaseKey(JsonFields fields) {
     if (fields.has("address") && fields.has("prefix")) {
-      throw new IllegalArgumentException("both address and prefix (expected one lease a line)");
+      throw new IllegalArgumentException(
+          "both address and prefix are given (expected one lease per line)");
     }
     return fields
         .find("address", text -> LeaseKey.ofAddress(unicast(Ipv6Address.parse(text))))
@@ -261,7 +262,7 @@ record JsonUpdate(
     try {
       DhcpOption.decodeAll(bytes);
     } catch (MalformedMessageException e) {
-      throw new IllegalArgumentException("not whole options: " + e.getMessage(), e);
+      throw new IllegalArgumentException("malformed DHCPv6 options: " + e.getMessage(), e);
     }
     return toByteString(bytes);
   }

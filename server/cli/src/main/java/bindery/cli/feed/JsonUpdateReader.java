@@ -69,7 +69,8 @@ final class JsonUpdateReader implements FeedInput {
           Optional.of(
               text.stripLeading().startsWith("[")
                   ? JsonUpdate.ARRAY_ERROR
-                  : "no line is an update (expected one JSON object a line, such as {\"op\":\"put\",...}; jq -c . writes objects that way)");
+                  : "no line contains an update (expected one JSON object per line, such as"
+                      + " {\"op\":\"put\",...}; convert with jq -c .)");
     }
     if (problem.isPresent()) {
       throw new IOException(name + ": not a file of JSON lines: " + problem.get());
@@ -90,7 +91,7 @@ final class JsonUpdateReader implements FeedInput {
   private void processLine() {
     long lineNumber = lines.lineNumber();
     if (lines.isTooLong()) {
-      addError(lineNumber, "more than " + LineReader.LINE_BYTES_MAX + " octets in one line");
+      addError(lineNumber, "the line is longer than " + LineReader.LINE_BYTES_MAX + " bytes");
       return;
     }
     byte[] bytes = lines.bytes();

@@ -23,7 +23,7 @@ final class RejectedLines implements RejectListener {
     if (warnings.size() < WARNINGS_MAX) {
       warnings.add(location + ": " + message);
     } else if (warnings.size() == WARNINGS_MAX) {
-      warnings.add("further warnings are counted only");
+      warnings.add("further warnings are counted but not shown");
     }
   }
 
@@ -36,7 +36,7 @@ final class RejectedLines implements RejectListener {
     if (lines.size() < REJECTS_MAX) {
       lines.add(line);
     } else if (lines.size() == REJECTS_MAX) {
-      lines.add("further rejects are counted only");
+      lines.add("further rejected lines are counted but not shown");
     }
   }
 

@@ -3,6 +3,7 @@ package bindery.cli.feed;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.Plural;
 import bindery.v1.JobStatus;
 import bindery.v1.StatusResponse;
 import java.time.Duration;
@@ -14,8 +15,8 @@ import java.util.Optional;
  */
 final class SweepSummary {
   static final String UNKNOWN =
-      "Resync finished. Leases that it did not name are being removed, if there are any: bindery"
-          + " source list shows how that stands.";
+      "Resync finished. Any leases that were not in the input are being removed; bindery source"
+          + " list shows the progress.";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 100;
@@ -58,21 +59,16 @@ final class SweepSummary {
   private String format(JobStatus sweep) {
     long toRemove = sweep.getGoing();
     if (sweep.getKind() == JobStatus.Kind.SWEEP_HELD) {
-      return "Resync finished, but "
+      return "Resync finished, but it would remove "
           + toRemove
           + " of "
-          + sweep.getLive()
-          + " leases were not in it, which is more than sweep-limit lets go. None is removed until"
-          + " you say so: bindery source accept-sweep "
+          + Plural.of(sweep.getLive(), "lease")
+          + ", more than sweep-limit allows. No lease is removed until you run: bindery source"
+          + " accept-sweep "
           + source;
     }
     return toRemove == 0
         ? "Resync finished. No lease was removed."
-        : "Resync finished. "
-            + toRemove
-            + (toRemove == 1
-                ? " lease that it did not name is"
-                : " leases that it did not name are")
-            + " being removed.";
+        : "Resync finished. Removing " + Plural.of(toRemove, "lease") + " not found in the input.";
   }
 }

@@ -103,7 +103,7 @@ final class DevCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException(
           address
-              + " is in use (stop what listens there, or give another --base-port than "
+              + " is in use (stop the process that listens there, or use a --base-port other than "
               + layout.basePort()
               + ")",
           e);
@@ -118,7 +118,9 @@ final class DevCluster implements AutoCloseable {
     if (fileLock == null) {
       channel.close();
       throw new IOException(
-          "the folder " + directory + " is in use by another bindery dev (stop it, or give --dir)");
+          "directory "
+              + directory
+              + " is in use by another bindery dev (stop it, or use a different --dir)");
     }
     return channel;
   }
@@ -130,8 +132,8 @@ final class DevCluster implements AutoCloseable {
     if (Files.exists(file) && !Files.readString(file).equals(text)) {
       throw new IOException(
           file
-              + " was made for another number of nodes or other ports (give the same --nodes and"
-              + " --base-port as then, or another --dir)");
+              + " was created for a different number of nodes or different ports (use the original"
+              + " --nodes and --base-port, or a different --dir)");
     }
     Files.writeString(file, text);
   }
@@ -145,7 +147,12 @@ final class DevCluster implements AutoCloseable {
     if (text.matches("\\d{1,10}")
         && commandLine(text).contains(layout.configFile(node).toString())) {
       throw new IOException(
-          layout.name(node) + " still runs as process " + text + " (stop it: kill " + text + ")");
+          layout.name(node)
+              + " is still running as process "
+              + text
+              + " (stop it: kill "
+              + text
+              + ")");
     }
   }
 
@@ -185,14 +192,15 @@ final class DevCluster implements AutoCloseable {
   private synchronized void reportExit(int node, Process exited, long logStart) {
     if (!stopping) {
       err.printf(
-          "%s (process %d) ended with %d; its log: %s%n  start it again: bindery node --config %s%n",
+          "%s (process %d) exited with code %d; log: %s%n  to restart it: bindery node --config"
+              + " %s%n",
           layout.name(node),
           exited.pid(),
           exited.exitValue(),
           layout.logFile(node),
           layout.configFile(node));
       LogTail.lastError(layout.logFile(node), logStart)
-          .ifPresent(line -> err.printf("  its last error: %s%n", line));
+          .ifPresent(line -> err.printf("  last error: %s%n", line));
       err.flush();
     }
   }
@@ -282,7 +290,7 @@ final class DevCluster implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      err.println("Warning: the lock of " + layout.directory() + " could not be let go: " + e);
+      err.println("Warning: cannot release the lock on " + layout.directory() + ": " + e);
     }
   }
 }

@@ -18,13 +18,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dev",
     description = {
-      "Runs a cluster on this machine until Ctrl-C: a real process for each node, on loopback.",
-      "Node i listens at BASE+10(i-1)+1 leasequery, +2 API, +3 Raft, +4 HTTP."
+      "Runs a local test cluster until Ctrl-C. Each node is a separate process on loopback.",
+      "Node i uses the ports BASE+10(i-1) plus 1 (leasequery), 2 (API), 3 (Raft) and 4 (HTTP)."
     },
     footer = {
       "",
-      "Options of nodes pass through the environment, such as BINDERY_RAFT_SNAPSHOT_INTERVAL=10s.",
-      "A node that was killed is started again with: bindery node --config DIR/nI/bindery.yaml"
+      "Set node options through the environment, such as BINDERY_RAFT_SNAPSHOT_INTERVAL=10s.",
+      "To restart a node: bindery node --config DIR/nI/bindery.yaml"
     },
     mixinStandardHelpOptions = true)
 public final class DevCommand implements Callable<Integer> {
@@ -33,22 +33,22 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       defaultValue = "3",
-      description = "How many nodes, 1..9. Default: ${DEFAULT-VALUE}.")
+      description = "Number of nodes, 1..9. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Where the nodes keep their files; kept between runs. Default: dev in the user's state"
-              + " folder.")
+          "Directory for the nodes' files, kept between runs. Default: dev in the user's state"
+              + " directory.")
   private @Nullable Path dir;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
       defaultValue = "" + DevPorts.BASE,
-      description = "The base of the ports. Default: ${DEFAULT-VALUE}.")
+      description = "Base port number (BASE). Default: ${DEFAULT-VALUE}.")
   private int basePort;
 
   private final Class<?> mainClass;
@@ -70,7 +70,9 @@ public final class DevCommand implements Callable<Integer> {
     if (basePort < 1 || layout.highestPort() > 65_535) {
       throw new ParameterException(
           spec.commandLine(),
-          "--base-port " + basePort + " (expected one whose ports lie within 1..65535)");
+          "--base-port "
+              + basePort
+              + " (expected a value that keeps all node ports within 1..65535)");
     }
     PrintWriter err = spec.commandLine().getErr();
     try (DevCluster cluster = DevCluster.start(mainClass, layout, err)) {

@@ -76,20 +76,20 @@ record DevLayout(Path directory, int nodes, int basePort) {
       members.append("  ").append(name(i)).append(": \"").append(raft(i)).append("\"\n");
     }
     return """
-        cluster: dev
-        node: %s
-        data: %s
-        members:
-        %sraft:
-          listen: "%s"
-        api:
-          listen: "%s"
-        http:
-          listen: "%s"
-        leasequery:
-          listen: "%s"
-          active: any
-        """
+    cluster: dev
+    node: %s
+    data: %s
+    members:
+    %sraft:
+      listen: "%s"
+    api:
+      listen: "%s"
+    http:
+      listen: "%s"
+    leasequery:
+      listen: "%s"
+      active: any
+    """
         .formatted(
             name(node),
             nodeDirectory(node).resolve("data"),

@@ -33,22 +33,21 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "node",
     customSynopsis = {
-      "bindery node --config FILE          runs the node that the file describes",
-      "       bindery node --config FILE --check  tells what is wrong in the file",
-      "       bindery node --print-sample         prints a file to begin with",
+      "bindery node --config FILE          runs a node",
+      "       bindery node --config FILE --check  validates the configuration",
+      "       bindery node --print-sample         prints a sample configuration",
       ""
     },
     description = {
-      "Runs one node until it is told to stop (SIGTERM or Ctrl-C).",
-      "Without a file it is a working single node on loopback, with its data in the user's state"
-          + " folder. Port 547 needs root or the capability CAP_NET_BIND_SERVICE; without them name"
-          + " another, such as --leasequery-listen 127.0.0.1:15471."
+      "Runs one node until SIGTERM or Ctrl-C.",
+      "Without a configuration file, it runs a single-node cluster on loopback, with its data in"
+          + " the user's state directory. Port 547 needs root or CAP_NET_BIND_SERVICE; otherwise"
+          + " use another port, such as --leasequery-listen 127.0.0.1:15471."
     },
     footer = {
       "",
-      "Every option may also stand in the file or in the environment: a flag wins over the"
-          + " environment, that over the file.",
-      "Exit codes: 0 stopped as asked, 1 could not start or go on, 2 wrong configuration."
+      "Flags override environment variables, which override the configuration file.",
+      "Exit codes: 0 stopped on request, 1 startup or runtime failure, 2 invalid configuration."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -57,17 +56,19 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--config", paramLabel = "FILE", description = "The configuration file (YAML).")
+  @Option(names = "--config", paramLabel = "FILE", description = "Configuration file (YAML).")
   private @Nullable Path config;
 
   @Option(
       names = "--check",
       description =
-          "Report every fault of the configuration and end, without starting. A member's host that"
-              + " is not known yet is a warning.")
+          "Reports all configuration errors and exits. A member host name that does not resolve is"
+              + " only a warning.")
   private boolean check;
 
-  @Option(names = "--print-sample", description = "Print a commented sample configuration and end.")
+  @Option(
+      names = "--print-sample",
+      description = "Prints a commented sample configuration and exits.")
   private boolean printSample;
 
   private NodeCommand() {}

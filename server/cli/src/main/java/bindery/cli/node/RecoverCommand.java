@@ -27,18 +27,16 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Makes of the data folder of a member that is left, and stopped, that of a new cluster's"
-          + " first node, when a majority of the members is lost for good: the same rows, with all"
-          + " that its log holds, the same DUID, a new incarnation, so that every feeder tells all"
-          + " it knows anew. What only lost members had acknowledged is missing.",
-      "Refused while a node runs on the folder, while any other member answers on its Raft address,"
-          + " and as long as the cluster can still elect a leader (then: bindery member replace)."
-          + " The folder is only read, and nothing is overwritten."
+      "Creates a new cluster from a surviving member, after a majority is permanently lost. Copies"
+          + " the stopped member's store and Raft log entries into the data directory of the new"
+          + " cluster's first node. The DUID is kept, and every feeder must resync. Updates that"
+          + " only lost members had are missing.",
+      "Fails if a node is using DATA, another member responds on its Raft address, or the cluster"
+          + " can still elect a leader (use bindery member replace instead). DATA is not modified."
     },
     footer = {
       "",
-      "Exit codes: 0 made, 1 refused or failed, 2 usage, 3 the rows cannot be read or do not"
-          + " agree.",
+      "Exit codes: 0 ok, 1 refused or failed, 2 usage, 3 the store is unreadable or inconsistent.",
       "Example: bindery recover /var/lib/bindery --into /var/lib/bindery-new --node m1 --lost n2,n3"
     },
     mixinStandardHelpOptions = true)
@@ -49,22 +47,22 @@ public final class RecoverCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "DATA",
       description =
-          "The data folder of the member that is left: of several, that of the highest"
-              + " revision.")
+          "Data directory of the surviving member. If several survive, choose the one with the"
+              + " highest revision.")
   private Path data = Path.of("");
 
   @Option(
       names = "--into",
       required = true,
-      paramLabel = "FOLDER",
-      description = "The new node's data folder; made, must be empty if it is there.")
+      paramLabel = "DIR",
+      description = "Data directory to create for the new node. Must be empty if it exists.")
   private Path into = Path.of("");
 
   @Option(
       names = "--node",
       required = true,
       paramLabel = "NAME",
-      description = "The new node's name: one that no member had.")
+      description = "Name of the new node. Must differ from all earlier member names.")
   private String node = "";
 
   @Option(
@@ -72,13 +70,13 @@ public final class RecoverCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "NAME",
-      description = "The members that are lost for good and will never run again.")
+      description = "Members that are permanently lost and will never run again.")
   private List<String> lost = List.of();
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "The new cluster's name. Default: the old one's.")
+      description = "Name of the new cluster. Default: the old name.")
   private @Nullable String cluster;
 
   @Override
@@ -101,10 +99,10 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new CommandException(
           ExitCode.UNHEALTHY,
           error
-              + "; nothing was made, and "
+              + "; nothing was created and "
               + data
-              + " is as it was: keep it, and take the folder of another member, or the last"
-              + " snapshot (bindery snapshot restore)",
+              + " is unchanged. Keep it, and recover from another member's data directory or from"
+              + " the latest snapshot (bindery snapshot restore)",
           e);
     }
     printResult(recovered);
@@ -127,25 +125,32 @@ public final class RecoverCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     recovered.warnings().forEach(warning -> err.println("Warning: " + warning));
     err.println(
-        "made " + into + " for node " + node + ", up to revision " + recovered.report().revision());
-    err.println("Of this, what the log held last may never have been acknowledged.");
-    err.println("What only lost members had acknowledged is missing until feeders tell it anew.");
+        "created "
+            + into
+            + " for node "
+            + node
+            + ", up to revision "
+            + recovered.report().revision());
+    err.println("The last entries recovered from the Raft log may never have been acknowledged.");
+    err.println("Updates that only the lost members had are missing until the feeders resync.");
     err.println("Next:");
-    err.println("1. See that no node of the old cluster ever runs again: both have one DUID.");
+    err.println(
+        "1. Make sure that no node of the old cluster ever runs again: both clusters use the same"
+            + " DUID.");
     err.println(
         "2. Move "
             + data
-            + " away, and keep it as it is. Move "
+            + " away and keep it unchanged. Move "
             + into
-            + " to its place, and give it to the user who runs the node (chown -R). Start "
+            + " to its place, and make the node's user its owner (chown -R). Start "
             + node
             + " with itself as the only member.");
     err.println(
-        "3. Point every feeder at it: the new incarnation has each tell all it knows; bindery"
-            + " source list shows which have.");
+        "3. Point every feeder at the new node. Each feeder resyncs automatically; bindery source"
+            + " list shows the progress.");
     err.println(
-        "4. For each further node: an empty data folder, a new name, join: true; then bindery"
-            + " member add and promote.");
+        "4. Start each further node with an empty data directory, a new name and join: true; then"
+            + " run bindery member add and bindery member promote.");
     err.flush();
   }
 

@@ -21,11 +21,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "skip-entry",
     description = {
-      "Has a node that is stopped pass over an entry of the log, for a cluster whose every member ends"
-          + " while it applies that entry. Without ENTRY, prints the largest entries that the rows"
-          + " do not hold yet, and in which one the node ended last.",
-      "Give the same command on every member, before any of them is started again. If one member got"
-          + " past the entry, do not: give the others more memory."
+      "Makes a stopped node skip a Raft log entry that crashes every member. Without ENTRY, lists"
+          + " the largest entries that are not yet applied, and marks the one that the node was"
+          + " applying when it exited.",
+      "Run the same command on every member before you restart any of them. Do not use it if any"
+          + " member has applied the entry; give the others more memory instead."
     },
     footer = {
       "",
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 public final class SkipEntryCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "DATA", description = "The data folder of the node.")
+  @Parameters(index = "0", paramLabel = "DATA", description = "Data directory of the node.")
   private Path data = Path.of("");
 
   @Parameters(
@@ -45,8 +45,8 @@ public final class SkipEntryCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "ENTRY",
       description =
-          "The index of the entry in the log. For a member whose log does not hold it yet, the whole"
-              + " name that another member printed.")
+          "Log index of the entry. If this member's log does not have the entry yet, give the full"
+              + " entry name that another member printed.")
   private @Nullable String entry;
 
   @Override
@@ -59,12 +59,12 @@ public final class SkipEntryCommand implements Callable<Integer> {
       candidates.entries().forEach(candidate -> out.println(describe(candidate)));
       candidates
           .damage()
-          .ifPresent(damage -> err.println("Warning: the log is damaged: " + damage));
+          .ifPresent(damage -> err.println("Warning: the Raft log is damaged: " + damage));
     } else {
       out.println("skipped " + OfflineEntrySkipper.skip(data, entryName));
       err.println(
-          "This node passes over the entry from its next start on. Give every other member the same"
-              + " command before you start any.");
+          "This node will skip the entry from its next start. Run the same command on every other"
+              + " member before you start any of them.");
     }
     out.flush();
     err.flush();
@@ -78,6 +78,6 @@ public final class SkipEntryCommand implements Callable<Integer> {
         + entry.bytes()
         + " "
         + entry.description()
-        + (entry.wasInterrupted() ? " (the node ended in it)" : "");
+        + (entry.wasInterrupted() ? " (the node exited while applying it)" : "");
   }
 }

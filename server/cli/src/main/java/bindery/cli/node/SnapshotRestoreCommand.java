@@ -23,12 +23,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Makes of a snapshot the data folder of a new cluster's first node, in a new incarnation:"
-          + " every feeder tells all it knows anew, and until a source has, nothing is answered"
-          + " empty by its word.",
-      "Start that node with itself as the only member; add the others with empty folders and join:"
-          + " true (bindery member add, promote). No node of the old cluster may run any more:"
-          + " relays know both by one DUID."
+      "Creates the data directory of a new cluster's first node from a snapshot. Every feeder must"
+          + " then resync. Until it has, a query that matches nothing returns QueryTerminated"
+          + " instead of an empty answer.",
+      "Start that node as the only member, then add the others (see bindery member). No node of the"
+          + " old cluster may run again, because both clusters use the same DUID."
     },
     footer = {
       "",
@@ -38,25 +37,25 @@ import picocli.CommandLine.Spec;
 public final class SnapshotRestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The snapshot.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "Snapshot file.")
   private Path file = Path.of("");
 
   @Option(
       names = "--data",
       required = true,
-      paramLabel = "FOLDER",
-      description = "The node's data folder; made, must be empty if it is there.")
+      paramLabel = "DIR",
+      description = "Data directory to create. Must be empty if it exists.")
   private Path data = Path.of("");
 
-  @Option(names = "--node", required = true, paramLabel = "NAME", description = "The node's name.")
+  @Option(names = "--node", required = true, paramLabel = "NAME", description = "Name of the node.")
   private String node = "";
 
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "The new cluster's name, as its nodes' configuration has it. Default: that of the cluster"
-              + " the snapshot was taken of.")
+          "Name of the new cluster, as in its nodes' configuration. Default: the name in the"
+              + " snapshot.")
   private @Nullable String cluster;
 
   @Override

@@ -22,10 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Reads a snapshot whole, every file of it by its hash, or the rows of a node that is stopped:"
-          + " every row, and that rows and indexes agree. It says nothing of the node's log.",
-      "A snapshot is unpacked beside itself for that, and rows are copied beside their folder; both"
-          + " are deleted again, and what is verified is only read."
+      "Checks the integrity of a snapshot or of a stopped node's store. Verifies the snapshot's"
+          + " file hashes, every row, and the indexes. Does not check the Raft log.",
+      "Works on a temporary copy next to the original, which is not modified."
     },
     footer = {
       "",
@@ -36,7 +35,10 @@ import picocli.CommandLine.Spec;
 public final class SnapshotVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "FILE|DATA", description = "The snapshot, or the folder.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE|DATA",
+      description = "Snapshot file or data directory.")
   private Path target = Path.of("");
 
   @Override

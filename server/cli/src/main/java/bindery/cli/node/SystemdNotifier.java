@@ -46,21 +46,24 @@ final class SystemdNotifier {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       if (process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        reason = process.exitValue() == 0 ? "" : "it exited with " + process.exitValue();
+        reason =
+            process.exitValue() == 0
+                ? ""
+                : "systemd-notify exited with code " + process.exitValue();
       } else {
         process.destroyForcibly();
-        reason = "it took more than " + TIMEOUT_SECONDS + " s";
+        reason = "systemd-notify timed out after " + TIMEOUT_SECONDS + " s";
       }
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      reason = "interrupted";
+      reason = "interrupted while waiting for systemd-notify";
     }
     if (!reason.isEmpty()) {
       LOG.warn(
-          "event=supervisor_not_told word={}: {} (expected systemd-notify on the path, and"
-              + " NotifyAccess=all in the unit)",
+          "event=supervisor_not_told word={}: cannot notify systemd: {} (expected systemd-notify in"
+              + " PATH, and NotifyAccess=all in the unit)",
           state,
           reason);
     }

@@ -1,5 +1,6 @@
 package bindery.cli.print;
 
+import bindery.base.Plural;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.command.ExitCode;
@@ -173,8 +174,8 @@ public final class QueryTotals {
   private static String errorMessage(QueryResult result) {
     return switch (result.outcome()) {
       case COMPLETE, NOTHING_FOUND -> "";
-      case REFUSED -> "refused: " + result.status();
-      case INCOMPLETE -> "the answer is not complete: " + result.reason();
+      case REFUSED -> "the server refused the query: " + result.status();
+      case INCOMPLETE -> "the answer is incomplete: " + result.reason();
       case UNREACHABLE -> result.reason();
     };
   }
@@ -220,7 +221,7 @@ public final class QueryTotals {
   public synchronized List<String> errors() {
     List<String> lines = new ArrayList<>(errors);
     if (errorCount > lines.size()) {
-      lines.add((errorCount - lines.size()) + " further queries failed");
+      lines.add(Plural.of(errorCount - lines.size(), "more query", "more queries") + " failed");
     }
     return lines;
   }
@@ -245,16 +246,16 @@ public final class QueryTotals {
     String from = servers.isEmpty() ? "" : ", from " + String.join(", ", servers);
     return String.format(
         Locale.ROOT,
-        "%s%d bindings, %d leases (%d prefixes), %,.0f bindings/s, %.3f s%s",
+        "%s%s, %s (%s), %,.0f bindings/s, %.3f s%s",
         multipleQueries
-            ? finishedQueries()
-                + " queries ("
+            ? Plural.of(finishedQueries(), "query", "queries")
+                + " ("
                 + outcomeCount(Outcome.NOTHING_FOUND)
                 + " found nothing), "
             : "",
-        counts.bindings(),
-        counts.leases(),
-        counts.prefixes(),
+        Plural.of(counts.bindings(), "binding"),
+        Plural.of(counts.leases(), "lease"),
+        Plural.of(counts.prefixes(), "prefix", "prefixes"),
         counts.bindings() / seconds,
         nanos / 1e9,
         from);

@@ -24,7 +24,7 @@ final class RelayDataFormatter {
         lines.add(fields);
       }
     } catch (MalformedMessageException e) {
-      lines.add(List.of("unreadable: " + e.getMessage()));
+      lines.add(List.of("malformed relay data: " + e.getMessage()));
     }
     return lines;
   }

@@ -56,7 +56,7 @@ final class ActiveQueryRunner implements ChangeReceiver {
               "Error: "
                   + e.getMessage()
                   + (isUnsupported
-                      ? " (it cannot tell of changes; ask again by --start-time instead)"
+                      ? " (the server does not support --follow; poll with --start-time instead)"
                       : ""));
       return ExitCode.REFUSED;
     } catch (BindingWriter.OutputClosedException e) {
@@ -147,8 +147,8 @@ final class ActiveQueryRunner implements ChangeReceiver {
         "Warning: "
             + reason
             + (wait.isZero()
-                ? "; the next server is asked"
-                : "; asked again in " + Durations.format(Math.max(1, wait.toSeconds()))));
+                ? "; trying the next server"
+                : "; retrying in " + Durations.format(Math.max(1, wait.toSeconds()))));
     err.flush();
   }
 }

@@ -78,9 +78,9 @@ final class LeaseChangeTracker {
     }
     if (leases.size() > LEASES_MAX) {
       throw new IllegalArgumentException(
-          "--follow of more than "
+          "--follow cannot track more than "
               + LEASES_MAX
-              + " leases (expected a query that finds fewer, such as by relay or with --link)");
+              + " leases (expected a narrower query, such as by relay or with --link)");
     }
     return changes;
   }

@@ -1,5 +1,6 @@
 package bindery.cli.query;
 
+import bindery.base.Plural;
 import bindery.cli.print.BindingWriter;
 import bindery.cli.print.DifferenceWriter;
 import bindery.cli.print.PcapWriter;
@@ -76,7 +77,7 @@ final class MultiServerQueryRunner {
     while (plan.queries().hasNext()) {
       if (queries.size() == QUERIES_MAX) {
         throw new QueryKeyReader.BadKeyException(
-            "more than " + QUERIES_MAX + " keys with --all or --diff (expected fewer)");
+            "too many keys for --all or --diff (expected at most " + QUERIES_MAX + ")");
       }
       queries.add(plan.queries().next());
     }
@@ -93,11 +94,11 @@ final class MultiServerQueryRunner {
     } catch (IOException | UncheckedIOException e) {
       throw new CommandException(
           ExitCode.ERROR,
-          "cannot keep answers in "
+          "cannot write temporary files in "
               + directory
               + ": "
               + reason(e)
-              + " (TMPDIR names another folder)",
+              + " (set TMPDIR to another directory)",
           e);
     }
   }
@@ -105,9 +106,9 @@ final class MultiServerQueryRunner {
   private static String reason(Exception e) {
     Throwable cause = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e;
     return cause instanceof NoSuchFileException
-        ? "there is no such folder"
+        ? "no such directory"
         : cause instanceof AccessDeniedException
-            ? "it may not be written"
+            ? "permission denied"
             : String.valueOf(cause == null ? e.getMessage() : cause.getMessage());
   }
 
@@ -234,12 +235,11 @@ final class MultiServerQueryRunner {
       plan.err()
           .println(
               "merged: "
-                  + counts.bindings()
-                  + " bindings, "
-                  + counts.leases()
-                  + " leases; of "
-                  + conflicts
-                  + " leases the servers name different clients");
+                  + Plural.of(counts.bindings(), "binding")
+                  + ", "
+                  + Plural.of(counts.leases(), "lease")
+                  + "; the servers report different clients for "
+                  + Plural.of(conflicts, "lease"));
     }
     ExitCode exitCode = exitCode(merged.counts().bindings() > 0);
     if (!omission.isEmpty()) {
@@ -283,7 +283,8 @@ final class MultiServerQueryRunner {
   private ExitCode compare(List<CollectedLeases> answers) throws IOException {
     // a partial answer would show false differences
     if (!totals.stream().allMatch(QueryTotals::allAnswered)) {
-      plan.err().println("Error: not compared, since not all answers are complete");
+      plan.err()
+          .println("Error: cannot compare the servers, because an answer is missing or incomplete");
       return failureExitCode();
     }
     long startNanos = System.nanoTime();

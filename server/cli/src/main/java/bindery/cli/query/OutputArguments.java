@@ -16,25 +16,25 @@ final class OutputArguments {
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "How answers are written: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+      description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
   private QueryFormat format = QueryFormat.table;
 
   @Option(
       names = "--count",
-      description = "Write only how many bindings, addresses and prefixes there are.")
+      description = "Prints only the numbers of bindings, addresses and prefixes.")
   private boolean count;
 
   @Option(
       names = "--interface",
       paramLabel = "NAME",
-      description = "With -o routes: the interface that the clients are behind.")
+      description = "With -o routes: the interface that leads to the clients.")
   private @Nullable String interfaceName;
 
   @Option(
       names = "--shortest",
       paramLabel = "LENGTH",
       description =
-          "With -o routes: prefixes shorter than that get no route, 1..128. Default: "
+          "With -o routes: shortest prefix length that gets a route, 1..128. Default: "
               + RouteRules.SHORTEST_DEFAULT
               + ".")
   private @Nullable Integer shortest;
@@ -71,36 +71,36 @@ final class OutputArguments {
     var unused = routeRules();
     if (shortest != null && format != QueryFormat.routes) {
       throw new IllegalArgumentException(
-          "--shortest without -o routes (for example: -o routes --interface eth1 --shortest 40)");
+          "--shortest requires -o routes (for example: -o routes --interface eth1 --shortest 40)");
     }
     if (format == QueryFormat.routes && !count) {
       if (interfaceName == null) {
         throw new IllegalArgumentException(
-            "-o routes without --interface (expected the interface that the clients are behind, for"
+            "-o routes requires --interface (expected the interface that leads to the clients, for"
                 + " example: -o routes --interface eth1)");
       }
       if (!ArgumentConverters.INTERFACE.matcher(interfaceName).matches()) {
         throw new IllegalArgumentException(
             "--interface: \""
                 + interfaceName
-                + "\" (expected 1..15 of letters, digits and _.:@-, for example eth1)");
+                + "\" (expected 1..15 letters, digits or _.:@-, for example eth1)");
       }
     } else if (interfaceName != null) {
       throw new IllegalArgumentException(
-          "--interface without -o routes (for example: -o routes --interface eth1)");
+          "--interface requires -o routes (for example: -o routes --interface eth1)");
     }
     if (mode == ServerArguments.Mode.DIFF
         && (format == QueryFormat.routes || format == QueryFormat.pcap)) {
       throw new IllegalArgumentException(
-          "--diff with -o " + format + " (expected table, json or csv)");
+          "--diff cannot be used with -o " + format + " (expected table, json or csv)");
     }
     if (format == QueryFormat.pcap) {
       if (count) {
-        throw new IllegalArgumentException("--count with -o pcap (expected one of them)");
+        throw new IllegalArgumentException("--count cannot be used with -o pcap");
       }
       if (isTerminal) {
         throw new IllegalArgumentException(
-            "-o pcap writes octets, and standard output is a terminal (expected a file, for"
+            "-o pcap writes binary data, but standard output is a terminal (expected a file, for"
                 + " example: -o pcap > query.pcap)");
       }
     }

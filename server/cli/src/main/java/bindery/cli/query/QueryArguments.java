@@ -26,47 +26,50 @@ import picocli.CommandLine.Option;
 final class QueryArguments {
   @Option(
       names = "--relay-data",
-      description = "Ask also through which relays each client was last heard.")
+      description = "Also requests the relay data of each client's last exchange.")
   private boolean relayData;
 
   @Option(
       names = "--options",
       paramLabel = "NAME|CODE",
       split = ",",
-      description =
-          "Ask also for these options of each client, such as client-fqdn,dns-servers or 39,23.")
+      description = "Also requests these client options, such as client-fqdn,dns-servers or 39,23.")
   private List<ArgumentConverters.OptionNumber> options = new ArrayList<>();
 
   @Option(
       names = "--base-time",
-      description = "Ask also from which moment on ages and lifetimes count (RFC 7653).")
+      description = "Also requests the time from which ages and lifetimes are counted (RFC 7653).")
   private boolean baseTime;
 
   @Option(
       names = "--start-time",
       paramLabel = "TIME",
       description =
-          "Only bindings changed at that time or later (RFC 7653): 2026-11-28T10:00:00Z, seconds"
-              + " since 1970, or a while ago such as 10m.")
+          "Returns only current bindings whose last change was at or after TIME (RFC 7653). This is"
+              + " a filter, not a history query. TIME is 2026-11-28T10:00:00Z, Unix seconds, or an"
+              + " age such as 10m.")
   private @Nullable Instant startTime;
 
   @Option(
       names = "--end-time",
       paramLabel = "TIME",
-      description = "Only bindings changed at that time or earlier (RFC 7653).")
+      description =
+          "Returns only current bindings whose last change was at or before TIME. This is a filter,"
+              + " not a history query.")
   private @Nullable Instant endTime;
 
   @Option(
       names = "--vss",
       paramLabel = "VPN",
       description =
-          "Only of this VPN (RFC 6607): name:TEXT, id:HEX of seven octets (RFC 2685), or global.")
+          "Restricts the query to a VPN (RFC 6607): name:TEXT, id:HEX (7 octets, RFC 2685) or"
+              + " global.")
   private ArgumentConverters.@Nullable Vpn vpn;
 
   @Option(
       names = "--duid",
       paramLabel = "DUID",
-      description = "Who asks. Default: one that is made once and kept for this user.")
+      description = "DUID of this requestor. Default: generated once and stored for the user.")
   private @Nullable Duid duid;
 
   /**
@@ -92,7 +95,7 @@ final class QueryArguments {
               + startTime
               + " is after --end-time "
               + endTime
-              + " (expected the earlier one first)");
+              + " (expected a start time at or before the end time)");
     }
     LeaseQuery refined =
         query
@@ -114,7 +117,7 @@ final class QueryArguments {
     long seconds = DhcpTime.ofUnixSeconds(time.getEpochSecond());
     if (seconds < 0 || seconds > DhcpTime.INFINITY) {
       throw new IllegalArgumentException(
-          option + ": " + time + " (expected a time of 2000-01-01 to 2136-02-07)");
+          option + ": " + time + " (expected a time between 2000-01-01 and 2136-02-07)");
     }
     return OptionalLong.of(seconds);
   }

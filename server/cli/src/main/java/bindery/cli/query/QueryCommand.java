@@ -38,14 +38,14 @@ import picocli.CommandLine.Spec;
     abbreviateSynopsis = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Answered; with --diff, both servers tell the same.",
-      "1:An error; with --diff, the servers do not tell the same.",
-      "2:The command line is wrong, or a key on standard input.",
-      "4:Answered, and nothing was found.",
-      "5:Refused by the server; its status says why.",
-      "6:The answer is not complete, or could not be written whole.",
-      "7:No server was reached.",
-      "141:Whoever read standard output went away before its end."
+      "0:Success; with --diff, the servers agree.",
+      "1:Error; with --diff, the servers differ.",
+      "2:Invalid command line, or invalid key on standard input.",
+      "4:Nothing was found.",
+      "5:The server refused the query.",
+      "6:The answer or the output is incomplete.",
+      "7:No server was reachable.",
+      "141:The output pipe was closed."
     })
 public abstract sealed class QueryCommand implements Callable<Integer> {
   /** The key that means "read keys from standard input". */
@@ -64,8 +64,8 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
   @Option(
       names = "--follow",
       description = {
-        "Stay connected, and write each change (RFC 7653): + new, ~ renewed, - over. With -o json a"
-            + " lease that is over has lifetimes of 0."
+        "Stays connected and prints each lease change (RFC 7653): + new, ~ renewed, - ended. With"
+            + " -o json, an ended lease has lifetimes of 0."
       })
   private boolean follow;
 
@@ -117,8 +117,8 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         checkFollow(mode);
         if (arguments.hasTimeRange()) {
           err.println(
-              "Warning: --start-time and --end-time have no effect with --follow, which tells all"
-                  + " that is held first");
+              "Warning: --start-time and --end-time have no effect with --follow, which first"
+                  + " prints all current bindings");
         }
         return new ActiveQueryRunner(plan, plan.queries().next()).run();
       }
@@ -140,8 +140,9 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         || output.count()
         || !isSupportedFormat) {
       throw new IllegalArgumentException(
-          "--follow goes with one key, and with -o table or json; not with --all, --diff and --count"
-              + " (for example: bindery query relay 0003000102005e1000aa --follow)");
+          "--follow requires a single key and -o table or json, and cannot be used with --all,"
+              + " --diff or --count (for example: bindery query relay 0003000102005e1000aa"
+              + " --follow)");
     }
   }
 
@@ -150,7 +151,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     boolean multipleQueries = key().equals(STANDARD_INPUT);
     QueryKeyReader keyReader = keys(mode, arguments.requestor(invocation, err));
     if (!keyReader.hasNext()) {
-      throw new IllegalArgumentException("no key on standard input (expected one a line)");
+      throw new IllegalArgumentException("no key on standard input (expected one per line)");
     }
     return new QueryPlan(
         invocation,
@@ -198,7 +199,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Option(
         names = "--link",
         paramLabel = "ADDR",
-        description = "Only on links that could contain this address.")
+        description = "Restricts the query to links that could contain this address.")
     private @Nullable Ipv6Address link;
 
     private LinkScoped(Invocation invocation) {
@@ -216,7 +217,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
 
   @Command(
       name = "relay",
-      description = "Every binding of clients last heard through a relay.",
+      description = "Lists the bindings of clients behind a relay, by relay-ID.",
       footer = {
         "",
         "Example: bindery query relay 0003000102005e1000aa --server 2001:db8::547",
@@ -227,7 +228,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "The relay-ID, in hexadecimal; or -, for one a line on standard input.")
+        description = "Relay-ID in hexadecimal, or - to read one per line from standard input.")
     private String key = "";
 
     ByRelay(Invocation invocation) {
@@ -247,13 +248,13 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
 
   @Command(
       name = "link",
-      description = "Every binding on the links that could contain an address.",
+      description = "Lists the bindings on the links that could contain an address.",
       footer = {"", "Example: bindery query link 2001:db8:a::1 -o json"})
   static final class ByLink extends QueryCommand {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "An address on the link; or -, for one a line on standard input.")
+        description = "Address on the link, or - to read one per line from standard input.")
     private String key = "";
 
     ByLink(Invocation invocation) {
@@ -273,14 +274,15 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
 
   @Command(
       name = "remote",
-      description = "Every binding of clients last heard with a remote-ID.",
+      description = "Lists the bindings that have a given remote-ID.",
       footer = {"", "Example: bindery query remote 32473:706f72742d3137"})
   static final class ByRemote extends LinkScoped {
     @Parameters(
         index = "0",
         paramLabel = "ENT:HEX|-",
         description =
-            "Enterprise number and the remote-ID's octets; or -, for one a line on standard input.")
+            "Enterprise number and remote-ID in hexadecimal, or - to read one per line from"
+                + " standard input.")
     private String key = "";
 
     ByRemote(Invocation invocation) {
@@ -300,13 +302,13 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
 
   @Command(
       name = "client",
-      description = "The bindings of a client, one for each link that knows it.",
+      description = "Lists the bindings of a client, one per link.",
       footer = {"", "Example: bindery query client 0003000102005e20000b --relay-data"})
   static final class ByClient extends LinkScoped {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "The client's DUID, in hexadecimal; or -, for one a line on standard input.")
+        description = "Client DUID in hexadecimal, or - to read one per line from standard input.")
     private String key = "";
 
     ByClient(Invocation invocation) {
@@ -327,15 +329,14 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
   @Command(
       name = "address",
       description = {
-        "The binding of the client that holds an address, or a delegated prefix with the address in"
-            + " it."
+        "Shows the binding that holds an address, or a delegated prefix that contains it."
       },
       footer = {"", "Example: bindery query address 3fff:a00::42"})
   static final class ByAddress extends LinkScoped {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "Any address; or -, for one a line on standard input.")
+        description = "IPv6 address, or - to read one per line from standard input.")
     private String key = "";
 
     ByAddress(Invocation invocation) {

@@ -6,14 +6,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "query",
     description = {
-      "Asks any server of bulk leasequery over TCP (RFC 5460), as a relay does.",
-      "Exit codes: 0 answered, 4 nothing found, 5 refused, 6 the answer broke off, 7 unreachable."
+      "Sends a bulk leasequery (RFC 5460) to Bindery or any other server.",
+      "Exit codes: 0 ok, 4 nothing found, 5 refused, 6 incomplete answer, 7 unreachable."
     },
     footer = {
       "",
       "Example: bindery query link 2001:db8:a::1 --server n1",
-      "Each type takes --server HOST:PORT, a leasequery server; port 547 if left out, and"
-          + " 127.0.0.1:547 without it."
+      "Each subcommand takes --server HOST:PORT, a leasequery server (default 127.0.0.1, port 547)."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")

@@ -107,7 +107,7 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
       }
       return Optional.of(text.toString());
     } catch (IOException e) {
-      throw new UncheckedIOException("standard input cannot be read: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot read standard input: " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package bindery.cli.query;
 
+import bindery.base.Plural;
 import bindery.cli.print.BindingCsvWriter;
 import bindery.cli.print.BindingJsonWriter;
 import bindery.cli.print.BindingTableWriter;
@@ -72,7 +73,7 @@ record QueryPlan(
         STOP_TIMEOUT,
         stopped -> {
           if (!stopped) {
-            err.println("Error: not all that had come was written: the process ends now");
+            err.println("Error: timed out while stopping; some received bindings were not written");
           }
           err.flush();
         });
@@ -80,7 +81,10 @@ record QueryPlan(
 
   void warnAboutStrayMessages(long messages) {
     if (messages > 0) {
-      err.println("Warning: " + messages + " messages answered no query, and were passed over");
+      err.println(
+          "Warning: ignored "
+              + Plural.of(messages, "message")
+              + " from the server that matched no query");
     }
   }
 

@@ -95,7 +95,8 @@ public final class CollectedLeases implements AnswerReceiver, Closeable {
                     data.options())));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot keep what a server told: " + e.getMessage(), e);
+      throw new UncheckedIOException(
+          "cannot write the received leases to a temporary file: " + e.getMessage(), e);
     }
     messages++;
     delegate.clientData(query, baseTime, data);

@@ -159,7 +159,6 @@ final class ExternalSorter implements Closeable {
     files.clear();
   }
 
-  /** Merges several sorted cursors. */
   static final class MergingCursor implements Cursor {
     private final PriorityQueue<Head> heads = new PriorityQueue<>();
     private final List<Cursor> cursors;

@@ -37,7 +37,8 @@ final class AsyncFileWriter implements AutoCloseable {
     try {
       if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn(
-            "event=kea_state_unwritten the disk did not take all within {} s",
+            "event=kea_state_unwritten writing the state files did not finish within {} s at"
+                + " shutdown; check the disk",
             CLOSE_TIMEOUT_SECONDS);
       }
     } catch (InterruptedException e) {

@@ -20,7 +20,7 @@ public record BasicAuthCredentials(String user, String password) {
   public BasicAuthCredentials {
     if (user.isEmpty() || user.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
-          "\"" + user + "\" is no user (expected a name without a colon)");
+          "invalid user name \"" + user + "\" (expected a non-empty name without a colon)");
     }
   }
 
@@ -30,20 +30,20 @@ public record BasicAuthCredentials(String user, String password) {
    * @throws IOException if the file is unreadable or empty; the message names it
    */
   public static BasicAuthCredentials read(String user, Path passwordFile) throws IOException {
-    String expected = " (expected a file with the password of " + user + ")";
+    String expected = " (expected a file that contains the password of user " + user + ")";
     try {
       if (Files.isDirectory(passwordFile)) {
-        throw new IOException(passwordFile + ": a folder" + expected);
+        throw new IOException(passwordFile + ": is a directory" + expected);
       }
       String password = Files.readString(passwordFile).strip();
       if (password.isEmpty()) {
-        throw new IOException(passwordFile + ": empty" + expected);
+        throw new IOException(passwordFile + ": the file is empty" + expected);
       }
       return new BasicAuthCredentials(user, password);
     } catch (NoSuchFileException e) {
       throw new IOException(passwordFile + ": no such file" + expected, e);
     } catch (AccessDeniedException e) {
-      throw new IOException(passwordFile + ": may not be read by this user" + expected, e);
+      throw new IOException(passwordFile + ": permission denied" + expected, e);
     } catch (CharacterCodingException e) {
       throw new IOException(passwordFile + ": not UTF-8" + expected, e);
     }

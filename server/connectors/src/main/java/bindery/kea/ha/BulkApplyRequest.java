@@ -45,7 +45,7 @@ record BulkApplyRequest(
     for (String key : List.of("deleted-leases", "leases")) {
       JsonNode list = arguments.path(key);
       if (!list.isArray() && !list.isMissingNode()) {
-        throw new MalformedLeaseException(key + " is no list (expected [ {...} ])");
+        throw new MalformedLeaseException(key + " is not a list (expected [ {...} ])");
       }
       boolean isDeleted = key.equals("deleted-leases");
       for (JsonNode lease : list) {

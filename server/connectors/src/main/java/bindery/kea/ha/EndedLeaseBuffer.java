@@ -58,7 +58,7 @@ final class EndedLeaseBuffer {
     try {
       return Item.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("an item that was kept in memory", e);
+      throw new IllegalStateException("cannot parse a feed item that was buffered in memory", e);
     }
   }
 }

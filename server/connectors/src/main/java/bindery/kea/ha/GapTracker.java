@@ -53,20 +53,23 @@ final class GapTracker implements AutoCloseable {
     this.metrics = metrics;
     if (Files.exists(file)) {
       current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
-      LOG.warn("event=kea_gap_open since {}: {}", current.since(), current.reason());
+      LOG.warn(
+          "event=kea_gap_open lease updates from Kea may be missing since {}: {}",
+          current.since(),
+          current.reason());
     }
     metrics.registerGapAge(() -> currentGap().map(Gap::since));
   }
 
   private static Gap parse(String text) {
     Instant since = Instant.EPOCH;
-    String reason = "unknown: its file is damaged";
+    String reason = "reason unknown, because the gap file is damaged";
     for (String line : text.lines().toList()) {
       if (line.startsWith("since ")) {
         try {
           since = Instant.parse(line.substring("since ".length()));
         } catch (DateTimeParseException e) {
-          LOG.warn("event=kea_gap_damaged {}", line);
+          LOG.warn("event=kea_gap_damaged invalid time in the gap file, assuming 1970: {}", line);
         }
       } else if (line.startsWith("reason ")) {
         reason = line.substring("reason ".length());
@@ -77,7 +80,7 @@ final class GapTracker implements AutoCloseable {
 
   /** Opens a gap for the time before this process started. */
   void openAtStart() {
-    open("this connector was started: what Kea told before may be missing");
+    open("the Kea HA connector has just started and may have missed earlier lease updates");
   }
 
   synchronized void open(String reason) {
@@ -88,7 +91,8 @@ final class GapTracker implements AutoCloseable {
     current = new Gap(Instant.now(), VisibleText.of(reason)); // must fit on one line of the file
     metrics.countGap();
     LOG.warn(
-        "event=kea_gap_opened {}; everything is compared with Kea once the cluster acknowledges",
+        "event=kea_gap_opened {}; leases may be missing or out of date until the next"
+            + " reconciliation with Kea, which runs once the cluster acknowledges updates",
         reason);
     Gap opened = current;
     writer.submit(() -> writeFile(opened));
@@ -124,7 +128,7 @@ final class GapTracker implements AutoCloseable {
     } catch (NoSuchFileException e) {
       LOG.debug("event=kea_epoch_first");
     } catch (IOException | NumberFormatException e) {
-      LOG.warn("event=kea_epoch_unreadable {}: {}", epochFile, e.toString());
+      LOG.warn("event=kea_epoch_unreadable cannot read {}: {}", epochFile, e.toString());
     }
     long next = Math.max(System.currentTimeMillis(), previous + 1);
     try {
@@ -153,10 +157,12 @@ final class GapTracker implements AutoCloseable {
     }
     current = null;
     writer.submit(this::deleteFile);
-    LOG.info("event=kea_gap_closed open since {}: {}", closed.since(), closed.reason());
+    LOG.info(
+        "event=kea_gap_closed reconciliation with Kea repaired the gap that was open since {}: {}",
+        closed.since(),
+        closed.reason());
   }
 
-  /** Waits briefly for pending writes. */
   @Override
   public void close() {
     writer.close();

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.base.Plural;
 import bindery.feeder.FeedStream;
 import bindery.kea.MalformedLeaseException;
 import bindery.kea.ha.DeliveryResult.State;
@@ -108,7 +109,7 @@ final class HaCommandHandler {
     try {
       update = BulkApplyRequest.parse(arguments);
     } catch (MalformedLeaseException e) {
-      gaps.open("a request of Kea that cannot be read: " + e.getMessage());
+      gaps.open("cannot parse a request from Kea: " + e.getMessage());
       LOG.warn("event=kea_request_refused {}", e.getMessage());
       return completedResult(ERROR, String.valueOf(e.getMessage()), null);
     }
@@ -120,13 +121,13 @@ final class HaCommandHandler {
             .map(exchange -> Item.newBuilder().setExchange(exchange).build())
             .toList();
     if (items.stream().anyMatch(item -> item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX)) {
-      gaps.open("a transaction of more than " + FeedStream.ITEM_BYTES_MAX + " octets");
+      gaps.open("Kea sent a lease update larger than " + FeedStream.ITEM_BYTES_MAX + " bytes");
       String problem =
-          "a transaction of "
-              + update.leaseCount()
-              + " leases is larger than "
+          "an update of "
+              + Plural.of(update.leaseCount(), "lease")
+              + " exceeds the limit of "
               + FeedStream.ITEM_BYTES_MAX
-              + " octets; they are compared with Kea instead";
+              + " bytes; the next reconciliation with Kea reads its leases instead";
       LOG.warn("event=kea_request_refused {}", problem);
       return completedResult(ERROR, problem, null);
     }
@@ -185,7 +186,9 @@ final class HaCommandHandler {
     boolean isEnd =
         exchange.getLeasesList().stream().allMatch(lease -> lease.getOperation() == Operation.END);
     if (isEnd && !rollbackDetector.addStaleEnd(exchange)) {
-      gaps.open("more leases ended otherwise than the cluster had them than are asked for");
+      gaps.open(
+          "too many leases are waiting for a recheck with Kea after the cluster ignored their"
+              + " removal as stale");
     }
   }
 

@@ -20,7 +20,7 @@ final class HaConfigFetcher implements ServerConfigProvider.Fetcher {
 
   @Override
   public JsonNode fetch() throws IOException, InterruptedException {
-    IOException failure = new ConnectException("no Kea named");
+    IOException failure = new ConnectException("no Kea server is configured");
     for (KeaHaClient kea : servers) {
       try {
         return kea.fetchConfig();

@@ -45,10 +45,10 @@ public final class HaConnector implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HaConnector.class);
   private static final String ADVICE_FILE =
-      "(name Kea's configuration file by --kea-config; of a node, by kea-ha.config)";
+      "(set --kea-config, or kea-ha.config on a node, to Kea's configuration file)";
   private static final String ADVICE =
-      "(to have Kea's links, name its configuration file by --kea-config, or its control socket by"
-          + " --control-socket; of a node, by kea-ha.config or kea-ha.control-socket)";
+      "(to import links, set --kea-config to Kea's configuration file or --control-socket to its"
+          + " control socket; on a node, set kea-ha.config or kea-ha.control-socket)";
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
@@ -156,8 +156,8 @@ public final class HaConnector implements AutoCloseable {
     gaps.openAtStart();
     if (feed.isLagging()) {
       LOG.warn(
-          "event=kea_cluster_unreachable no node of {} has opened a session yet: tried on, and Kea is"
-              + " answered all the same",
+          "event=kea_cluster_unreachable cannot open a feed session on any of {} yet; retrying."
+              + " Kea's updates are still acknowledged and will be reconciled later",
           servers.addresses());
     }
     maintenanceLoop.start();

@@ -55,7 +55,11 @@ final class HaEndpoint implements AutoCloseable {
               address,
               "kea-ha",
               CONNECTIONS_MAX,
-              () -> gaps.open("more than " + CONNECTIONS_MAX + " connections at once"),
+              () ->
+                  gaps.open(
+                      "refused a connection because the HA listener has reached its limit of "
+                          + CONNECTIONS_MAX
+                          + " connections"),
               pipeline -> {
                 if (tls != null) {
                   pipeline.addLast(tls.get().newHandler(pipeline.channel().alloc()));
@@ -75,8 +79,8 @@ final class HaEndpoint implements AutoCloseable {
               + address
               + ": "
               + e.getMessage()
-              + " (choose another by --listen, of a node by kea-ha.listen, and name it in"
-              + " Kea's configuration)",
+              + " (choose another address with --listen, or kea-ha.listen on a node, and set it as"
+              + " this peer's url in Kea's configuration)",
           e);
     }
   }
@@ -94,7 +98,7 @@ final class HaEndpoint implements AutoCloseable {
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized)
         throws Exception {
-      gaps.open("a request of more than " + BODY_BYTES_MAX + " octets");
+      gaps.open("refused a request larger than " + BODY_BYTES_MAX + " bytes");
       super.handleOversizedMessage(context, oversized);
     }
   }

@@ -137,7 +137,8 @@ final class HaFeed implements AutoCloseable {
       wasLagging = isLagging;
       entry = offer(items, false);
       if (entry == null) {
-        markLagging("the cluster takes nothing at the moment");
+        markLagging(
+            "cannot queue a lease update because the feed to the cluster is disconnected or full");
         return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
       }
       if (wasLagging) {
@@ -155,7 +156,10 @@ final class HaFeed implements AutoCloseable {
   private void expire(PendingItems entry) {
     synchronized (this) {
       if (pending.contains(entry)) {
-        markLagging("no acknowledgement within " + options.ackWithin().toMillis() + " ms");
+        markLagging(
+            "the cluster did not acknowledge a lease update within "
+                + options.ackWithin().toMillis()
+                + " ms");
       }
     }
     entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.LATE));
@@ -261,7 +265,8 @@ final class HaFeed implements AutoCloseable {
 
   @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
-      throw new SyncAbortedException("the connection to the cluster began anew");
+      throw new SyncAbortedException(
+          "the feed stream to the cluster was closed during the reconciliation");
     }
   }
 
@@ -284,7 +289,7 @@ final class HaFeed implements AutoCloseable {
       }
       if (isLagging && items.throughSequence() >= laggingThrough) {
         isLagging = false;
-        LOG.info("event=kea_feed_acknowledges the cluster acknowledges again");
+        LOG.info("event=kea_feed_acknowledges the cluster acknowledges lease updates again");
       }
       notifyAll();
     }
@@ -333,7 +338,8 @@ final class HaFeed implements AutoCloseable {
     long streamGeneration = nextGeneration();
     try (FeedStream opened =
         FeedStream.open(servers, id, feedOptions, items -> onCommitted(streamGeneration, items))) {
-      LOG.info("event=kea_feed_opened as {} at {}", id, servers.currentAddress());
+      LOG.info(
+          "event=kea_feed_opened opened a feed session as {} on {}", id, servers.currentAddress());
       synchronized (this) {
         stream = opened;
         isLagging = false;
@@ -358,7 +364,7 @@ final class HaFeed implements AutoCloseable {
     List<PendingItems> abandoned;
     synchronized (this) {
       if (stream != null && !closed) {
-        gaps.open("the stream to the cluster has ended");
+        gaps.open("the feed stream to the cluster was closed");
       }
       stream = null;
       generation++; // ignore late acknowledgements

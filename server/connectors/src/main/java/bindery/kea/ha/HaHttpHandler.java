@@ -75,7 +75,8 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     if (waiting.size() >= PIPELINED_MAX) {
-      gaps.open("a connection that sends without waiting for answers");
+      gaps.open(
+          "closed a connection that sent too many requests without waiting for the responses");
       context.close();
       return;
     }
@@ -86,7 +87,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private Supplier<CompletableFuture<FullHttpResponse>> prepare(FullHttpRequest request) {
     if (!request.decoderResult().isSuccess()) {
-      gaps.open("a request that is no HTTP");
+      gaps.open("received a request that is not valid HTTP");
       return () -> completedResponse(HttpResponseStatus.BAD_REQUEST, "text/plain", "not HTTP\n");
     }
     if (request.method().equals(HttpMethod.GET) && request.uri().equals("/metrics")) {
@@ -97,7 +98,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           completedResponse(
               HttpResponseStatus.METHOD_NOT_ALLOWED,
               "text/plain",
-              "expected POST of a command of Kea, or GET /metrics\n");
+              "method not allowed (expected POST with a Kea command, or GET /metrics)\n");
     }
     byte[] body = ByteBufUtil.getBytes(request.content());
     return () ->
@@ -139,7 +140,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     } catch (JsonProcessingException e) {
       return refuse("not JSON: " + JsonText.describeError(e));
     } catch (CharacterCodingException e) {
-      return refuse("not JSON: octets that are no UTF-8");
+      return refuse("not JSON: invalid UTF-8");
     } catch (RuntimeException e) {
       LOG.error("event=kea_request_failed", e);
       return refuse("internal error: see the connector's log");
@@ -147,7 +148,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private CompletableFuture<JsonNode> refuse(String text) {
-    gaps.open("a request that cannot be read: " + text);
+    gaps.open("cannot process a request from Kea: " + text);
     if (refusalLogLimit.admits()) {
       LOG.warn("event=kea_request_refused {}{}", text, refusalLogLimit.countedOnly());
     }
@@ -192,7 +193,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     if (cause instanceof SSLException || nested instanceof SSLException) {
       if (refusalLogLimit.admits()) {
         LOG.warn(
-            "event=kea_tls_refused {}: {}{}",
+            "event=kea_tls_refused TLS failed on the connection from {}: {}{}",
             context.channel().remoteAddress(),
             String.valueOf((nested == null ? cause : nested).getMessage()),
             refusalLogLimit.countedOnly());

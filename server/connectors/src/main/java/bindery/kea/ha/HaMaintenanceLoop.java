@@ -80,7 +80,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
           tick();
         } catch (RuntimeException e) {
           LOG.error("event=kea_watch_failed", e);
-          gaps.open("a fault of this program: " + e);
+          gaps.open("internal error (a bug in Bindery): " + e);
         }
         Thread.sleep(TICK_MILLIS);
       }
@@ -148,7 +148,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
       case INCOMPLETE, BROKEN_OFF -> {
         lastPollNanos = null; // poll now: a server may have stopped
         if (gaps.currentGap().isEmpty()) {
-          gaps.open("a comparison with Kea could not be ended");
+          gaps.open("a reconciliation with Kea did not complete");
           causeCount++;
         }
         stalledCauseCount = pollResult.incompleteReasons().isEmpty() ? NONE : causeCount;

@@ -23,23 +23,39 @@ final class HaMetrics {
 
   HaMetrics(PrometheusRegistry registry) {
     this.registry = registry;
-    requests = counter("bindery_kea_requests", "Requests of Kea, by command.", "command");
+    requests =
+        counter("bindery_kea_requests", "Requests received from Kea, by command.", "command");
     leases =
         counter(
             "bindery_kea_leases",
-            "Leases told by Kea, by what became of them: committed before Kea was answered, late"
-                + " (answered before), not_taken (there was no room), rejected.",
+            "Leases reported by Kea, by outcome: committed (before the response to Kea), late (not"
+                + " yet committed when Kea got its response), not_taken (the feed was full or"
+                + " disconnected), rejected.",
             "outcome");
-    gaps = counter("bindery_kea_gaps", "Times that something may have been missed.");
+    gaps =
+        counter(
+            "bindery_kea_gaps",
+            "Number of times that lease updates from Kea may have been missed.");
     reconciliations =
-        counter("bindery_kea_reconciliations", "Full comparisons with Kea, by outcome.", "outcome");
+        counter(
+            "bindery_kea_reconciliations",
+            "Reconciliations of all leases with Kea, by outcome.",
+            "outcome");
     rechecks =
-        counter("bindery_kea_rechecks", "Leases asked for since two updates may have overtaken.");
+        counter(
+            "bindery_kea_rechecks",
+            "Leases queried individually from Kea because their updates may have arrived out of"
+                + " order or been rolled back.");
     unreported =
         counter(
-            "bindery_kea_unreported_leases", "Leases granted that no update of Kea has told of.");
-    keaUp = gauge("bindery_kea_up", "Whether Kea answered last time it was asked.");
-    keaSkew = gauge("bindery_kea_clock_skew_seconds", "Kea's clock less this host's.");
+            "bindery_kea_unreported_leases",
+            "Leases that Kea granted without sending an update, found by reconciliation.");
+    keaUp =
+        gauge(
+            "bindery_kea_up",
+            "1 if a Kea server responded to the last poll and is serving clients, otherwise 0.");
+    keaSkew =
+        gauge("bindery_kea_clock_skew_seconds", "Kea's clock minus this host's clock, in seconds.");
   }
 
   private Counter counter(String name, String help, String... labels) {
@@ -54,7 +70,8 @@ final class HaMetrics {
     new CallbackMetrics(registry, "bindery_kea_")
         .gauge(
             "gap_seconds",
-            "Since when something may be missing; 0 if nothing is.",
+            "Seconds since lease updates from Kea may first have been missed; 0 once reconciliation"
+                + " has repaired the gap.",
             () ->
                 since
                     .get()

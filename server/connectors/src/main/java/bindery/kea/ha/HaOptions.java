@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.base.Plural;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -34,23 +35,23 @@ public record HaOptions(
     Path stateDirectory,
     Optional<Path> configuration,
     Optional<Path> controlSocket) {
-  /** Kea itself times out after 10 s. */
+  /** Leaves a margin below Kea's own timeout of 10 s. */
   public static final Duration ACK_WITHIN_MAX = Duration.ofSeconds(8);
 
   public static final int PAGE_LEASES_MAX = 10_000;
 
   public HaOptions {
     keaUrls = List.copyOf(keaUrls);
-    check(!keaUrls.isEmpty(), "no address of Kea (expected one at least)");
+    check(!keaUrls.isEmpty(), "no Kea URL is configured (expected at least one)");
     check(
         ackWithin.toMillis() > 0 && ackWithin.compareTo(ACK_WITHIN_MAX) <= 0,
-        "to wait " + ackWithin.toMillis() + " ms for a commit (expected at most 8 s)");
+        "ack-within is " + ackWithin.toMillis() + " ms (expected more than 0 and at most 8 s)");
     check(
         reconcileEvery.compareTo(Duration.ofSeconds(1)) >= 0,
-        "to compare every " + reconcileEvery.toMillis() + " ms (expected 1 s or more)");
+        "reconcile-every is " + reconcileEvery.toMillis() + " ms (expected 1 s or more)");
     check(
         pageLeases >= 1 && pageLeases <= PAGE_LEASES_MAX,
-        "pages of " + pageLeases + " leases (expected 1..10000)");
+        "page is " + Plural.of(pageLeases, "lease") + " (expected 1..10000)");
   }
 
   public static URI parseUrl(String text) {
@@ -67,7 +68,7 @@ public record HaOptions(
   }
 
   private static String invalidUrlMessage(String text) {
-    return "\"" + text + "\" (expected for example http://127.0.0.1:8005/)";
+    return "invalid URL \"" + text + "\" (expected for example http://127.0.0.1:8005/)";
   }
 
   private static void check(boolean condition, String message) {

@@ -64,14 +64,14 @@ public record HaSecurity(
       if (certificate.isPresent() != key.isPresent()) {
         problems.add(
             optionLabel.apply(certificate.isPresent() ? "certificate" : "key")
-                + ": alone (expected "
+                + ": cannot be used alone (expected "
                 + optionLabel.apply(certificate.isPresent() ? "key" : "certificate")
                 + " too)");
       }
       if (clientCa.isPresent() && certificate.isEmpty()) {
         problems.add(
             optionLabel.apply("client-authority")
-                + ": without HTTPS (expected "
+                + ": requires HTTPS (expected "
                 + optionLabel.apply("certificate")
                 + " and "
                 + optionLabel.apply("key")
@@ -145,7 +145,7 @@ public record HaSecurity(
       if (user.isEmpty() || file.isEmpty()) {
         problems.add(
             optionLabel.apply(user.isPresent() ? userOption : fileOption)
-                + ": alone (expected "
+                + ": cannot be used alone (expected "
                 + optionLabel.apply(user.isPresent() ? fileOption : userOption)
                 + " too)");
         return Optional.empty();

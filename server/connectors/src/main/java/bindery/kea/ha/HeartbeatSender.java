@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends heartbeats ({@code Alive} items) that tell the cluster that Kea is serving and since when
- * updates may be missing. Sends at the cluster's heartbeat interval, and immediately when the
+ * Sends heartbeats ({@code Alive} items) to the cluster. They report that Kea is serving, and since
+ * when updates may be missing. Sends at the cluster's heartbeat interval, and immediately when the
  * content changes. Not thread-safe.
  */
 final class HeartbeatSender {

@@ -173,7 +173,10 @@ final class KeaHaClient {
           heartbeat.path("unsent-update-count").asLong(0));
     } catch (DateTimeParseException e) {
       throw new IOException(
-          uri + ": answered ha-heartbeat with no date-time as of RFC 1123: " + heartbeat, e);
+          uri
+              + ": Kea's response to ha-heartbeat has no date-time in RFC 1123 format: "
+              + heartbeat,
+          e);
     }
   }
 
@@ -188,7 +191,7 @@ final class KeaHaClient {
         if (!PortProbe.isRefused(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS)) {
           return false;
         }
-        LOG.debug("event=kea_refused {}", address);
+        LOG.debug("event=kea_refused connection refused by {}", address);
       }
       return true;
     } catch (IOException e) {
@@ -261,7 +264,9 @@ final class KeaHaClient {
     }
     if (!arePagesAscending) {
       throw new IOException(
-          uri + ": its pages are in the order of addresses as text, and it refuses lease6-get");
+          uri
+              + ": cannot look up a single lease, because Kea refuses lease6-get and sorts the"
+              + " addresses of lease6-get-page as text");
     }
     return Optional.empty();
   }
@@ -303,7 +308,13 @@ final class KeaHaClient {
       return response.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
-          uri + ": " + command + ": no whole answer within " + CALL_TIMEOUT_SECONDS + " s", e);
+          uri
+              + ": "
+              + command
+              + ": no complete response from Kea within "
+              + CALL_TIMEOUT_SECONDS
+              + " s",
+          e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
@@ -320,7 +331,7 @@ final class KeaHaClient {
     try {
       response = httpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
     } catch (IOException e) {
-      String text = uri + ": " + (e.getMessage() == null ? "no connection" : e.getMessage());
+      String text = uri + ": " + (e.getMessage() == null ? "cannot connect" : e.getMessage());
       if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
         ConnectException unreachable = new ConnectException(text);
         unreachable.initCause(e);
@@ -338,9 +349,9 @@ final class KeaHaClient {
     if (bytes.length > RESPONSE_BYTES_MAX) {
       throw new IOException(
           location
-              + ": an answer of more than "
+              + ": Kea's response exceeds the limit of "
               + RESPONSE_BYTES_MAX
-              + " octets (ask for less a page)");
+              + " bytes (reduce --page, or kea-ha.page on a node)");
     }
     try {
       JsonNode response = MAPPER.readTree(bytes);
@@ -357,11 +368,19 @@ final class KeaHaClient {
               + ", result "
               + result
               + ": "
-              + first.path("text").asText("no text")
-              + (status == 401 ? " (expected the user and the password that Kea asks for)" : ""));
+              + first.path("text").asText("no error text")
+              + (status == 401
+                  ? " (check --kea-user and --kea-password-file, or kea-ha.kea-user and"
+                      + " kea-ha.kea-password-file on a node)"
+                  : ""));
     } catch (JsonProcessingException e) {
       throw new IOException(
-          location + ": HTTP status " + status + " and no JSON: " + JsonText.describeError(e), e);
+          location
+              + ": the response with HTTP status "
+              + status
+              + " is not JSON: "
+              + JsonText.describeError(e),
+          e);
     }
   }
 }

@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * kea-ha} and a key in a node's {@code kea-ha} section.
  */
 public enum KeaHaOption {
-  LISTEN("--listen", "listen", String.class, "HOST:PORT", "127.0.0.1:8765", "Where Kea sends to"),
+  LISTEN(
+      "--listen",
+      "listen",
+      String.class,
+      "HOST:PORT",
+      "127.0.0.1:8765",
+      "Address on which to listen for lease updates from Kea"),
 
   KEA(
       "--kea",
@@ -19,8 +25,8 @@ public enum KeaHaOption {
       String[].class,
       "URL",
       null,
-      "Where Kea listens for its peers: the url of its own entry in its configuration. Of a pair"
-          + " both."),
+      "URL of Kea's HA listener: the url of the server's own entry under peers in its"
+          + " configuration. For an HA pair, give the URLs of both servers."),
 
   CONFIGURATION(
       "--kea-config",
@@ -28,8 +34,9 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "Kea's configuration, whose links are imported before the first lease is compared, and"
-          + " whenever it changes. Without one Kea itself is asked for it (config-get)."),
+      "Kea configuration file to import links from. Links are imported before the first"
+          + " reconciliation and whenever the file changes. If not set, the configuration is"
+          + " fetched from Kea with config-get."),
 
   CONTROL_SOCKET(
       "--control-socket",
@@ -37,8 +44,8 @@ public enum KeaHaOption {
       Path.class,
       "PATH",
       null,
-      "Kea's control socket, to ask there for its configuration. Without one it is asked at"
-          + " {KEA}, where it may refuse."),
+      "Kea control socket from which to fetch Kea's configuration. If not set, config-get is sent"
+          + " to the URL in {KEA}, where Kea may refuse it."),
 
   ACK_WITHIN(
       "--ack-within",
@@ -46,8 +53,9 @@ public enum KeaHaOption {
       Duration.class,
       "DURATION",
       "2s",
-      "How long Kea waits for the commit at most. It is answered then all the same, and what may"
-          + " be missing is repaired by comparing everything with Kea."),
+      "Maximum time to wait for the cluster to commit a lease update before responding to Kea."
+          + " After this time Kea gets a success response anyway, and a reconciliation with Kea"
+          + " repairs any missed update."),
 
   RECONCILE_EVERY(
       "--reconcile-every",
@@ -55,8 +63,8 @@ public enum KeaHaOption {
       Duration.class,
       "DURATION",
       "1h",
-      "How long after the last comparison with Kea the next one begins. It finds what expired and"
-          + " what an administrator changed."),
+      "Time from the end of one reconciliation to the start of the next. A reconciliation reads all"
+          + " leases from Kea, which finds expired leases and changes made by an administrator."),
 
   PAGE(
       "--page",
@@ -64,7 +72,8 @@ public enum KeaHaOption {
       Integer.class,
       "LEASES",
       "1000",
-      "How many leases to ask Kea for at a time, which serves nobody meanwhile."),
+      "Number of leases to request from Kea at a time during reconciliation. Kea serves no clients"
+          + " while it reads a page."),
 
   USER(
       "--user",
@@ -72,7 +81,8 @@ public enum KeaHaOption {
       String.class,
       "NAME",
       null,
-      "Whom Kea must say it is: its basic-auth-user."),
+      "User name that Kea must send for HTTP basic authentication: the basic-auth-user of this peer"
+          + " in Kea's configuration."),
 
   PASSWORD_FILE(
       "--password-file",
@@ -80,7 +90,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "A file with that user's password."),
+      "File with the password that Kea must send for HTTP basic authentication."),
 
   KEA_USER(
       "--kea-user",
@@ -88,7 +98,7 @@ public enum KeaHaOption {
       String.class,
       "NAME",
       null,
-      "Who to be to Kea, if it asks who connects."),
+      "User name for HTTP basic authentication to Kea."),
 
   KEA_PASSWORD_FILE(
       "--kea-password-file",
@@ -96,7 +106,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "A file with that user's password."),
+      "File with the password for HTTP basic authentication to Kea."),
 
   CERTIFICATE(
       "--kea-certificate",
@@ -104,8 +114,8 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "Listen by HTTPS, with this certificate (PEM), which is also shown to a Kea that asks for"
-          + " one."),
+      "Certificate (PEM) that enables HTTPS on the listener for Kea. It is also sent as the client"
+          + " certificate if Kea requests one."),
 
   KEY(
       "--kea-key",
@@ -113,7 +123,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "The certificate's key (PEM, PKCS #8, without a password)."),
+      "Private key of the certificate for connections with Kea (PEM, PKCS #8, unencrypted)."),
 
   CLIENT_AUTHORITY(
       "--client-authority",
@@ -121,7 +131,8 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "Take only who has a certificate of this authority (PEM)."),
+      "CA certificate (PEM) for verifying clients of the listener for Kea. Connections without a"
+          + " certificate signed by this CA are refused."),
 
   KEA_AUTHORITY(
       "--kea-authority",
@@ -129,8 +140,8 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "The authority of Kea's own certificate (PEM), for urls of https. That certificate must"
-          + " name the host of the URL; Kea itself does not look at that.");
+      "CA certificate (PEM) for verifying Kea's certificate at https URLs. Kea's certificate must"
+          + " match the host in the URL, although Kea itself does not check host names.");
 
   private final String flag;
   private final String key;

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.base.Plural;
 import bindery.feeder.FeedStream;
 import bindery.feeder.OversizedClientMarker;
 import bindery.kea.InvalidClientException;
@@ -158,7 +159,7 @@ final class KeaReconciler {
           boolean isNewServer = staleProbe.needsProbe(kea);
           long result =
               readPages(kea, lease -> feedLease(lease, isNewServer, generation, failures, ended));
-          serverSummaries.add(kea.uri() + ": " + result + " leases held");
+          serverSummaries.add(kea.uri() + ": " + Plural.of(result, "active lease"));
         } catch (IOException e) {
           LOG.warn("event=kea_reconcile_broken {}", e.getMessage());
           incompleteReasons.add(String.valueOf(e.getMessage()));
@@ -214,24 +215,29 @@ final class KeaReconciler {
       long refused,
       long millis) {
     switch (outcome) {
-      case WHOLE -> LOG.info("event=kea_reconciled {}; {} ms", serverSummaries, millis);
+      case WHOLE ->
+          LOG.info("event=kea_reconciled {}; reconciliation took {} ms", serverSummaries, millis);
       case REFUSED ->
           LOG.warn(
-              "event=kea_reconcile_refused {}; {} of them refused; {} ms: nothing is let go of",
+              "event=kea_reconcile_refused {}; {} refused; reconciliation took {} ms; no leases are"
+                  + " removed from the cluster until all leases can be stored",
               serverSummaries,
               refused,
               millis);
       case INCOMPLETE ->
           LOG.warn(
-              "event=kea_reconcile_incomplete {}; not read: {}; {} ms: nothing is let go of, and it is"
-                  + " tried again",
+              "event=kea_reconcile_incomplete {}; could not read: {}; reconciliation took {} ms; it"
+                  + " removes no leases and will be retried",
               serverSummaries,
               incompleteReasons,
               millis);
       case BROKEN_OFF ->
           LOG.warn(
-              "event=kea_reconcile_broken {}; {} ms: nothing is let go of, and it is tried again",
-              incompleteReasons.isEmpty() ? "the cluster went away" : incompleteReasons,
+              "event=kea_reconcile_broken {}; reconciliation failed after {} ms; it removes no"
+                  + " leases and will be retried",
+              incompleteReasons.isEmpty()
+                  ? "lost the connection to the cluster"
+                  : incompleteReasons,
               millis);
     }
   }
@@ -255,11 +261,19 @@ final class KeaReconciler {
       }
       String last = leases.get(leases.size() - 1).path("ip-address").asText("");
       if (last.isEmpty() || last.equals(from)) {
-        throw new IOException(kea.uri() + ": a page behind " + from + " that ends with no other");
+        throw new IOException(
+            kea.uri()
+                + ": cannot continue reading leases, because the page after "
+                + from
+                + " does not end with a new address");
       }
       from = last;
     }
-    throw new IOException(kea.uri() + ": more than " + PAGES_MAX + " pages (name a larger --page)");
+    throw new IOException(
+        kea.uri()
+            + ": Kea returned more than "
+            + PAGES_MAX
+            + " pages of leases (increase --page, or kea-ha.page on a node)");
   }
 
   private void feedEndedLeases(
@@ -378,7 +392,9 @@ final class KeaReconciler {
       boolean isCopy = !isResentAsUpdate && !reorderDetector.isUnresolved(held);
       Item item = Item.newBuilder().setExchange(held.toBuilder().setCopy(isCopy)).build();
       if (item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX) {
-        failures.add(address, "relays of " + item.getSerializedSize() + " octets");
+        failures.add(
+            address,
+            "the lease and its relay data are too large: " + item.getSerializedSize() + " bytes");
         return false;
       }
       feed.putSyncItem(
@@ -417,6 +433,10 @@ final class KeaReconciler {
     feed.putSyncItem(
         generation,
         item,
-        result -> result.rejects().values().forEach(reason -> failures.add("the sync", reason)));
+        result ->
+            result
+                .rejects()
+                .values()
+                .forEach(reason -> failures.add("a resync control item", reason)));
   }
 }

@@ -99,7 +99,7 @@ final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext context, KeaRequestValidator.Violation violation) {
     if (refusalLogLimit.admits()) {
       LOG.warn(
-          "event=kea_request_refused {} sent {}{}",
+          "event=kea_request_refused {} sent a request with {}{}",
           context.channel().remoteAddress(),
           violation.message(),
           refusalLogLimit.countedOnly());
@@ -109,11 +109,12 @@ final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
 
   private void refuseUnauthorized(ChannelHandlerContext context) {
     gaps.open(
-        "somebody showed no user and password, or others than expected: if that was Kea, set"
-            + " its basic-auth-user and password right");
+        "refused a request with a missing or wrong user name or password; if Kea sent it, correct"
+            + " basic-auth-user and basic-auth-password in Kea's configuration");
     if (refusalLogLimit.admits()) {
       LOG.warn(
-          "event=kea_unauthorized {} showed no user and password, or others than expected{}",
+          "event=kea_unauthorized {} sent a request with a missing or wrong user name or"
+              + " password{}",
           context.channel().remoteAddress(),
           refusalLogLimit.countedOnly());
     }

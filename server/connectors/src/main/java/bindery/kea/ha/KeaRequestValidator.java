@@ -30,7 +30,7 @@ final class KeaRequestValidator {
       return violation(
           HttpResponseStatus.FORBIDDEN,
           HeaderFormatter.format(request, HttpHeaderNames.ORIGIN),
-          "no Origin, which only a page in a browser has");
+          "no Origin header, because only web browsers send one");
     }
     if (!allowedHosts.allows(request)) {
       return violation(

@@ -55,7 +55,8 @@ final class KeaServerMonitor {
     metrics.setKeaStatus(false, 0);
     if (!isSilent) {
       LOG.warn(
-          "event=kea_silent {} (no sign of life is told, and nothing let go of, until it serves)",
+          "event=kea_silent {} (until a Kea server is serving clients, no heartbeats are sent to"
+              + " the cluster and reconciliation removes no leases)",
           String.join("; ", lastResult.inactiveReasons()));
     }
     isSilent = true;
@@ -69,11 +70,12 @@ final class KeaServerMonitor {
     }
     unreachable = Set.copyOf(current);
     if (current.isEmpty()) {
-      LOG.info("event=kea_pair all servers that may know of leases can be asked again");
+      LOG.info("event=kea_pair all Kea servers that may hold leases are reachable again");
     } else {
       LOG.warn(
-          "event=kea_pair {}: it may know of leases that no other does, so nothing is let go of until"
-              + " it can be asked (if it is gone for good, name it no more by --kea)",
+          "event=kea_pair {}; an unreachable Kea server may hold leases that no other server has,"
+              + " so reconciliation removes no leases until it responds (if it was shut down"
+              + " permanently, remove its URL from --kea, or kea-ha.urls on a node)",
           String.join("; ", lastResult.unreachable().values()));
     }
     return true;
@@ -83,18 +85,21 @@ final class KeaServerMonitor {
     KeaHaClient kea = active.server();
     HaStatus status = active.status();
     if (isSilent) {
-      LOG.info("event=kea_answers {} in state {}", kea.uri(), status.stateText());
+      LOG.info(
+          "event=kea_answers {} is serving clients in HA state {}", kea.uri(), status.stateText());
     }
     isSilent = false;
     long skewMillis = clock.update(status.clock(), active.localMillis());
     metrics.setKeaStatus(true, skewMillis / 1e3);
     boolean isSkewed = Math.abs(skewMillis) >= SKEW_WARNING_THRESHOLD.toMillis();
     if (isSkewed != isSkewLogged) {
-      LOG.warn("event=kea_clock_skew Kea's clock is {} ms off this host's", skewMillis);
+      LOG.warn(
+          "event=kea_clock_skew Kea's clock differs from this host's clock by {} ms", skewMillis);
       isSkewLogged = isSkewed;
     }
     if (!hasFoundServer) {
-      LOG.info("event=kea_found {} in state {}", kea.uri(), status.stateText());
+      LOG.info(
+          "event=kea_found {} is serving clients in HA state {}", kea.uri(), status.stateText());
     }
     hasFoundServer = true;
   }

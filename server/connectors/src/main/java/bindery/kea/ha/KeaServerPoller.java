@@ -87,7 +87,8 @@ final class KeaServerPoller {
     List<String> incompleteReasons() {
       List<String> incompleteReasons = new ArrayList<>(unreachable.values());
       if (active == null) {
-        incompleteReasons.add("no server serves: " + String.join("; ", inactiveReasons));
+        incompleteReasons.add(
+            "no Kea server is serving clients: " + String.join("; ", inactiveReasons));
       }
       return incompleteReasons;
     }
@@ -135,17 +136,17 @@ final class KeaServerPoller {
     /** Describes a relevant change as the end of a sentence, or returns an empty string. */
     String describeChange(ServerState current) {
       if (current.started > started + ROUNDING_SECONDS) {
-        return " was started anew at " + Instant.ofEpochSecond(current.started);
+        return " restarted at " + Instant.ofEpochSecond(current.started);
       }
       if (current.reloaded > reloaded + ROUNDING_SECONDS) {
-        return " was configured anew at " + Instant.ofEpochSecond(current.reloaded);
+        return " reloaded its configuration at " + Instant.ofEpochSecond(current.reloaded);
       }
       if (current.isServing != isServing) {
-        return current.isServing ? " serves now" : " serves no more";
+        return current.isServing ? " started serving clients" : " stopped serving clients";
       }
       if (isAlone && !current.isAlone) {
         // the partner may have restored leases that it had ended
-        return " tells its partner again";
+        return " sends lease updates to its HA partner again";
       }
       return "";
     }
@@ -176,17 +177,18 @@ final class KeaServerPoller {
           toRead.add(server);
         }
         if (!current.isServing()) {
-          inactiveReasons.add(server.uri() + " is in state " + status.stateText());
+          inactiveReasons.add(server.uri() + " is in HA state " + status.stateText());
         } else if (first == null) {
           first = new ActiveServer(server, status, result.localMillis());
         }
       } else {
         inactiveReasons.add(result.failure());
         if (!result.refusesConnections()) {
-          unreachable.put(server, result.failure() + " (it may be serving)");
+          unreachable.put(server, result.failure() + " (it may still be serving clients)");
         } else if (unsyncedServers.isUnsynced(server.uri(), nowSeconds)) {
           unreachable.put(
-              server, result.failure() + " (it has served without telling its partner)");
+              server,
+              result.failure() + " (it has served clients without updating its HA partner)");
         }
         if (result.refusesConnections() && previous != null) {
           current = previous.stopped();
@@ -198,7 +200,7 @@ final class KeaServerPoller {
       if (previous != null && current != null && !previous.describeChange(current).isEmpty()) {
         changes.add(server.uri() + previous.describeChange(current));
       } else if (previous == null && current != null && hasPolled) {
-        changes.add(server.uri() + " answers for the first time");
+        changes.add(server.uri() + " responded for the first time");
       }
     }
     hasPolled = true;
@@ -209,9 +211,9 @@ final class KeaServerPoller {
         unreachable.put(
             result.server(),
             result.server().uri()
-                + " has served without telling its partner "
+                + " has served clients without updating its HA partner "
                 + String.join(", ", unconfigured)
-                + ", which has to be named too (--kea)");
+                + ", whose URL must be added to --kea (kea-ha.urls on a node)");
       }
     }
     long clockAheadSeconds =
@@ -249,7 +251,7 @@ final class KeaServerPoller {
       try {
         results.add(result.get());
       } catch (ExecutionException e) {
-        throw new IllegalStateException("cannot ask Kea", e.getCause());
+        throw new IllegalStateException("polling a Kea server failed", e.getCause());
       }
     }
     return results;

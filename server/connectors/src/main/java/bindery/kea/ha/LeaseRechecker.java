@@ -95,7 +95,7 @@ final class LeaseRechecker {
       }
     } catch (IOException e) {
       // A reconciliation detects the rollbacks again and removes the ended leases.
-      gaps.open("could not ask Kea for all leases that are in doubt: " + e.getMessage());
+      gaps.open("could not query Kea for all leases that need a recheck: " + e.getMessage());
     }
   }
 
@@ -114,7 +114,7 @@ final class LeaseRechecker {
       }
     } catch (MalformedLeaseException e) {
       // the reconciliation removes it
-      gaps.open("could not ask Kea for " + key + ": " + e.getMessage());
+      gaps.open("could not query Kea for lease " + key + ": " + e.getMessage());
     }
   }
 
@@ -134,11 +134,14 @@ final class LeaseRechecker {
       Exchange.Builder held = newest.toExchange().toBuilder().setCltt(report.cltt() + 1);
       held.getLeasesBuilder(0).setGranted(newest.cltt());
       rollbackDetector.recordRollback(key, report, newest.cltt());
-      LOG.info("event=kea_lease_back {}: Kea holds an older lease than it had reported last", key);
+      LOG.info(
+          "event=kea_lease_back {}: Kea reverted to an older lease than the one it last reported;"
+              + " sending the older lease to the cluster",
+          key);
       var unused = feed.submit(List.of(Item.newBuilder().setExchange(held).build()));
     } catch (MalformedLeaseException e) {
       // the reconciliation detects it again
-      gaps.open("could not ask Kea for " + key + ": " + e.getMessage());
+      gaps.open("could not query Kea for lease " + key + ": " + e.getMessage());
     }
   }
 
@@ -157,7 +160,7 @@ final class LeaseRechecker {
   private void markUnresolved(Exchange update, String reason) {
     reorderDetector.markUnresolved(update);
     gaps.open(
-        "could not ask Kea for "
+        "could not query Kea for lease "
             + LeaseRollbackDetector.keyOf(update.getLeases(0))
             + ": "
             + reason);
@@ -174,7 +177,7 @@ final class LeaseRechecker {
       reorderDetector.markUnresolved(update); // left to the reconciliation once all servers respond
       if (gaps.currentGap().isEmpty()) {
         gaps.open(
-            "could not ask Kea for "
+            "could not query Kea for lease "
                 + key
                 + ": "
                 + String.join("; ", pollResult.incompleteReasons()));
@@ -183,7 +186,7 @@ final class LeaseRechecker {
       absent.add(update); // its end may still arrive
       reorderDetector.requeue(update);
     } else if (lease.getOperation() != Operation.END) {
-      gaps.open(key + " was told of last as granted, and no server holds it");
+      gaps.open("Kea last reported lease " + key + " as granted, but no Kea server has it");
     }
   }
 

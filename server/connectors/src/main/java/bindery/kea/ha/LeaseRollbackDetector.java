@@ -107,7 +107,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
       try {
         Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::parseLine);
       } catch (IOException e) {
-        LOG.warn("event=kea_alone_unreadable {}: {}", file, e.toString());
+        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
       }
     }
   }
@@ -126,7 +126,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       LOG.debug(
           // a process that was killed may leave a partial last line
-          "event=kea_report_unreadable {}", line);
+          "event=kea_report_unreadable skipping an invalid line of the reports file: {}", line);
     }
   }
 
@@ -299,7 +299,6 @@ final class LeaseRollbackDetector implements AutoCloseable {
     return fileLines > 2L * limits.reported();
   }
 
-  /** Waits briefly for pending writes. */
   @Override
   public void close() {
     writer.close();

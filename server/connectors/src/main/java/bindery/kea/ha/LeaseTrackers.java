@@ -30,7 +30,6 @@ record LeaseTrackers(
         new RecentGrantTracker(limits.recentGrants()));
   }
 
-  /** Waits briefly for pending writes. */
   @Override
   public void close() {
     rollbackDetector.close();

@@ -42,9 +42,12 @@ final class ReloadingSupplier<T> implements Supplier<T> {
       changeToken = currentToken;
       try {
         value = loader.load();
-        LOG.info("event=kea_tls_files_read {}", List.of(files));
+        LOG.info("event=kea_tls_files_read reloaded the TLS files for Kea: {}", List.of(files));
       } catch (IOException e) {
-        LOG.error("event=kea_tls_files_refused nothing is changed: {}", e.getMessage());
+        LOG.error(
+            "event=kea_tls_files_refused cannot load the changed TLS files for Kea, keeping the"
+                + " previous ones: {}",
+            e.getMessage());
       }
     }
     return value;

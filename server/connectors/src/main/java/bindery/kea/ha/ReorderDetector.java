@@ -93,7 +93,9 @@ final class ReorderDetector {
                   && sameCltt.connectionId() != connectionId
                   && now - sameCltt.receivedNanos() < TimeUnit.SECONDS.toNanos(WINDOW_SECONDS));
       if (mayBeReordered && due.size() >= limits.rechecks()) {
-        gaps.open("more leases were updated twice within a second than are asked for one by one");
+        gaps.open(
+            "too many leases are waiting for a recheck with Kea after being updated twice within"
+                + " one second");
       } else if (mayBeReordered) {
         due.put(key, exchange.toBuilder().clearLeases().addLeases(lease).build());
       }

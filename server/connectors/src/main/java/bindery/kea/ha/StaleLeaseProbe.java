@@ -73,7 +73,7 @@ final class StaleLeaseProbe {
       try {
         probedServers.addAll(Files.readAllLines(file, StandardCharsets.UTF_8));
       } catch (IOException e) {
-        LOG.warn("event=kea_alone_unreadable {}: {}", file, e.toString());
+        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
       }
     }
   }

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.base.Plural;
 import bindery.model.Backoff;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
@@ -87,11 +88,11 @@ final class UnreportedLeaseDetector {
       lastDetectedNanos = now;
       if (isNew) {
         LOG.warn(
-            "event=kea_unreported {} leases, such as {}, were granted since the last comparison, and no"
-                + " update told of them: see that each server of Kea names this peer, and that"
-                + " send-lease-updates is not false. Until then new leases are found by comparing"
-                + " alone, every {} s at best",
-            count,
+            "event=kea_unreported Kea granted {} since the last reconciliation without sending an"
+                + " update, for example {}; check that every Kea server lists this connector as a"
+                + " peer and that send-lease-updates is not false. Until then, only reconciliation"
+                + " finds new leases, at most every {} s",
+            Plural.of(count, "lease"),
             example,
             interval().toSeconds());
       }
@@ -100,7 +101,7 @@ final class UnreportedLeaseDetector {
         && lastReportNanos - lastDetectedNanos > 0
         && now - lastDetectedNanos >= configuredInterval.toNanos()) {
       lastDetectedNanos = null;
-      LOG.info("event=kea_reported Kea tells of all its leases again");
+      LOG.info("event=kea_reported Kea sends updates for all its leases again");
     }
     startupInterval = Backoff.longer(startupInterval, configuredInterval);
   }

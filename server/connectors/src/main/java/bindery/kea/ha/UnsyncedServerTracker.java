@@ -50,7 +50,7 @@ final class UnsyncedServerTracker {
               line.substring(0, Math.max(space, 0)), Long.parseLong(line.substring(space + 1)));
         }
       } catch (IOException | NumberFormatException e) {
-        LOG.warn("event=kea_alone_unreadable {}: {}", file, e.toString());
+        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
       }
     }
   }

@@ -62,7 +62,7 @@ final class ConfigFileParser {
     @Nullable JsonNode root;
     try {
       if (Files.size(file) > SIZE_MAX_BYTES) {
-        problems.add(file + ": larger than 1 MiB (expected a configuration file)");
+        problems.add(file + ": the file is larger than 1 MiB (expected a YAML configuration file)");
         return;
       }
       String text = decode(Files.readAllBytes(file));
@@ -72,7 +72,7 @@ final class ConfigFileParser {
       problems.add(file + describe(e));
       return;
     } catch (IOException e) {
-      problems.add(file + ": cannot be read: " + describeIoError(e));
+      problems.add(file + ": cannot read the file: " + describeIoError(e));
       return;
     }
     if (root == null || root.isMissingNode() || root.isNull()) {
@@ -92,7 +92,7 @@ final class ConfigFileParser {
       String problem = String.valueOf(yaml.getProblem());
       String location = ", " + position(yaml.getProblemMark()) + ": ";
       if (problem.contains("(TAB)")) {
-        return location + "a tab (expected YAML, which is indented with spaces)";
+        return location + "tab character found (expected YAML, which is indented with spaces)";
       }
       String context =
           yaml.getContext() == null || yaml.getContextMark() == null
@@ -130,7 +130,8 @@ final class ConfigFileParser {
             file
                 + ", line "
                 + parser.currentTokenLocation().getLineNr()
-                + ": a second document (expected one; take the line --- above it away)");
+                + ": a second YAML document starts here (expected only one); remove the --- line"
+                + " above it");
       }
       return first;
     }
@@ -159,16 +160,16 @@ final class ConfigFileParser {
 
   private String describeIoError(IOException e) {
     if (Files.isDirectory(file)) {
-      return "it is a folder";
+      return "it is a directory";
     }
     if (e instanceof NoSuchFileException) {
-      return "there is no such file";
+      return "no such file";
     }
     if (e instanceof AccessDeniedException) {
-      return "this user has no right to";
+      return "permission denied";
     }
     return e instanceof CharacterCodingException
-        ? "it is not UTF-8"
+        ? "it is not valid UTF-8"
         : String.valueOf(e.getMessage());
   }
 
@@ -185,9 +186,9 @@ final class ConfigFileParser {
                 + key
                 + ": "
                 + value
-                + " (expected a section, with options such as "
+                + " (expected a section that contains options such as "
                 + firstOptionIn(key)
-                + " in it)");
+                + ")");
       }
       value.properties().forEach(entry -> readEntry(key + "." + entry.getKey(), entry.getValue()));
     } else {
@@ -196,8 +197,8 @@ final class ConfigFileParser {
               + ": unknown option "
               + key
               + NameSuggester.nearest(key, settings.keySet())
-                  .map(name -> " (the nearest known one is " + name + ")")
-                  .orElse(" (bindery node --print-sample shows all)"));
+                  .map(name -> " (did you mean " + name + "?)")
+                  .orElse(" (bindery node --print-sample lists all options)"));
     }
   }
 

@@ -73,7 +73,7 @@ final class ConfigProblems {
   /**
    * Passes each item of a comma-separated list to the reader, including its surrounding spaces.
    *
-   * @throws Found with the errors of all items that the reader rejected
+   * @throws InvalidValueException with the errors of all items that the reader rejected
    */
   static void readList(String text, Consumer<String> reader) {
     ConfigProblems problems = new ConfigProblems();

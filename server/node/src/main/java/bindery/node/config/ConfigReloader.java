@@ -39,7 +39,6 @@ public final class ConfigReloader implements AutoCloseable {
     fingerprint = source.fingerprint();
   }
 
-  /** Starts polling from the {@code current} configuration. */
   public static ConfigReloader start(
       ConfigSource source, NodeConfig current, Consumer<List<RequestorRule>> requestorListener) {
     ConfigReloader reloader = new ConfigReloader(source, current, requestorListener);
@@ -63,9 +62,16 @@ public final class ConfigReloader implements AutoCloseable {
       apply(source.load());
     } catch (ConfigException e) {
       e.problems()
-          .forEach(problem -> LOG.error("event=config_refused nothing is changed: {}", problem));
+          .forEach(
+              problem ->
+                  LOG.error(
+                      "event=config_refused the changed configuration file is invalid; keeping the"
+                          + " current settings: {}",
+                      problem));
     } catch (RuntimeException e) {
-      LOG.error("event=config_refused nothing is changed", e);
+      LOG.error(
+          "event=config_refused cannot reload the configuration file; keeping the current settings",
+          e);
     }
   }
 
@@ -74,16 +80,16 @@ public final class ConfigReloader implements AutoCloseable {
     missingPolls = source.isFileMissing() ? missingPolls + 1 : 0;
     if (missingPolls == MISSING_POLLS_BEFORE_ERROR) {
       LOG.error(
-          "event=config_gone nothing is changed: there is no file any more (expected one until the"
-              + " node stops: put it back)");
+          "event=config_gone the configuration file no longer exists; keeping the current settings;"
+              + " restore the file before the next restart");
     }
   }
 
   private void apply(NodeConfig next) {
     if (!next.withRequestorsOf(current).equals(current)) {
       LOG.warn(
-          "event=config_changed of what has changed the requestors alone are put in force now, the"
-              + " rest at the next start");
+          "event=config_changed the configuration file has changed; only leasequery.requestors is"
+              + " reloaded, so restart the node to apply the other changes");
     }
     next.warnings().stream()
         .filter(warning -> !current.warnings().contains(warning))

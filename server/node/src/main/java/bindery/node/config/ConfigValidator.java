@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.base.Plural;
 import bindery.leasequery.ActiveQueryOptions;
 import bindery.leasequery.LeasequeryLimits;
 import bindery.leasequery.RequestorRule;
@@ -34,15 +35,16 @@ final class ConfigValidator {
     if (!isSecure && values.find(LeasequerySettings.TLS_LISTEN) != null) {
       problems.add(
           values.origin(LeasequerySettings.TLS_LISTEN)
-              + ": without TLS (expected tls.ca, tls.cert and tls.key, which bindery cert makes)");
+              + ": TLS is not configured (expected tls.ca, tls.cert and tls.key); create the files"
+              + " with bindery cert");
     }
     if (Boolean.TRUE.equals(values.find(LeasequerySettings.STARTTLS))
         && values.find(LeasequerySettings.TLS_LISTEN) == null) {
       problems.add(
           values.origin(LeasequerySettings.STARTTLS)
-              + ": true, without "
+              + ": STARTTLS requires "
               + LeasequerySettings.TLS_LISTEN.key()
-              + " (expected an address there, such as [::]:5473)");
+              + ", which is not set (expected an address such as [::]:5473)");
     }
     checkPorts(values, problems);
     checkOutputMemory(values, problems);
@@ -105,15 +107,14 @@ final class ConfigValidator {
     if (memory < minimum) {
       problems.add(
           values.origin(LeasequerySettings.OUTPUT_MEMORY)
-              + ": "
-              + memory
-              + " octets for "
-              + queries
-              + " queries (expected at least "
+              + ": too small: "
+              + Plural.of(memory, "byte")
+              + " for "
+              + Plural.of(queries, "query", "queries")
+              + " per connection (expected at least "
               + (minimum >> 10)
-              + "KiB, or fewer queries by the option "
-              + LeasequerySettings.MAX_QUERIES.key()
-              + ")");
+              + "KiB); raise it, or lower "
+              + LeasequerySettings.MAX_QUERIES.key());
     }
   }
 
@@ -134,16 +135,16 @@ final class ConfigValidator {
     Duration election = values.get(NodeSettings.RAFT_ELECTION_TIMEOUT).multipliedBy(2);
     if (values.get(LeasequerySettings.BARRIER_TIMEOUT).compareTo(election) < 0) {
       warnings.add(
-          "leasequery.barrier-timeout is shorter than an election can take (twice"
-              + " raft.election-timeout): queries will be refused while a leader is elected");
+          "leasequery.barrier-timeout is shorter than a leader election can take (twice"
+              + " raft.election-timeout), so queries will be refused during an election");
     }
     warnings.addAll(KeaHaConfig.warnings(values));
     if (!ListenAddress.HAS_IPV6
         && values.get(LeasequerySettings.LISTEN).getAddress().isAnyLocalAddress()) {
       warnings.add(
-          "this host has no IPv6 (net.ipv6.conf.all.disable_ipv6 is 1, or Java has"
-              + " java.net.preferIPv4Stack): [::] is every IPv4 address here, and relays reach this node"
-              + " by IPv4 alone");
+          "IPv6 is disabled on this host (by net.ipv6.conf.all.disable_ipv6=1 or"
+              + " java.net.preferIPv4Stack), so [::] listens on IPv4 only and relays cannot reach"
+              + " this node over IPv6");
     }
     return warnings;
   }
@@ -169,8 +170,8 @@ final class ConfigValidator {
         && (members == null || members.size() < 2)) {
       problems.add(
           values.origin(NodeSettings.JOIN)
-              + ": true, and no member but this node is named (expected members of the cluster that"
-              + " it is to join)");
+              + ": join is enabled, but members lists no other node (expected the members of the"
+              + " cluster to join)");
     }
     if (members == null || node == null) {
       return;
@@ -187,7 +188,8 @@ final class ConfigValidator {
     if (members.values().stream().distinct().count() < members.size()) {
       problems.add(
           values.origin(NodeSettings.MEMBERS)
-              + ": two members have one address (expected an address for each)");
+              + ": two members have the same address (expected a different address for each"
+              + " member)");
     }
     // Other members' names may not resolve yet; they are looked up on each connection.
     if (values.find(NodeSettings.RAFT_LISTEN) == null) {
@@ -205,15 +207,15 @@ final class ConfigValidator {
     } catch (IllegalArgumentException e) {
       problems.add(
           values.origin(NodeSettings.MEMBERS)
-              + ": "
+              + ": this node cannot listen on its member address "
               + node
               + "="
               + address
               + ": "
               + e.getMessage()
-              + ", and this node listens there (expected an address of this host, or "
+              + " (expected an address of this host); correct it, or set "
               + NodeSettings.RAFT_LISTEN.key()
-              + " with one, such as [::]:5471)");
+              + " to an address such as [::]:5471");
     }
   }
 
@@ -239,9 +241,9 @@ final class ConfigValidator {
                 values.origin(setting)
                     + ": "
                     + NodeConfig.formatAddress(address)
-                    + " is not loopback, and there is no TLS (expected tls.ca, tls.cert and"
-                    + " tls.key, which bindery cert makes; or a loopback address; or insecure: true"
-                    + " on a closed network)");
+                    + " is not a loopback address, and TLS is not configured (expected tls.ca,"
+                    + " tls.cert and tls.key); create the files with bindery cert, use a loopback"
+                    + " address, or set insecure: true on a closed network");
           }
         });
   }
@@ -268,9 +270,9 @@ final class ConfigValidator {
               values.origin(setting)
                   + ": port "
                   + address.getPort()
-                  + " is also that of "
+                  + " is already used by "
                   + other
-                  + " (expected a port for each)");
+                  + " (expected a different port for each listener)");
         }
       }
     }

@@ -65,8 +65,8 @@ public record KeaHaConfig(
     if (values.find(KeaHaSettings.KEA_URLS) == null && !values.isSet(KeaHaSettings.KEA_URLS)) {
       problems.add(
           values.origin(KeaHaSettings.LISTEN)
-              + ": without kea-ha.urls (expected where Kea listens for its peers, such as"
-              + " http://127.0.0.1:8005/)");
+              + ": kea-ha.urls must also be set (expected the URL on which Kea listens for its HA"
+              + " peers, such as http://127.0.0.1:8005/)");
     }
     if (!listen.getAddress().isLoopbackAddress()
         && !values.isSet(KeaHaSettings.CERTIFICATE)
@@ -75,8 +75,9 @@ public record KeaHaConfig(
           values.origin(KeaHaSettings.LISTEN)
               + ": "
               + NodeConfig.formatAddress(listen)
-              + " is not loopback, and there is no HTTPS (expected a loopback address,"
-              + " kea-ha.certificate and kea-ha.key, or insecure: true on a closed network)");
+              + " is not a loopback address, and HTTPS is not configured (expected"
+              + " kea-ha.certificate and kea-ha.key); set them, use a loopback address, or set"
+              + " insecure: true on a closed network");
     }
   }
 
@@ -91,11 +92,13 @@ public record KeaHaConfig(
               setting ->
                   warnings.add(
                       setting.key()
-                          + " is given, and kea-ha.listen is not: nothing listens for Kea"));
+                          + " has no effect because kea-ha.listen is not set; this node does not"
+                          + " listen for Kea"));
     } else if (!listen.getAddress().isLoopbackAddress()) {
       warnings.add(
-          "kea-ha.listen is not loopback: while this host cannot be reached, each request costs Kea"
-              + " up to 10s, and a client its answer where Kea waits for its backups");
+          "kea-ha.listen is not a loopback address; if this host becomes unreachable, Kea waits up"
+              + " to 10s for each lease update, and DHCP clients get no reply if Kea is configured"
+              + " to wait for its backup servers");
     }
     return warnings;
   }

@@ -15,46 +15,41 @@ import java.util.List;
  */
 final class KeaHaSettings {
   private static final SettingType<Path> FILE =
-      new SettingType<>(
-          "a file, such as /etc/kea/kea-dhcp6.conf",
-          SettingType.Shape.SCALAR,
-          SettingType.DIRECTORY.parser());
+      new SettingType<>("a file path", SettingType.Shape.SCALAR, SettingType.DIRECTORY.parser());
 
   private static final SettingType<List<URI>> URL_LIST =
       new SettingType<>(
-          "URLs such as http://127.0.0.1:8005/, several with commas",
+          "comma-separated URLs such as http://127.0.0.1:8005/",
           SettingType.Shape.LIST,
           KeaHaSettings::parseUrls);
 
   private static final SettingType<String> USER_NAME =
       new SettingType<>(
-          "a name without a colon", SettingType.Shape.SCALAR, KeaHaSettings::parseUser);
+          "a user name without a colon", SettingType.Shape.SCALAR, KeaHaSettings::parseUser);
 
   static final Setting<InetSocketAddress> LISTEN =
       Setting.withoutDefault(
           key(KeaHaOption.LISTEN),
           SettingType.LISTEN_ADDRESS,
           KeaHaOption.LISTEN.defaultValue().orElseThrow(),
-          KeaHaOption.LISTEN.description(KeaHaSettings::key)
-              + ", if this node is to pose as a backup server of Kea's high availability"
-              + " and feed what it is told, as bindery feed kea-ha does. Best on Kea's own host:"
-              + " Kea waits 10s for each request to a host that does not answer, while one whose"
-              + " node is stopped refuses at once. Without one: nowhere.");
+          "Address on which this node receives lease updates as a Kea HA backup server, like"
+              + " bindery feed kea-ha. Use it on Kea's own host: Kea waits 10s per request for an"
+              + " unreachable host, but not for a stopped node. Disabled if unset.");
 
   static final Setting<List<URI>> KEA_URLS =
       Setting.withoutDefault(
           key(KeaHaOption.KEA),
           URL_LIST,
           "[ \"http://127.0.0.1:8005/\" ]",
-          KeaHaOption.KEA.description(KeaHaSettings::key) + " Needed with kea-ha.listen.");
+          KeaHaOption.KEA.description(KeaHaSettings::key) + " Required with kea-ha.listen.");
 
   static final Setting<String> SOURCE =
       Setting.of(
           "kea-ha.source",
           SettingType.NAME,
           "kea",
-          "The source that is fed: the name of that Kea, or of the pair. The feeder's name within"
-              + " it is the node's.");
+          "Source name for the leases of this Kea server or HA pair. The node's name is used as the"
+              + " feeder name.");
 
   static final Setting<Path> CONFIG =
       setting(KeaHaOption.CONFIGURATION, FILE, "/etc/kea/kea-dhcp6.conf");
@@ -140,7 +135,7 @@ final class KeaHaSettings {
 
   private static String parseUser(String text) {
     if (text.isEmpty() || text.indexOf(':') >= 0) {
-      throw new IllegalArgumentException("no user");
+      throw new IllegalArgumentException("not a valid user name");
     }
     return text;
   }

@@ -25,7 +25,7 @@ public final class LoopbackWarnings {
           message(
               NodeSettings.API_LISTEN,
               config.api(),
-              "feeders and the bindery command of other hosts"));
+              "feeders and bindery commands on other hosts"));
     }
     if (isLoopback(config.leasequery().listen())) {
       warnings.add(
@@ -40,14 +40,14 @@ public final class LoopbackWarnings {
 
   private static String message(Setting<?> setting, InetSocketAddress address, String clients) {
     return setting.key()
-        + " is on loopback, port "
+        + " is a loopback address (port "
         + address.getPort()
-        + ", while members are on other hosts: "
+        + ") although the cluster spans several hosts, so "
         + clients
-        + " do not reach this node (if they should: "
+        + " cannot reach this node; if they need to, set "
         + setting.key()
-        + ": \"[::]:"
+        + " to \"[::]:"
         + address.getPort()
-        + "\", or one address of this host)";
+        + "\" or to an address of this host";
   }
 }

@@ -47,7 +47,7 @@ public final class MemberDnsCheck {
                                 + member.address()
                                 + ": "
                                 + text
-                                + " (it is looked up again at each try to connect)")));
+                                + " (the lookup is repeated on each connection attempt)")));
     return warnings;
   }
 
@@ -57,7 +57,7 @@ public final class MemberDnsCheck {
       InetAddress.getByName(host);
       return Optional.empty();
     } catch (UnknownHostException e) {
-      return Optional.of("the host " + host + " is not known yet");
+      return Optional.of("cannot resolve host " + host);
     }
   }
 
@@ -65,9 +65,9 @@ public final class MemberDnsCheck {
     try {
       return result.get(nanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      return Optional.of("no name server answered within " + LOOKUP_TIMEOUT.toSeconds() + " s");
+      return Optional.of("the DNS lookup timed out after " + LOOKUP_TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException e) {
-      return Optional.of("it could not be looked up: " + e.getCause());
+      return Optional.of("the DNS lookup failed: " + e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();

@@ -20,55 +20,54 @@ public final class NodeSettings {
           "cluster",
           SettingType.NAME,
           "bindery",
-          "The cluster's name. All members must agree; a data folder of another cluster is"
-              + " refused.");
+          "Name of the cluster. Must be the same on all members. A data directory of another"
+              + " cluster is refused.");
 
   public static final Setting<String> NODE =
-      Setting.of("node", SettingType.NAME, "n1", "This node's name, one of the members.");
+      Setting.of("node", SettingType.NAME, "n1", "Name of this node. Must be one of the members.");
 
   public static final Setting<Path> DATA =
       Setting.withoutDefault(
           "data",
           SettingType.DIRECTORY,
           "/var/lib/bindery",
-          "The folder of the Raft log and the rows, readable by its owner alone. Without one: a"
-              + " folder of the node's name below bindery in the user's state folder. An empty"
-              + " folder under a name that the cluster already knows is refused, since a voter that"
-              + " lost its disk must not vote again.");
+          "Data directory for the Raft log and the store, readable only by its owner. If unset,"
+              + " bindery/NODE in the user's state directory. An existing member cannot start with"
+              + " an empty directory, because a voter that lost its disk must not vote again.");
 
   public static final Setting<Map<String, String>> MEMBERS =
       Setting.withoutDefault(
           "members",
           SettingType.MEMBERS,
           "{ n1: \"10.0.0.1:5471\", n2: \"10.0.0.2:5471\", n3: \"10.0.0.3:5471\" }",
-          "The voters' Raft addresses by name, for the first start; afterwards the cluster's own"
-              + " record rules. A host may be a name; it is looked up at each connection. Without"
-              + " any: this node alone.");
+          "Names and Raft addresses of the voting members. Used only at the first start; afterwards"
+              + " the member list stored in the cluster applies. Host names are resolved on each"
+              + " connection. If unset, this node is the only member.");
 
   static final Setting<Boolean> JOIN =
       Setting.of(
           "join",
           SettingType.BOOLEAN,
           "false",
-          "Whether this node, as long as its data folder is empty, waits to be added to a running"
-              + " cluster (bindery member add, or replace) instead of founding one. The members are"
-              + " those of that cluster then, and this node.");
+          "With an empty data directory, waits to be added to a running cluster (bindery member add"
+              + " or replace) instead of bootstrapping a new one. members must list that cluster's"
+              + " members and this node.");
 
   static final Setting<Boolean> INSECURE =
       Setting.of(
           "insecure",
           SettingType.BOOLEAN,
           "false",
-          "Whether api, raft and kea-ha may listen beyond loopback without TLS. Whoever reaches"
-              + " them can rewrite a network with one put of a link: a closed network only. With"
-              + " the section tls it is not needed.");
+          "Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who"
+              + " can reach these ports can change the cluster's data, so use it only on a closed"
+              + " network. Not needed with the tls section.");
 
   public static final Setting<InetSocketAddress> RAFT_LISTEN =
       Setting.withoutDefault(
           "raft.listen",
           SettingType.LISTEN_ADDRESS,
           "10.0.0.1:5471",
-          "Where the other members reach this one. Without one: this node's address among the"
+          "Address for Raft traffic from the other members. If unset, this node's address in"
               + " members, or 127.0.0.1:5471.");
 
   static final Setting<Duration> RAFT_ELECTION_TIMEOUT =
@@ -76,105 +75,108 @@ public final class NodeSettings {
           "raft.election-timeout",
           SettingType.duration("100ms", "1h"),
           "1s",
-          "How long without a leader before an election, up to twice that is waited. Below a few"
-              + " hundred milliseconds a pause of the JVM or the disk looks like a dead leader.");
+          "Time without a leader before an election starts; the actual wait is up to twice as long."
+              + " Below a few hundred milliseconds, a JVM or disk pause looks like a failed"
+              + " leader.");
 
   static final Setting<Long> RAFT_SNAPSHOT_LOG_BYTES =
       Setting.of(
           "raft.snapshot-log-bytes",
           SettingType.size("1MiB", "1024GiB"),
           "256MiB",
-          "Rows are flushed and the log is cut when it has grown by that much. Larger: fewer"
-              + " flushes, a longer replay at start.");
+          "Flushes the store and truncates the Raft log each time the log grows by this size. A"
+              + " larger value means fewer flushes but a longer replay at startup.");
 
   static final Setting<Duration> RAFT_SNAPSHOT_INTERVAL =
       Setting.of(
           "raft.snapshot-interval",
           SettingType.duration("1s", "365d"),
           "5m",
-          "Rows are flushed and the log is cut at least that often, 1s or more, if there is"
-              + " anything new.");
+          "Flushes the store and truncates the Raft log at least this often, if there are new"
+              + " entries.");
 
   static final Setting<Integer> RAFT_KEPT_ENTRIES =
       Setting.of(
           "raft.kept-entries",
           SettingType.COUNT,
           "2000",
-          "How many entries the log keeps, counted from its end, so that a member that was away"
-              + " briefly needs no checkpoint. The kept entries are limited to this number times"
-              + " 128KiB, and at a start to this number times 8KiB.");
+          "Number of recent entries that the Raft log keeps, so that a member that was down briefly"
+              + " can catch up without a checkpoint. Their total size is limited to this number"
+              + " times 128KiB (times 8KiB at startup).");
 
   static final Setting<Long> RAFT_FREE_SPACE_MIN =
       Setting.of(
           "raft.free-space-min",
           SettingType.size("0B", "1024GiB"),
           "256MiB",
-          "With less room left where the data folder is, this node warns, and leads only if the"
-              + " others cannot; when none is left it ends. 0B: however little is left. The log"
-              + " grows by raft.snapshot-log-bytes before it is cut, so not less than that.");
+          "Minimum free disk space for the data directory. Below it, the node warns and leads only"
+              + " if no other member can. It exits when the disk is full. 0B disables the minimum."
+              + " Set it to at least raft.snapshot-log-bytes, because the log grows by that much.");
 
   public static final Setting<InetSocketAddress> API_LISTEN =
       Setting.of(
           "api.listen",
           SettingType.LISTEN_ADDRESS,
           "127.0.0.1:" + NodeApi.PORT,
-          "Where feeders and the bindery command reach this node (gRPC).");
+          "Address of the gRPC API, used by feeders and the bindery command.");
 
   public static final Setting<InetSocketAddress> HTTP_LISTEN =
       Setting.of(
           "http.listen",
           SettingType.LISTEN_ADDRESS,
           "127.0.0.1:5472",
-          "A status page (/), health (/livez, /readyz?verbose) and Prometheus metrics (/metrics).");
+          "HTTP address for the status page (/), health checks (/livez, /readyz?verbose) and"
+              + " Prometheus metrics (/metrics).");
 
   static final Setting<LogFormat> LOG_FORMAT =
       Setting.of(
           "log.format",
           SettingType.choice(LogFormat.class),
           "text",
-          "text: a line for people. json: an object a line, for what collects logs.");
+          "Log format. text: one readable line per event. json: one JSON object per line, for log"
+              + " collectors.");
 
   static final Setting<Duration> FEED_RETAIN_ENDED =
       Setting.of(
           "feed.retain-ended",
           SettingType.SECONDS,
           "24h",
-          "How long the cluster keeps ended and moved leases: for active leasequery, and so that a"
-              + " late copy cannot bring a lease back."
-              + " Seeds the cluster at its first start; afterwards `bindery settings set` changes"
-              + " it.");
+          "How long the cluster keeps ended and moved leases, for active leasequery and so that a"
+              + " late update cannot restore a lease. Used only at cluster bootstrap; change it"
+              + " later with `bindery settings set`.");
 
   static final Setting<Duration> FEED_SOURCE_SILENT_AFTER =
       Setting.of(
           "feed.source-silent-after",
           SettingType.SECONDS,
           "15m",
-          "How long a source may say nothing before it counts as silent. Seeds the cluster at its"
-              + " first start; afterwards `bindery settings set` changes it.");
+          "How long a source may send nothing before it is considered silent. Used only at cluster"
+              + " bootstrap; change it later with `bindery settings set`.");
 
   static final Setting<Integer> FEED_SWEEP_LIMIT =
       Setting.of(
           "feed.sweep-limit",
           SettingType.PERMILLE,
           "10%",
-          "The part of a source's live leases that a full resync may end without an operator's"
-              + " word. Seeds the cluster at its first start; afterwards `bindery settings set`"
-              + " changes it.");
+          "Share of a source's live leases that a full resync may remove without an operator's"
+              + " approval. Used only at cluster bootstrap; change it later with `bindery settings"
+              + " set`.");
 
   static final Setting<Long> STORE_CACHE =
       Setting.of(
           "store.cache",
           SettingType.size("8MiB", "1024GiB"),
           "384MiB",
-          "Memory for blocks, filters and indexes of the rows. When filters and indexes do not fit,"
-              + " an update costs many times more.");
+          "Size of the RocksDB cache for data blocks, filters and indexes. Updates become many"
+              + " times slower if the filters and indexes do not fit.");
 
   static final Setting<Long> STORE_MEMTABLES =
       Setting.of(
           "store.memtables",
           SettingType.size("1MiB", "1024GiB"),
           "64MiB",
-          "Memory for rows not yet on disk. Larger: fewer flushes, a longer replay at start.");
+          "Memory for RocksDB memtables (data not yet flushed to disk). A larger value means fewer"
+              + " flushes but a longer replay at startup.");
 
   public static final List<Setting<?>> ALL =
       Stream.of(

@@ -88,7 +88,7 @@ final class RequestorListParser {
         errors.collect(prefix.strip(), () -> rules.add(rule(prefix.strip())));
       }
     }
-    errors.collect("in all", () -> checkDistinct(rules));
+    errors.collect("whole list", () -> checkDistinct(rules));
     errors.throwIfAny();
     return rules;
   }
@@ -105,7 +105,7 @@ final class RequestorListParser {
     try {
       return JSON.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no JSON array: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("not a valid JSON array: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -115,9 +115,9 @@ final class RequestorListParser {
     if (zone >= 0) {
       throw new IllegalArgumentException(
           from
-              + " names an interface, and whoever asks is known by the address alone (expected "
+              + " includes an interface name, but requestors are matched by address only (expected "
               + from.replaceFirst("%[^/]*", "")
-              + ", which holds on every interface)");
+              + ", which matches on every interface)");
     }
     RequestorRule rule = RequestorRule.of(from);
     int slash = from.indexOf('/');
@@ -142,12 +142,12 @@ final class RequestorListParser {
                 : InetAddress.getByAddress(masked).getHostAddress();
         throw new IllegalArgumentException(
             from
-                + " has bits set beyond its length (expected "
+                + " has bits set beyond its prefix length (expected "
                 + network
                 + from.substring(from.indexOf('/'))
                 + ", or "
                 + address
-                + " for that address alone)");
+                + " for the single address)");
       }
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException("not an address: " + address, e);
@@ -160,7 +160,7 @@ final class RequestorListParser {
     }
     if (!element.isObject()) {
       throw new IllegalArgumentException(
-          element + " (expected a prefix, or an object with " + FROM + ")");
+          element + " (expected a prefix, or an object with the key " + FROM + ")");
     }
     ConfigProblems errors = new ConfigProblems();
     element.fieldNames().forEachRemaining(key -> errors.collect(key, () -> checkKey(key)));
@@ -203,14 +203,14 @@ final class RequestorListParser {
       throw new IllegalArgumentException(
           "unknown key"
               + NameSuggester.nearest(key, KEYS)
-                  .map(name -> " (the nearest known one is " + name + ")")
-                  .orElse(" (expected some of " + KEYS + ")"));
+                  .map(name -> " (did you mean " + name + "?)")
+                  .orElse(" (expected one of " + KEYS + ")"));
     }
   }
 
   private static void checkFrom(JsonNode from) {
     if (!from.isTextual()) {
-      throw new IllegalArgumentException("none (expected an address or prefix)");
+      throw new IllegalArgumentException("missing or not a string (expected an address or prefix)");
     }
     var unused = rule(from.asText());
   }
@@ -261,7 +261,7 @@ final class RequestorListParser {
     JsonNode list = element.path(key);
     if (!list.isMissingNode() && (!list.isArray() || list.isEmpty())) {
       throw new IllegalArgumentException(
-          list + " (expected a list of one or more; leave it out for no limit)");
+          list + " (expected a non-empty list; omit the key for no restriction)");
     }
     return list;
   }

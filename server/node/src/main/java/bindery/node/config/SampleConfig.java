@@ -16,12 +16,12 @@ public final class SampleConfig {
     StringBuilder out = new StringBuilder();
     out.append(
         """
-        # Configuration of a Bindery node. Every option is here, commented out, with its default, or
-        # with an example where it says so.
-        # An option may also be given as a flag (--leasequery-data-timeout 30s) or in the environment
-        # (BINDERY_LEASEQUERY_DATA_TIMEOUT=30s); the flag wins over the environment, that over this file.
+        # Configuration of a Bindery node. Every option is listed, commented out, with its default value
+        # or an example.
+        # Each option can also be set by a flag (--leasequery-data-timeout 30s) or an environment variable
+        # (BINDERY_LEASEQUERY_DATA_TIMEOUT=30s). Flags override variables, and variables override this file.
         # Durations: 500ms, 30s, 5m, 24h, 7d. Sizes: 64KiB, 512MiB, 1GiB.
-        # Check a file without starting: bindery node --check --config FILE
+        # To check a file without starting the node: bindery node --check --config FILE
         """);
     String section = "";
     for (Setting<?> setting : NodeSettings.ALL) {

@@ -50,10 +50,9 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
       new SettingType<>(PlainName.WORDS + ", such as n1", SettingType::parseName);
 
   static final SettingType<Path> DIRECTORY =
-      new SettingType<>("a folder, such as /var/lib/bindery", SettingType::parsePath);
+      new SettingType<>("a directory path", SettingType::parsePath);
 
-  static final SettingType<Path> FILE =
-      new SettingType<>("a file, such as /etc/bindery/tls/ca.crt", SettingType::parsePath);
+  static final SettingType<Path> FILE = new SettingType<>("a file path", SettingType::parsePath);
 
   static final SettingType<Duration> TIMEOUT = duration("10ms", "1d");
 
@@ -85,7 +84,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
 
   static final SettingType<InetSocketAddress> SPECIFIC_LISTEN_ADDRESS =
       new SettingType<>(
-          "ADDRESS:PORT with one address of this host, such as [2001:db8::547]:547",
+          "ADDRESS:PORT with a specific address of this host, such as [2001:db8::547]:547",
           text -> {
             InetSocketAddress address = parseEndpoint(text);
             UdpOptions.checkListen(address);
@@ -94,12 +93,12 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
 
   static final SettingType<Map<String, String>> MEMBERS =
       new SettingType<>(
-          "NAME=HOST:PORT, several with commas", Shape.MAP, SettingType::parseMembers);
+          "comma-separated NAME=HOST:PORT pairs", Shape.MAP, SettingType::parseMembers);
 
   static final SettingType<List<RequestorRule>> REQUESTORS =
       new SettingType<>(
-          "addresses or prefixes such as 2001:db8::/32 or 192.0.2.1, several with commas; or a list"
-              + " with objects such as { from: 2001:db8::1, query-types: [3] } among them",
+          "comma-separated addresses or prefixes such as 2001:db8::/32 or 192.0.2.1, or a list that"
+              + " may also contain objects such as { from: 2001:db8::1, query-types: [3] }",
           Shape.OBJECTS,
           RequestorListParser::parse);
 
@@ -112,7 +111,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   /** DHCPv6 option codes to omit from answers. */
   static final SettingType<List<Integer>> HIDDEN_OPTIONS =
       new SettingType<>(
-          "DHCPv6 option codes such as 39, several with commas",
+          "comma-separated DHCPv6 option codes such as 39",
           Shape.LIST,
           SettingType::parseHiddenOptions);
 
@@ -125,7 +124,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
         text -> {
           int index = names.indexOf(text);
           if (index < 0) {
-            throw new IllegalArgumentException("no such choice");
+            throw new IllegalArgumentException("unknown value");
           }
           return values[index];
         });
@@ -136,7 +135,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     Duration from = parseDuration(min);
     Duration to = parseDuration(max);
     return new SettingType<>(
-        "a duration of " + min + " to " + max + ", such as " + Quantity.DURATION.examples(),
+        "a duration from " + min + " to " + max + ", such as " + Quantity.DURATION.examples(),
         text -> checkRange(parseDuration(text), from, to));
   }
 
@@ -145,14 +144,14 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     Long from = Quantity.OCTETS.read(min);
     Long to = Quantity.OCTETS.read(max);
     return new SettingType<>(
-        "a size of " + min + " to " + max + ", such as " + Quantity.OCTETS.examples(),
+        "a size from " + min + " to " + max + ", such as " + Quantity.OCTETS.examples(),
         text -> checkRange(Quantity.OCTETS.read(text), from, to));
   }
 
   /** Returns an integer type with inclusive bounds. */
   static SettingType<Integer> count(Integer min, Integer max) {
     return new SettingType<>(
-        "a number, " + min + " to " + max, text -> checkRange(parseInt(text), min, max));
+        "a number from " + min + " to " + max, text -> checkRange(parseInt(text), min, max));
   }
 
   private static <C extends Comparable<C>> C checkRange(C value, C min, C max) {
@@ -167,7 +166,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
 
   private static String parseName(String text) {
     if (!Member.isName(text)) {
-      throw new IllegalArgumentException("not a name of " + Member.NAME_WORDS);
+      throw new IllegalArgumentException("not a valid name: use " + Member.NAME_WORDS);
     }
     return text;
   }
@@ -179,7 +178,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     try {
       return Path.of(text).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw new IllegalArgumentException("not a name of a folder", e);
+      throw new IllegalArgumentException("not a valid path", e);
     }
   }
 
@@ -194,7 +193,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   private static Duration parseSeconds(String text) {
     Duration duration = parseDuration(text);
     if (!duration.equals(duration.truncatedTo(ChronoUnit.SECONDS))) {
-      throw new IllegalArgumentException("not whole seconds");
+      throw new IllegalArgumentException("not a whole number of seconds");
     }
     return duration;
   }
@@ -220,7 +219,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     return switch (text) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw new IllegalArgumentException("neither");
+      default -> throw new IllegalArgumentException("not a boolean");
     };
   }
 
@@ -237,12 +236,13 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   private static void addMember(Map<String, String> members, String part) {
     int equals = part.indexOf('=');
     if (equals < 0) {
-      throw new IllegalArgumentException("no = (expected NAME=HOST:PORT)");
+      throw new IllegalArgumentException("missing \"=\" (expected NAME=HOST:PORT)");
     }
     String name = parseName(part.substring(0, equals).strip());
     String address = part.substring(equals + 1).strip();
     if (members.put(name, parseEndpointText(address)) != null) {
-      throw new IllegalArgumentException("this name stands twice (expected a name for each)");
+      throw new IllegalArgumentException(
+          "duplicate member name (expected a different name for each member)");
     }
   }
 

@@ -52,8 +52,8 @@ public final class TlsConfig {
     if (files == null && crl.isPresent() && problems.isEmpty()) {
       problems.add(
           TlsSettings.CRL.key()
-              + ": without tls.ca, tls.cert and tls.key (expected them too: there is no TLS to"
-              + " refuse anybody by)");
+              + ": a CRL has no effect without TLS (expected tls.ca, tls.cert and tls.key to be set"
+              + " too)");
     }
     return files == null ? null : files.withCrl(crl);
   }
@@ -76,13 +76,12 @@ public final class TlsConfig {
       CertificatePrincipal principal = principal(certificate, cluster);
       if (principal.role() != Role.NODE || !principal.name().equals(node)) {
         throw new CertificateException(
-            "it names "
+            "the certificate was issued to "
                 + principal
                 + " (expected node "
                 + node
-                + ": bindery cert node "
-                + node
-                + " makes one)");
+                + "); create one with bindery cert node "
+                + node);
       }
     };
   }

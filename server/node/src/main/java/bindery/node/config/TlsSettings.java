@@ -10,35 +10,34 @@ final class TlsSettings {
           "tls.ca",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crt",
-          "The authority of this cluster (PEM), or several one after the other while one takes the"
-              + " other's place. With ca, cert and key, api, raft and leasequery.tls-listen speak"
-              + " TLS, and take only who has a certificate of it; bindery cert makes all of them."
-              + " All files of this section are read again when they change.");
+          "CA certificate of the cluster (PEM); may contain several during a CA rotation. With ca,"
+              + " cert and key set, api, raft and leasequery.tls-listen use TLS and require a"
+              + " client certificate from this CA. bindery cert creates the files. All files in"
+              + " this section are reloaded when they change.");
 
   static final Setting<Path> CERT =
       Setting.withoutDefault(
           "tls.cert",
           SettingType.FILE,
           "/etc/bindery/tls/n1.crt",
-          "This node's certificate (PEM), which must name it (bindery cert node).");
+          "Certificate of this node (PEM), issued for its node name by bindery cert node.");
 
   static final Setting<Path> KEY =
       Setting.withoutDefault(
           "tls.key",
           SettingType.FILE,
           "/etc/bindery/tls/n1.key",
-          "The certificate's key (PEM, PKCS #8, without a password), which no other user may"
-              + " read.");
+          "Private key of the certificate (PEM, PKCS #8, unencrypted). Must not be readable by"
+              + " other users.");
 
   static final Setting<Path> CRL =
       Setting.withoutDefault(
           "tls.crl",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crl",
-          "The list of certificates that the authority has revoked (X.509 CRL, PEM); of several"
-              + " authorities one list after the other. bindery cert ca and bindery cert revoke"
-              + " write it. Whoever is on it is refused, also on a connection that is open. Without"
-              + " one nobody is revoked.");
+          "Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery"
+              + " cert revoke. For several CAs, concatenate their CRLs. Revoked certificates are"
+              + " refused, even on open connections. If unset, revocation is not checked.");
 
   static final List<Setting<?>> ALL = List.of(CA, CERT, KEY, CRL);
 

@@ -1,5 +1,5 @@
 "use strict";
-// Asks the node every five seconds, and writes what it says as text: nothing of it is taken for markup.
+// Polls the node every five seconds. All values are inserted as text, never as HTML.
 const EVERY_MILLIS = 5000;
 const byId = (id) => document.getElementById(id);
 
@@ -27,7 +27,7 @@ function octets(count) {
 
 const number = (value) => value.toLocaleString("en");
 
-// To what the cluster itself names, and by http alone: a page of a node has nothing else.
+// Links to another member's status page. These pages use only http, so other schemes are rejected.
 function link(address) {
   const url = URL.canParse(address) ? new URL(address) : null;
   if (!url || url.protocol !== "http:") return "";
@@ -36,7 +36,7 @@ function link(address) {
   return made;
 }
 
-// A cell is a text, an element, or [text, class].
+// A cell is a string, an element, or [text, class]. A heading that ends in # marks a numeric column.
 function table(where, headings, rows, nothing) {
   const focused = where.contains(document.activeElement) ? document.activeElement.href : undefined;
   if (rows.length === 0) {
@@ -72,9 +72,9 @@ function showChecks(status) {
   const warned = status.checks.filter((check) => check.verdict === "warning").length;
   const verdict = byId("verdict");
   verdict.textContent = (status.ready ? "Ready" : "Not ready")
-    + (failed + warned ? ", " + (failed + warned) + " to be seen to" : "");
+    + (failed + warned ? ", " + (failed + warned) + (failed + warned === 1 ? " check needs" : " checks need") + " attention" : "");
   verdict.className = !status.ready ? "bad" : warned ? "warn" : "good";
-  byId("node").textContent = status.node + (status.cluster ? " of " + status.cluster : "");
+  byId("node").textContent = status.node + (status.cluster ? " in cluster " + status.cluster : "");
   document.title = (status.ready ? "" : "NOT READY: ") + status.node + " - Bindery";
   const list = element("ul");
   for (const check of status.checks) {
@@ -91,47 +91,47 @@ function showMembers(status) {
   const lost = status.voters_heard < status.majority;
   const spare = status.voters_heard - status.majority;
   section.querySelector(".sum").textContent = status.voters_heard + " of " + status.voters
-    + " voters heard, " + status.majority + " needed: "
-    + (lost ? "no quorum" : "quorum, and " + spare + " more may be lost")
+    + (status.voters === 1 ? " voter" : " voters") + " reachable, " + status.majority + " required: "
+    + (lost ? "no quorum" : "quorum, tolerates " + spare + (spare === 1 ? " more failure" : " more failures"))
     + ". Revision " + number(status.revision) + ", term " + status.term + ".";
-  table(section.querySelector(".wide"), ["Node", "Role", "Heard", "Lag#", "Raft address", "Page"],
+  table(section.querySelector(".wide"), ["Node", "Role", "Reachable", "Lag (entries)#", "Raft address", "Status page"],
     status.members.map((member) => [
-      member.name + (member.self ? " (this one)" : ""),
+      member.name + (member.self ? " (this node)" : ""),
       member.role,
-      member.self ? ["-", ""] : member.heard ? ["yes", "good"] : ["not for " + span(member.heard_millis), "bad"],
+      member.self ? ["-", ""] : member.heard ? ["yes", "good"] : [member.heard_millis < 0 ? "never seen" : "last seen " + span(member.heard_millis) + " ago", "bad"],
       member.lag < 0 ? "unknown" : number(member.lag),
       member.address,
       member.self ? "this page" : link(member.page)]), "no members known");
 }
 
 function showSources(status) {
-  table(byId("sources").querySelector(".wide"), ["Source", "Last heard", "State"],
+  table(byId("sources").querySelector(".wide"), ["Source", "Last seen", "State"],
     status.sources.map((source) => [
       source.name,
       source.quiet_millis < 0 ? "never" : span(source.quiet_millis) + " ago",
       source.silent ? ["silent", "bad"] : source.warnings.length ? [source.warnings.join(", "), "warn"]
         : source.fed ? ["fed", "good"] : ["first sync", "warn"]]),
-    "no source has told anything yet");
+    "no source has sent updates yet");
 }
 
-// What is left is an estimate: the bindings were counted a while ago, and some of them have ended.
+// The total is an estimate: it comes from an earlier count that includes ended bindings.
 function progress(answer) {
-  const told = number(answer.bindings);
-  if (answer.bindings_about < answer.bindings) return told; // not known, or counted too long ago
-  if (answer.bindings === 0) return told + " of about " + number(answer.bindings_about);
+  const sent = number(answer.bindings);
+  if (answer.bindings_about < answer.bindings) return sent; // the total is unknown or outdated
+  if (answer.bindings === 0) return sent + " of about " + number(answer.bindings_about);
   const left = answer.millis * (answer.bindings_about - answer.bindings) / answer.bindings;
-  return told + " of about " + number(answer.bindings_about) + ", about " + span(left) + " left";
+  return sent + " of about " + number(answer.bindings_about) + ", about " + span(left) + " left";
 }
 
 function showAnswers(status) {
   byId("answers").querySelector(".sum").textContent =
-    status.answers_count > status.answers.length ? "the " + status.answers.length + " oldest of " + status.answers_count : "";
-  table(byId("answers").querySelector(".wide"), ["From", "Query", "For#", "Sent#", "Rate#", "Bindings#"],
+    status.answers_count > status.answers.length ? "Showing the oldest " + status.answers.length + " of " + status.answers_count : "";
+  table(byId("answers").querySelector(".wide"), ["Requestor", "Query", "Duration#", "Sent#", "Rate#", "Bindings#"],
     status.answers.map((answer) => [answer.from, answer.what, span(answer.millis), octets(answer.octets),
       octets(Math.round(answer.octets * 1000 / Math.max(1, answer.millis))) + "/s", progress(answer)]), "none");
 }
 
-// A name that was made of a subnet's number says little: the prefix beside it does.
+// Shows a link's prefixes too, because a name generated from a subnet id is hard to recognize.
 function named(group) {
   const made = element("span", group.name);
   if (group.prefixes?.length) {
@@ -159,7 +159,7 @@ function showPlots(status) {
     const most = Math.max(0, ...plot.values);
     const last = plot.values.length ? plot.values[plot.values.length - 1] : 0;
     const round = (value) => number(Number(value.toPrecision(3)));
-    const caption = plot.title + ": " + round(last) + ", most " + round(most);
+    const caption = plot.title + ": " + round(last) + ", max " + round(most);
     const svg = document.createElementNS(svgSpace, "svg");
     svg.setAttribute("viewBox", "0 0 " + slots + " 100");
     svg.setAttribute("preserveAspectRatio", "none");
@@ -194,7 +194,7 @@ async function look() {
     for (const show of [showChecks, showMembers, showSources, showAnswers, showBindings, showPlots, showEvents]) show(status);
   } catch (failure) {
     const verdict = byId("verdict");
-    verdict.textContent = "No answer from the node: " + failure.message + ". What stands below is old.";
+    verdict.textContent = "Cannot load the node's status: " + failure.message + ". The data below is out of date.";
     verdict.className = "bad";
   } finally {
     setTimeout(look, EVERY_MILLIS);

@@ -46,27 +46,27 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "routes",
     description = {
-      "Keeps the routes of a Linux relay to the prefixes that are delegated behind it: asks a server"
-          + " of bulk leasequery for them, sets them, and follows what changes. Runs until it is"
-          + " told to stop, and leaves the routes in place then.",
-      "Needs the right to change routes (root, or CAP_NET_ADMIN) and iproute2. Routes that others"
-          + " have set are never touched."
+      "Maintains the kernel routes to delegated prefixes on a Linux DHCPv6 relay. Queries a bulk"
+          + " leasequery server, installs the routes, and updates them as leases change. Runs until"
+          + " stopped; the routes then stay in place.",
+      "Requires iproute2 and permission to change routes (root or CAP_NET_ADMIN). Never changes"
+          + " routes that were added manually or by other programs."
     },
     footer = {
       "",
       "Example: bindery routes --server 2001:db8:ff::1 --server 2001:db8:ff::2",
-      "To see what it would do: bindery routes --server 2001:db8:ff::1 --dry-run"
+      "To preview the changes: bindery routes --server 2001:db8:ff::1 --dry-run"
     },
     mixinStandardHelpOptions = true,
     abbreviateSynopsis = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Ended by SIGTERM or Ctrl-C; with --dry-run, the server has answered.",
-      "1:An error, such as no right to change routes.",
-      "2:The command line is wrong.",
-      "5:With --dry-run: refused by the server.",
-      "6:With --dry-run: the answer is not complete.",
-      "7:With --dry-run: no server was reached."
+      "0:Stopped by SIGTERM or Ctrl-C. With --dry-run: the server answered.",
+      "1:An error occurred, such as no permission to change routes.",
+      "2:The command line is invalid.",
+      "5:With --dry-run: the server refused the query.",
+      "6:With --dry-run: the answer is incomplete.",
+      "7:With --dry-run: no server is reachable."
     })
 public final class RoutesCommand implements Callable<Integer> {
   /** The shutdown timeout; long enough for a running {@code ip} command to finish. */
@@ -83,8 +83,8 @@ public final class RoutesCommand implements Callable<Integer> {
       converter = ServerAddressConverters.LeasequeryAddress.class,
       defaultValue = "127.0.0.1:547",
       description =
-          "A server of bulk leasequery; port 547 if left out, with --tls 5473 in the place of 547."
-              + " May be repeated, up to 16: the first that answers is asked. Default:"
+          "Bulk leasequery server to query. The default port is 547; --tls changes port 547 to"
+              + " 5473. Repeat for up to 16 servers; the first one that answers is used. Default:"
               + " ${DEFAULT-VALUE}.")
   private List<HostPort> servers = List.of();
 
@@ -93,8 +93,8 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       split = ",",
       description =
-          "Ask for the clients on the link of this address. May be repeated. Default, without"
-              + " --relay: every link on which this host has an address.")
+          "Queries the clients on the link that contains this address. May be repeated. Default,"
+              + " without --relay: every link on which this host has an address.")
   private List<Ipv6Address> links = new ArrayList<>();
 
   @Option(
@@ -102,23 +102,24 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "DUID",
       split = ",",
       description =
-          "Ask for the clients behind this relay-ID, if the relay sends one. May be repeated.")
+          "Queries the clients behind the relay with this relay-ID. Works only if the relay sends a"
+              + " relay-ID. May be repeated.")
   private List<Duid> relays = new ArrayList<>();
 
   @Option(
       names = "--interface",
       paramLabel = "NAME",
       description =
-          "The interface that all clients are behind. Default: determined for each client from"
-              + " the link-address and the Interface-ID.")
+          "Outgoing interface for all routes. Default: determined for each client from the"
+              + " link-address and the Interface-ID.")
   private @Nullable String device;
 
   @Option(
       names = "--table",
       paramLabel = "NUMBER",
       description =
-          "Put all routes in this routing table. Default: the table of each interface's VRF, else"
-              + " the main table.")
+          "Routing table for all routes. Default: the table of each interface's VRF, or else the"
+              + " main table.")
   private @Nullable Long table;
 
   @Option(
@@ -126,8 +127,8 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "10s",
       description =
-          "How often to ask what has changed, if the server does not tell by itself. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Interval for polling the server for changes when no active leasequery subscription is"
+              + " available. Default: ${DEFAULT-VALUE}.")
   private Duration pollInterval = Duration.ofSeconds(10);
 
   @Option(
@@ -135,8 +136,9 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "PERCENT",
       defaultValue = "10%",
       description =
-          "The part of all routes that one answer may end, if it is more than 20 routes. What is"
-              + " beyond stays until its leases end. Default: ${DEFAULT-VALUE}.")
+          "Maximum share of all routes that one answer may remove. If more routes are missing from"
+              + " an answer, they are all kept until their leases expire. Up to 20 routes can"
+              + " always be removed. Default: ${DEFAULT-VALUE}.")
   private String removeLimit = "10%";
 
   @Option(
@@ -144,15 +146,17 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "NUMBER",
       defaultValue = "" + RouteOptions.PROTOCOL_DEFAULT,
       description =
-          "The protocol number by which these routes are told from others, 5..255. No other program"
-              + " on this host may use it. Default: ${DEFAULT-VALUE}.")
+          "Routing protocol number that marks the routes of this program in the kernel, 5..255. No"
+              + " other program on this host may use it. Default: ${DEFAULT-VALUE}.")
   private int protocol = RouteOptions.PROTOCOL_DEFAULT;
 
   @Option(
       names = "--shortest",
       paramLabel = "LENGTH",
       defaultValue = "" + RouteRules.SHORTEST_DEFAULT,
-      description = "Prefixes shorter than that get no route, 1..128. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Minimum prefix length, 1..128. Shorter prefixes get no route. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int shortest = RouteRules.SHORTEST_DEFAULT;
 
   @Option(
@@ -160,7 +164,8 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "The most routes, 1..1000000. Each 100,000 take about 50 MiB of memory. Default:"
+          "Maximum number of routes, 1..1000000. The default Java heap is enough for 100,000; add"
+              + " 100 MiB for each additional 100,000 with -Xmx in BINDERY_JAVA_OPTS. Default:"
               + " ${DEFAULT-VALUE}.")
   private int maxRoutes = 100_000;
 
@@ -168,13 +173,15 @@ public final class RoutesCommand implements Callable<Integer> {
       names = "--http",
       paramLabel = "HOST:PORT",
       description =
-          "Offer /metrics for Prometheus, /livez and /readyz there. There is no log-in. Default:"
-              + " nowhere.")
+          "Serves /metrics (for Prometheus), /livez and /readyz on this address, without"
+              + " authentication. Default: disabled.")
   private @Nullable String http;
 
   @Option(
       names = "--dry-run",
-      description = "Ask once, print what ip -6 -batch would be given, and change nothing.")
+      description =
+          "Queries once and prints the route changes as input for ip -6 -batch, without applying"
+              + " them.")
   private boolean isDryRun;
 
   @Option(
@@ -182,7 +189,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "30s",
       description =
-          "How long each message of an answer may take to come. Default: ${DEFAULT-VALUE}.")
+          "Maximum time to wait for each message of an answer. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(30);
 
   @Option(
@@ -190,20 +197,23 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "3s",
       description =
-          "How long a connection may take to be made, before the next server is tried. Default:"
+          "Maximum time to wait for a connection before trying the next server. Default:"
               + " ${DEFAULT-VALUE}.")
   private Duration connectTimeout = Duration.ofSeconds(3);
 
   @Option(
       names = "--duid",
       paramLabel = "DUID",
-      description = "Who asks. Default: one that is made once and kept for this user.")
+      description =
+          "DUID that identifies this requestor to the server. Default: generated once and saved for"
+              + " the current user.")
   private @Nullable Duid duid;
 
   @Option(
       names = "--tls",
       description =
-          "Ask over TLS, as nodes offer it by leasequery.tls-listen, with --ca, --cert and --key.")
+          "Connects over TLS, using --ca, --cert and --key. The nodes must have"
+              + " leasequery.tls-listen set.")
   private boolean isSecure;
 
   @Mixin private TlsArguments tls = new TlsArguments();
@@ -238,24 +248,30 @@ public final class RoutesCommand implements Callable<Integer> {
     }
     QueryResult result = failure.get();
     throw switch (result.outcome()) {
-      case REFUSED -> new CommandException(ExitCode.REFUSED, "refused: " + result.status());
+      case REFUSED ->
+          new CommandException(
+              ExitCode.REFUSED, "the server refused the query: " + result.status());
       case UNREACHABLE -> new CommandException(ExitCode.UNREACHABLE, result.reason());
       case INCOMPLETE, COMPLETE, NOTHING_FOUND ->
-          new CommandException(
-              ExitCode.INCOMPLETE, "the answer is not complete: " + result.reason());
+          new CommandException(ExitCode.INCOMPLETE, "the answer is incomplete: " + result.reason());
     };
   }
 
   private RouteOptions options(PrintWriter err) throws CommandException {
     List<String> problems = new ArrayList<>();
     if (servers.size() > Requestor.SERVERS_MAX) {
-      problems.add(servers.size() + " servers (expected at most " + Requestor.SERVERS_MAX + ")");
+      problems.add(
+          "--server: "
+              + servers.size()
+              + " servers given (expected at most "
+              + Requestor.SERVERS_MAX
+              + ")");
     }
     if (device != null && !ArgumentConverters.INTERFACE.matcher(device).matches()) {
       problems.add(
-          "--interface: \""
+          "--interface: invalid name \""
               + device
-              + "\" (expected 1..15 of letters, digits and _.:@-, for example eth1)");
+              + "\" (expected 1..15 letters, digits or _.:@-, for example eth1)");
     }
     try {
       ClientOptions client =

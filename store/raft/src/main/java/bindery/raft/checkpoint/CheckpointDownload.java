@@ -1,6 +1,7 @@
 package bindery.raft.checkpoint;
 
 import bindery.base.DurableFiles;
+import bindery.base.Plural;
 import bindery.base.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
@@ -59,13 +60,13 @@ final class CheckpointDownload {
     long free = Files.getFileStore(directory).getUsableSpace();
     if (free / 12 < size / 10) {
       throw new IOException(
-          "a copy of "
+          "not enough disk space for a checkpoint of "
               + size
-              + " octets, but "
-              + free
-              + " free at "
+              + " bytes: "
               + directory
-              + " (expected 1.2 times)");
+              + " has "
+              + Plural.of(free, "byte")
+              + " free (expected 1.2 times the size of the checkpoint)");
     }
     for (CheckpointFile file : checkpoint.getFilesList()) {
       downloadFile(file, resolveTarget(directory, file.getPath()));
@@ -76,7 +77,7 @@ final class CheckpointDownload {
   private static Path resolveTarget(Path directory, String path) throws IOException {
     Path target = directory.resolve(path).normalize();
     if (path.isEmpty() || !target.startsWith(directory) || target.equals(directory)) {
-      throw new IOException("a copy with a file outside its folder: \"" + path + "\"");
+      throw new IOException("the checkpoint lists a file outside its directory: \"" + path + "\"");
     }
     DurableFiles.createDirectories(Objects.requireNonNull(target.getParent()));
     return target;
@@ -92,12 +93,13 @@ final class CheckpointDownload {
         ByteBuffer bytes = chunk.getOctets().asReadOnlyByteBuffer();
         if (!bytes.hasRemaining() || bytes.remaining() > file.getSize() - offset) {
           throw new IOException(
-              file.getPath()
-                  + " is not of the announced "
-                  + file.getSize()
-                  + " octets: "
-                  + bytes.remaining()
-                  + " came at "
+              "checkpoint file "
+                  + file.getPath()
+                  + " does not have the announced size of "
+                  + Plural.of(file.getSize(), "byte")
+                  + ": received "
+                  + Plural.of(bytes.remaining(), "byte")
+                  + " at offset "
                   + offset);
         }
         digest.update(bytes.duplicate());
@@ -109,7 +111,8 @@ final class CheckpointDownload {
       channel.force(true);
     }
     if (!Arrays.equals(digest.digest(), file.getSha256().toByteArray())) {
-      throw new IOException(file.getPath() + " came with another SHA-256 than announced");
+      throw new IOException(
+          "checkpoint file " + file.getPath() + " does not match its announced SHA-256 hash");
     }
   }
 
@@ -129,7 +132,13 @@ final class CheckpointDownload {
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() == Status.Code.NOT_FOUND || failures >= FAILURES_MAX) {
           throw new IOException(
-              "cannot fetch " + file.getPath() + " at " + offset + ": " + e.getMessage(), e);
+              "cannot fetch checkpoint file "
+                  + file.getPath()
+                  + " at offset "
+                  + offset
+                  + ": "
+                  + e.getMessage(),
+              e);
         }
         LockSupport.parkNanos(
             TimeUnit.MILLISECONDS.toNanos(Math.min(BACKOFF_MILLIS_MAX, 50L * failures)));

@@ -106,7 +106,8 @@ public final class CheckpointFetcher implements AutoCloseable {
       return Optional.of(candidate);
     } catch (StoreException e) {
       LOG.warn(
-          "event=checkpoint_unreadable deleted, and fetched anew if needed: {}",
+          "event=checkpoint_unreadable deleting a fetched checkpoint that cannot be read; it will"
+              + " be fetched again if needed: {}",
           e.messageWithoutRemedy());
       discard();
       return Optional.empty();
@@ -131,7 +132,10 @@ public final class CheckpointFetcher implements AutoCloseable {
    */
   public synchronized void deleteIfUnused(long applied) throws IOException {
     if (fetchedNanos != null && !isInProgress() && applied >= fetchedIndex) {
-      LOG.info("event=checkpoint_unused entry {}: deleted", fetchedIndex);
+      LOG.info(
+          "event=checkpoint_unused deleting the fetched checkpoint at entry {}, because this node"
+              + " caught up from the Raft log instead",
+          fetchedIndex);
       discard();
       fetchedNanos = null;
     }
@@ -146,9 +150,10 @@ public final class CheckpointFetcher implements AutoCloseable {
   AppliedIndex fetchAtStartup(long minIndex) throws IOException {
     if (peers.others().isEmpty()) {
       throw new IOException(
-          "rows are missing from "
+          "the store in "
               + directory.store()
-              + ", and there is no other member to fetch them from: restore the whole data folder");
+              + " is missing or out of date, and there is no other member to fetch a checkpoint"
+              + " from; restore the whole data directory");
     }
     Duration delay = BACKOFF_MIN;
     for (int round = 1; ; round++) {
@@ -159,7 +164,7 @@ public final class CheckpointFetcher implements AutoCloseable {
           throw e;
         }
         LOG.warn(
-            "event=checkpoint-missing round {} of {}: {}; again in {} ms",
+            "event=checkpoint-missing attempt {} of {} failed: {}; retrying in {} ms",
             round,
             ROUNDS_MAX,
             e.getMessage(),
@@ -200,7 +205,8 @@ public final class CheckpointFetcher implements AutoCloseable {
       isFetching = false;
       done.complete(position);
     } catch (IOException | RuntimeException | Error e) {
-      LOG.warn("event=checkpoint-missing {}; again in {} ms", e.getMessage(), backoff.toMillis());
+      LOG.warn(
+          "event=checkpoint-missing {}; retrying in {} ms", e.getMessage(), backoff.toMillis());
       if (!closed) {
         LockSupport.parkNanos(backoff.toNanos());
       }
@@ -211,7 +217,7 @@ public final class CheckpointFetcher implements AutoCloseable {
   }
 
   private AppliedIndex fetch(List<String> sources, long minIndex) throws IOException {
-    IOException failure = new IOException("no other member to fetch a copy of the store from");
+    IOException failure = new IOException("there is no other member to fetch a checkpoint from");
     for (String source : sources) {
       Optional<PeerClient> client = peers.client(source);
       if (client.isEmpty()) {
@@ -220,9 +226,11 @@ public final class CheckpointFetcher implements AutoCloseable {
       try {
         return fetch(source, client.get(), minIndex);
       } catch (StatusRuntimeException | StoreException e) {
-        failure = new IOException("no copy of the store from " + source + ": " + e.getMessage(), e);
+        failure =
+            new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
       } catch (IOException e) {
-        failure = new IOException("no copy of the store from " + source + ": " + e.getMessage(), e);
+        failure =
+            new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
       }
     }
     throw failure;
@@ -244,7 +252,7 @@ public final class CheckpointFetcher implements AutoCloseable {
       AppliedIndex position = BindingStore.readAppliedIndex(downloadDirectory);
       if (position.index() != checkpoint.getIndex() || position.index() < minIndex) {
         throw new IOException(
-            "it holds entry "
+            "the checkpoint ends at entry "
                 + position.index()
                 + " (announced "
                 + checkpoint.getIndex()
@@ -259,7 +267,7 @@ public final class CheckpointFetcher implements AutoCloseable {
         DurableFiles.move(downloadDirectory, directory.candidate());
       }
       LOG.info(
-          "event=checkpoint-fetched entry {} from {} in {} ms",
+          "event=checkpoint-fetched fetched a checkpoint at entry {} from {} in {} ms",
           position.index(),
           source,
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
@@ -281,7 +289,9 @@ public final class CheckpointFetcher implements AutoCloseable {
     if (candidate.isPresent()) {
       if (BindingStore.readAppliedIndex(candidate.get()).index() > store.applied().index()) {
         store.install(candidate.get());
-        LOG.info("event=checkpoint-installed entry {}", store.applied().index());
+        LOG.info(
+            "event=checkpoint-installed replaced the store with the fetched checkpoint at entry {}",
+            store.applied().index());
       } else {
         discard();
       }

@@ -70,8 +70,8 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
     long needed = log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
     if (storedIndex < needed) {
       LOG.warn(
-          "event=rows-missing rows up to entry {}, but what follows begins behind {}: fetching a"
-              + " copy of another member's",
+          "event=rows-missing the store ends at entry {}, but must reach entry {} before the Raft"
+              + " log can be replayed; fetching a checkpoint from another member",
           storedIndex,
           needed);
       var unused = checkpointFetcher.fetchAtStartup(needed);
@@ -83,7 +83,8 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
       boolean isDropped = !log.isEmpty() && isLogObsolete(directory, log, store.applied());
       if (isDropped) {
         LOG.info(
-            "event=log-dropped rows up to entry {} of another member, the log ended at {}",
+            "event=log-dropped the store is another member's checkpoint at entry {}; deleting the"
+                + " obsolete Raft log, which ended at entry {}",
             applied,
             log.last());
         log.drop();
@@ -102,13 +103,13 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
     if (applied.index() > log.last()) {
       if (applied.index() > directory.marker().checkpoint()) {
         throw new IOException(
-            "the rows hold entry "
-                + applied.index()
-                + ", but the Raft log in "
+            "the Raft log in "
                 + directory.log()
-                + " ends at "
+                + " is truncated: it ends at entry "
                 + log.last()
-                + ": it has lost its end. "
+                + ", but the store has applied entry "
+                + applied.index()
+                + ". "
                 + lostLogAdvice(directory.marker()));
       }
       return true;
@@ -128,7 +129,7 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
       throw new IOException(
           "the Raft log in "
               + directory.log()
-              + " is gone, and with it what this node acknowledged. "
+              + " is missing, so entries that this node acknowledged are lost. "
               + lostLogAdvice(marker));
     }
   }
@@ -143,20 +144,20 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
       throw new IOException(
           "the Raft log in "
               + directory.log()
-              + " ends at entry "
+              + " is truncated: it ends at entry "
               + log.last()
-              + ", but entry "
+              + " but once contained entry "
               + watermark
-              + " was in it: it has lost its end, with what this node acknowledged. "
+              + ", so entries that this node acknowledged are lost. "
               + lostLogAdvice(marker));
     }
   }
 
   private static String lostLogAdvice(DirectoryMarker marker) {
-    return "A voter that lost its log must not vote again under its old name. Bring back the whole"
-        + " data folder of "
+    return "A voter that lost its log must not vote again under its old name. Recover the whole"
+        + " data directory of "
         + marker.node()
-        + " from its own disk, never a backup; or replace the member by one with a new name"
-        + " (bindery member replace); the other members go on meanwhile";
+        + " from its own disk, never from a backup, or replace the member with one that has a new"
+        + " name (bindery member replace). The other members keep running meanwhile";
   }
 }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FastElectionTrigger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FastElectionTrigger.class);
-  // finds a new leader; a disconnect triggers a check itself
+  // Polling only notices a new leader; a disconnect triggers its own check.
   private static final long CHECK_INTERVAL_MILLIS = 500;
   private static final long PROCESS_EXIT_MILLIS =
       50; // from a process's first closed socket to its last
@@ -140,7 +140,7 @@ public final class FastElectionTrigger implements AutoCloseable {
           leader,
           address,
           order,
-          isCandidate ? "" : "; this node cannot stand for election");
+          isCandidate ? "" : "; this node cannot become a candidate");
     }
   }
 

@@ -42,11 +42,11 @@ public final class LeaderStepDown {
   }
 
   public void forStalledFollowers(Set<String> stalled) {
-    transfer(stalled, 1, "of " + stalled);
+    transfer(stalled, 1, "replication to " + stalled + " has stalled");
   }
 
   public void forPartition(Set<String> excluded) {
-    transfer(excluded, 1, "this node is connected to fewer voters");
+    transfer(excluded, 1, "another voter is connected to more voters than this node");
   }
 
   private void transfer(Set<String> excluded, int fitMin, String reason) {
@@ -57,19 +57,27 @@ public final class LeaderStepDown {
                 (successor, failure) -> {
                   if (failure == null) {
                     LOG.warn(
-                        "event=leader-leaves {} leads instead of this node: {}", successor, reason);
+                        "event=leader-leaves this node transferred leadership to {}; reason: {}",
+                        successor,
+                        reason);
                   } else if (FutureFailure.cause(failure)
                       instanceof MemberChangeRefusedException e) {
                     lastDiskAttemptNanos = null; // a voter may be fit a second later
-                    LOG.debug("event=leader-alone {}: {}", e.getMessage(), reason);
+                    LOG.debug(
+                        "event=leader-alone cannot transfer leadership: {}; reason for the attempt:"
+                            + " {}",
+                        e.getMessage(),
+                        reason);
                   } else if (!ratis.isLeader()) {
                     // A successor that cannot connect to this node cannot announce itself either.
                     LOG.warn(
-                        "event=leader-leaves this node no longer leads, and no new leader has contacted it yet: {}",
+                        "event=leader-leaves this node gave up leadership, and no new leader has"
+                            + " contacted it yet; reason: {}",
                         reason);
                   } else {
                     LOG.warn(
-                        "event=leader-stays {}, though another node should lead: {}",
+                        "event=leader-stays the leadership transfer failed, so this node remains"
+                            + " the leader: {}; reason for the attempt: {}",
                         FutureFailure.cause(failure).getMessage(),
                         reason);
                   }

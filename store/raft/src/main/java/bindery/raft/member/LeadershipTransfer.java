@@ -107,11 +107,14 @@ public final class LeadershipTransfer {
       if (ratis.isLeader() && ratis.members().size() > 1) {
         String successor =
             transferToBest(Set.of(), 1).get(totalTimeout().toMillis(), TimeUnit.MILLISECONDS);
-        LOG.info("event=leadership_handed_over {} leads instead of {}", successor, node);
+        LOG.info(
+            "event=leadership_handed_over transferred leadership to {} because {} is stopping",
+            successor,
+            node);
       }
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.warn(
-          "event=leadership_left {} stops while it leads: {}",
+          "event=leadership_left {} is stopping and could not transfer leadership first: {}",
           node,
           FutureFailure.cause(e).toString());
     } catch (InterruptedException e) {
@@ -126,7 +129,8 @@ public final class LeadershipTransfer {
   private synchronized CompletableFuture<String> start(SuccessorChoice choice) {
     if (!current.isDone()) {
       return CompletableFuture.failedFuture(
-          new MemberChangeRefusedException("another member is taking over already: ask again"));
+          new MemberChangeRefusedException(
+              "a leadership transfer is already in progress; retry later"));
     }
     // Read before the voters reply. The log continues to grow while a silent voter is awaited, so
     // a later index would make the others appear to be behind.
@@ -151,7 +155,9 @@ public final class LeadershipTransfer {
     PeerHeartbeats.Reply reply = replies.get(target);
     if (reply == null || !reply.isCaughtUp(committed)) {
       throw new MemberChangeRefusedException(
-          target + " cannot lead (expected a voter that is up and near the end of the log)");
+          "cannot transfer leadership to "
+              + target
+              + " (expected a voter that is running and has caught up with the leader)");
     }
     return target;
   }
@@ -167,8 +173,8 @@ public final class LeadershipTransfer {
               .map(name -> describeIneligible(name, replies, committed, excluded))
               .toList();
       throw new MemberChangeRefusedException(
-          "no other voter can lead: "
-              + (reasons.isEmpty() ? "there is none" : String.join(", ", reasons)));
+          "no other voter can become the leader: "
+              + (reasons.isEmpty() ? "this node is the only voter" : String.join(", ", reasons)));
     }
     return candidates.get(0);
   }
@@ -180,20 +186,20 @@ public final class LeadershipTransfer {
       Set<String> excluded) {
     PeerHeartbeats.Reply reply = replies.get(name);
     if (reply == null) {
-      return name + " does not answer";
+      return name + " does not respond";
     }
     if (excluded.contains(name)) {
       return name + " is stalled or poorly connected";
     }
     if (reply.isCaughtUp(committed)) {
-      return name + " has a disk that is slow or full";
+      return name + " has a slow or full disk";
     }
     return name
-        + " has applied "
+        + " has applied only entry "
         + reply.progress().getAppliedIndex()
         + " of "
         + committed
-        + (reply.progress().getCatchingUp() ? " and fetches a copy" : "");
+        + (reply.progress().getCatchingUp() ? " and is fetching a checkpoint" : "");
   }
 
   private List<String> otherVoters() {

@@ -77,20 +77,21 @@ public final class MemberChangeExecutor implements AutoCloseable {
   public CompletableFuture<ReconfigureReply> execute(ReconfigureRequest request) {
     if (!ratis.isLeaderReady()) {
       return CompletableFuture.completedFuture(
-          reply(Outcome.NOT_LEADER, node + " does not lead, or not yet"));
+          reply(Outcome.NOT_LEADER, node + " is not the leader, or is not ready to lead yet"));
     }
     if (!isInProgress.compareAndSet(false, true)) {
       return CompletableFuture.completedFuture(
           reply(
               Outcome.REFUSED,
-              "another change of members is under way (expected one at a time): ask again when it"
-                  + " is done"));
+              "another membership change is in progress (expected one at a time); retry when it has"
+                  + " finished"));
     }
     CompletableFuture<ReconfigureReply> done = new CompletableFuture<>();
     try {
       worker.execute(
           () -> {
-            ReconfigureReply reply = reply(Outcome.UNKNOWN, "the change failed");
+            ReconfigureReply reply =
+                reply(Outcome.UNKNOWN, "the membership change or leadership transfer failed");
             try {
               reply = attempt(request);
             } finally {
@@ -113,10 +114,11 @@ public final class MemberChangeExecutor implements AutoCloseable {
       return reply(Outcome.REFUSED, String.valueOf(e.getMessage()));
     } catch (ExecutionException e) {
       LOG.warn("event=members_unchanged {}", e.toString());
-      return reply(Outcome.UNKNOWN, "the change failed: " + e.getCause());
+      return reply(
+          Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e.getCause());
     } catch (TimeoutException | IOException | RuntimeException e) {
       LOG.warn("event=members_unchanged {}", e.toString());
-      return reply(Outcome.UNKNOWN, "the change failed: " + e);
+      return reply(Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return reply(Outcome.UNKNOWN, "this node is stopping");
@@ -140,7 +142,8 @@ public final class MemberChangeExecutor implements AutoCloseable {
       case REPLACE -> replace(request.getReplace());
       case MOVE_LEADER -> moveLeader(request.getMoveLeader());
       case CHANGE_NOT_SET ->
-          throw new MemberChangeRefusedException("a change that this node's program does not know");
+          throw new MemberChangeRefusedException(
+              "the leader's version of Bindery does not support this membership change");
     }
   }
 
@@ -152,7 +155,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
         .orElseThrow(
             () ->
                 new MemberChangeRefusedException(
-                    "no member " + name + " (expected one of " + names(members) + ")"));
+                    "unknown member " + name + " (expected one of " + names(members) + ")"));
   }
 
   private static List<String> names(List<Member> members) {
@@ -170,14 +173,15 @@ public final class MemberChangeExecutor implements AutoCloseable {
       if (member.name().equals(joining.getName())
           || member.address().equals(joining.getAddress())) {
         throw new MemberChangeRefusedException(
-            joining.getName()
+            "cannot add "
+                + joining.getName()
                 + " at "
                 + joining.getAddress()
                 + ": "
                 + member.name()
                 + " at "
                 + member.address()
-                + " is a member already (expected a new name and an address of its own)");
+                + " is already a member (expected a new name and an unused address)");
       }
     }
     admission.beginJoin(joining.getName());
@@ -203,14 +207,15 @@ public final class MemberChangeExecutor implements AutoCloseable {
           InterruptedException {
     Member learner = find(name);
     if (!learner.isLearner()) {
-      throw new MemberChangeRefusedException(name + " votes already (expected a learner)");
+      throw new MemberChangeRefusedException(name + " is already a voter (expected a learner)");
     }
     if (!isCaughtUp(name)) {
       throw new MemberChangeRefusedException(
-          name
-              + " is not near the end of the log, or was not heard of for "
+          "cannot promote "
+              + name
+              + ": it has not caught up with the leader, or has not responded for "
               + HEARTBEAT_AGE_MAX.toSeconds()
-              + " s: wait until bindery member list shows it there");
+              + " s; retry when bindery member list shows that it has caught up");
     }
     List<Member> before = ratis.members();
     List<Member> after = new ArrayList<>(before);
@@ -239,11 +244,11 @@ public final class MemberChangeExecutor implements AutoCloseable {
     }
     if (voters.size() - silent.size() < voters.size() / 2 + 1) {
       throw new MemberChangeRefusedException(
-          "of the voters "
+          "the cluster would lose its quorum: the voters would be "
               + voters
-              + " that would be left, "
+              + ", and there is no response from "
               + silent
-              + " say nothing: the cluster would stand still (expected a majority of them up)");
+              + " (expected a majority of them to be running)");
     }
   }
 
@@ -268,7 +273,9 @@ public final class MemberChangeExecutor implements AutoCloseable {
   private void checkNotLeader(String name) throws MemberChangeRefusedException {
     if (name.equals(node)) {
       throw new MemberChangeRefusedException(
-          name + " leads: have another one lead first (bindery move-leader)");
+          name
+              + " is the leader; transfer leadership to another member first (bindery"
+              + " move-leader)");
     }
   }
 
@@ -292,7 +299,9 @@ public final class MemberChangeExecutor implements AutoCloseable {
     Member oldMember = find(oldName);
     if (oldMember.isLearner()) {
       throw new MemberChangeRefusedException(
-          oldName + " does not vote (expected a voter; remove a learner, and add another)");
+          oldName
+              + " is a learner (expected a voter); to replace a learner, remove it and add the new"
+              + " node");
     }
     checkNotLeader(oldName);
     if (oldMember.address().equals(joining.getAddress())) {
@@ -319,13 +328,15 @@ public final class MemberChangeExecutor implements AutoCloseable {
         members.stream().filter(member -> !member.isLearner()).count() % 2 == 0;
     if (!isLearnerAdded || !isVoterMissing) {
       throw new MemberChangeRefusedException(
-          "no member "
+          "unknown member "
               + oldName
               + " (expected one of "
               + names(members)
               + (isLearnerAdded
-                  ? "; to have it vote beside them: bindery member promote " + joining
-                  : "; if it was removed by an earlier try: bindery member add, then promote")
+                  ? "; to make the new node an additional voter, run bindery member promote "
+                      + joining
+                  : "; if an earlier attempt removed it, run bindery member add, then bindery"
+                      + " member promote")
               + ")");
     }
     awaitCaughtUp(joining);
@@ -348,7 +359,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
       promote(joining.getName(), Optional.empty());
     } catch (MemberChangeRefusedException e) {
       throw new MemberChangeRefusedException(
-          oldName + " is removed, and " + e.getMessage() + " (bindery member add, then promote)");
+          oldName
+              + " was removed, but the replacement is incomplete: "
+              + e.getMessage()
+              + " (to finish, run bindery member add, then bindery member promote)");
     }
   }
 
@@ -359,15 +373,17 @@ public final class MemberChangeExecutor implements AutoCloseable {
       long nowNanos = System.nanoTime();
       if (!ratis.isLeaderReady() || nowNanos - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
         throw new MemberChangeRefusedException(
-            name + " is a learner now and not near the end of the log yet: ask again later");
+            name
+                + " was added as a learner, but has not caught up with the leader yet; retry"
+                + " later");
       }
       if (nowNanos - startNanos > SILENCE_TIMEOUT.toNanos()
           && !hasRepliedSince(name, nowNanos - SILENCE_TIMEOUT.toNanos())) {
         throw new MemberChangeRefusedException(
             name
-                + " is a learner now and has said nothing for "
+                + " was added as a learner, but has not responded for "
                 + SILENCE_TIMEOUT.toSeconds()
-                + " s: see to it that it runs, and ask again");
+                + " s; check that it is running, then retry");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }

@@ -73,7 +73,9 @@ public final class MemberChangeRouter {
     }
     Optional<PeerClient> leader = ratis.leader().flatMap(peers::client);
     return leader.isEmpty()
-        ? noLeader("no leader: have a majority of the members up and connected")
+        ? noLeader(
+            "the cluster has no leader; check that a majority of the members is running and"
+                + " connected")
         : send(request, leader.get());
   }
 
@@ -90,7 +92,8 @@ public final class MemberChangeRouter {
                     ? leader
                         .reconfigure(request, CHANGE_TIMEOUT)
                         .handle(MemberChangeRouter::replyOrUnknown)
-                    : noLeader("the leader does not answer, and no other is elected yet"));
+                    : noLeader(
+                        "the leader does not respond, and no new leader has been elected yet"));
   }
 
   private static CompletableFuture<ReconfigureReply> noLeader(String reason) {
@@ -102,7 +105,7 @@ public final class MemberChangeRouter {
     return failure == null
         ? reply
         : MemberChangeExecutor.reply(
-            Outcome.UNKNOWN, "no answer of the leader: " + failure.getMessage());
+            Outcome.UNKNOWN, "no reply from the leader: " + failure.getMessage());
   }
 
   private static CompletableFuture<Void> toResult(ReconfigureReply reply) {

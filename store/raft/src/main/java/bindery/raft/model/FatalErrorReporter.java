@@ -55,7 +55,7 @@ public final class FatalErrorReporter {
   }
 
   private String directorySuffix(String text) {
-    return text.contains(dataDirectory) ? "" : " (data folder " + dataDirectory + ")";
+    return text.contains(dataDirectory) ? "" : " (data directory " + dataDirectory + ")";
   }
 
   /** Suppresses all further reports, because the replica is closing. */

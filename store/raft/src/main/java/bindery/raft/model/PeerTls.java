@@ -44,11 +44,6 @@ public interface PeerTls {
    */
   String nodeName(X509Certificate certificate) throws CertificateException;
 
-  /**
-   * Logs that a caller was refused.
-   *
-   * @param from its address
-   * @param reason a sentence
-   */
+  /** Logs that a caller was refused, with its address and the reason. */
   void logRefusal(String from, String reason);
 }

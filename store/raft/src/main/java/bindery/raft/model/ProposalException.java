@@ -44,11 +44,13 @@ public final class ProposalException extends Exception {
     return mayBeLogged
         ? new ProposalException(
             Kind.INDETERMINATE,
-            "no answer within " + timeout.toMillis() + " ms; it may still be committed")
+            "the leader did not confirm the write within "
+                + timeout.toMillis()
+                + " ms; it may still be committed")
         : new ProposalException(
             Kind.NO_LEADER,
-            "no leader within "
+            "no leader was reachable within "
                 + timeout.toMillis()
-                + " ms: have a majority of the members up and connected");
+                + " ms; check that a majority of the members is running and connected");
   }
 }

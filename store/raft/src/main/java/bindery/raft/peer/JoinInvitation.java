@@ -50,7 +50,7 @@ public final class JoinInvitation {
               + found
               + " (expected "
               + joiningMember.getName()
-              + ", with an empty data folder and join: true)");
+              + ", with an empty data directory and join: true)");
     }
   }
 
@@ -74,7 +74,8 @@ public final class JoinInvitation {
     if (admission.verify(reply.getIdentity()) != Verdict.WELCOME) {
       throw new MemberChangeRefusedException(
           joiningMember.getName()
-              + " has another data folder than the member of that name had: give it a new name");
+              + " has a different data directory than the earlier member of that name; give the new"
+              + " node a new name");
     }
   }
 
@@ -85,9 +86,9 @@ public final class JoinInvitation {
     } catch (ExecutionException | TimeoutException e) {
       throw new MemberChangeRefusedException(
           joiningMember.getName()
-              + " does not answer at "
+              + " does not respond at "
               + joiningMember.getAddress()
-              + " (expected it to run there, with an empty data folder and join: true): "
+              + " (expected a running node with an empty data directory and join: true): "
               + FutureFailure.rootText(e));
     }
   }

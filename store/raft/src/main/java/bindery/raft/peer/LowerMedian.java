@@ -16,7 +16,8 @@ final class LowerMedian {
    */
   static long of(long... values) {
     if (values.length == 0) {
-      throw new IllegalArgumentException("the median of no values (expected one at least)");
+      throw new IllegalArgumentException(
+          "cannot compute the median of no values (expected at least one)");
     }
     long[] ascending = values.clone();
     Arrays.sort(ascending);

@@ -105,7 +105,8 @@ public final class MemberAdmission implements ServerInterceptor {
     }
     if (!directoryId.equals(rejectedIds.put(name, directoryId))) {
       LOG.error(
-          "event=member-folder-unknown {} came with another data folder than it had: refused",
+          "event=member-folder-unknown refused member {}: its data directory is not the one"
+              + " recorded for that name",
           name);
     }
     return Verdict.OTHER_FOLDER;
@@ -138,7 +139,7 @@ public final class MemberAdmission implements ServerInterceptor {
     if (!request.getIdentity().getCluster().equals(own.cluster())) {
       return Optional.of(
           own.node()
-              + " is to join cluster "
+              + " is configured for cluster "
               + own.cluster()
               + " (expected "
               + request.getIdentity().getCluster()
@@ -150,7 +151,8 @@ public final class MemberAdmission implements ServerInterceptor {
     }
     if (!isJoining) {
       return Optional.of(
-          own.node() + " was not started to be added (expected join: true in its configuration)");
+          own.node()
+              + " is not waiting to join a cluster (expected join: true in its configuration)");
     }
     admit();
     return Optional.empty();
@@ -178,7 +180,7 @@ public final class MemberAdmission implements ServerInterceptor {
       directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.ADMITTED));
       admitted = true;
       LOG.info(
-          "event=member-admitted the cluster knows the data folder of {}",
+          "event=member-admitted the cluster accepted the data directory of {}",
           directory.marker().node());
     }
   }
@@ -191,21 +193,20 @@ public final class MemberAdmission implements ServerInterceptor {
       case OTHER_FOLDER ->
           "member "
               + member
-              + " knows "
+              + " has recorded a different data directory for "
               + own.node()
-              + " with another data folder than this one, which is new or was put here: a voter"
-              + " that lost its disk must not vote again under its old name. Bring back the very"
-              + " data folder of "
+              + "; this one is new or was replaced. A voter that lost its disk must not vote again"
+              + " under its old name. Recover the original data directory of "
               + own.node()
-              + " from its own disk, never a backup, which has forgotten what it voted for; or"
-              + " replace the member by one with a new name (bindery member replace); the other"
-              + " members go on meanwhile";
+              + " from its own disk, never from a backup, which lacks its latest votes, or replace"
+              + " the member with one that has a new name (bindery member replace). The other"
+              + " members keep running meanwhile";
       case OTHER_CLUSTER ->
           "the node at the address of member "
               + member
-              + " belongs to another cluster than "
+              + " does not belong to cluster "
               + own.cluster()
-              + ": check `members`";
+              + "; check `members` in the configuration";
     };
   }
 
@@ -215,12 +216,15 @@ public final class MemberAdmission implements ServerInterceptor {
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
     if (!SERVICES.contains(service)) {
       return rejectCall(
-          call, Status.PERMISSION_DENIED.withDescription(service + " is not offered"));
+          call,
+          Status.PERMISSION_DENIED.withDescription(
+              "service " + service + " is not available on the Raft port"));
     }
     if (!admitted
         && !ALLOWED_BEFORE_ADMISSION.contains(call.getMethodDescriptor().getFullMethodName())) {
       return rejectCall(
-          call, Status.UNAVAILABLE.withDescription("not admitted to the cluster yet"));
+          call,
+          Status.UNAVAILABLE.withDescription("this node has not been admitted to the cluster yet"));
     }
     return next.startCall(call, headers);
   }

@@ -64,12 +64,6 @@ public final class PeerClient implements AutoCloseable {
     this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT);
   }
 
-  /**
-   * Creates a client with custom timing.
-   *
-   * @param heartbeatInterval the heartbeat interval while the member creates a checkpoint
-   * @param connectTimeout the connect timeout per address
-   */
   PeerClient(
       String address, PeerSecurity security, Duration heartbeatInterval, Duration connectTimeout) {
     this.heartbeatInterval = heartbeatInterval;
@@ -238,7 +232,8 @@ public final class PeerClient implements AutoCloseable {
     public void onCompleted() {
       T received = value;
       if (received == null) {
-        reply.completeExceptionally(new IllegalStateException("a call ended without a reply"));
+        reply.completeExceptionally(
+            new IllegalStateException("the peer call ended without a reply"));
       } else {
         reply.complete(received);
       }

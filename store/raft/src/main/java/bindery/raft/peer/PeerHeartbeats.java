@@ -192,7 +192,8 @@ public final class PeerHeartbeats {
     } else if (!String.valueOf(root.getMessage())
         .equals(tlsErrors.put(member, String.valueOf(root.getMessage())))) {
       LOG.error(
-          "event=member-tls-failed {}: {} (the log of {} has its side of it)",
+          "event=member-tls-failed the TLS connection to member {} failed: {} (see also the log of"
+              + " {})",
           member,
           root.getMessage(),
           member);
@@ -209,9 +210,9 @@ public final class PeerHeartbeats {
         notMemberSinceNanos.remove(member);
         if (!from.equals(wrongIdentities.put(member, from))) {
           LOG.warn(
-              "event=member-address-wrong at the address of {} answers {} of cluster {}, by its"
-                  + " data folder another node than the member: set that address right, or replace"
-                  + " the member (bindery member replace)",
+              "event=member-address-wrong the address of member {} is answered by node {} of"
+                  + " cluster {}, whose name or data directory is not that member's; correct the"
+                  + " address, or replace the member (bindery member replace)",
               member,
               from.getNode(),
               from.getCluster());
@@ -240,7 +241,7 @@ public final class PeerHeartbeats {
         logSkipMismatch(member, reply.getProgress());
       }
     } catch (IOException e) {
-      fatal.report("cannot write to the data folder " + directory.path(), e);
+      fatal.report("cannot write to the data directory " + directory.path(), e);
     }
     return "";
   }
@@ -250,8 +251,9 @@ public final class PeerHeartbeats {
     OptionalLong entry = skippedOnlyHere(progress.get(), theirs);
     if (entry.isPresent() && divergedMembers.add(member)) {
       LOG.error(
-          "event=entry-skipped-alone this node passed over entry {}, which member {} has applied:"
-              + " they hold different rows; replace the one that is alone (bindery member replace)",
+          "event=entry-skipped-alone this node skipped Raft log entry {}, but member {} applied it,"
+              + " so their stores differ; replace the member that differs from the others (bindery"
+              + " member replace)",
           entry.getAsLong(),
           member);
     }

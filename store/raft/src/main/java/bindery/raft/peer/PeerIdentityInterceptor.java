@@ -56,11 +56,11 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
           refuse(
               call,
               Status.PERMISSION_DENIED,
-              "the node with the certificate of "
+              "a node with the certificate of "
                   + name
-                  + " calls itself "
+                  + " identifies itself as "
                   + claimed.get()
-                  + " (expected its own name: node in its configuration, or tls.cert)");
+                  + " (expected the same name; check node and tls.cert in its configuration)");
           super.onCancel();
         }
         if (!isRefused) {
@@ -82,7 +82,7 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     if (session == null
         || !(session.getPeerCertificates()[0] instanceof X509Certificate certificate)) {
-      throw new SSLPeerUnverifiedException("no certificate was shown");
+      throw new SSLPeerUnverifiedException("the peer presented no certificate");
     }
     return certificate;
   }

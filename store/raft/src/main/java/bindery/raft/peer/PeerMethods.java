@@ -75,7 +75,7 @@ public final class PeerMethods {
         return parser.parseFrom(stream);
       } catch (InvalidProtocolBufferException e) {
         throw Status.INVALID_ARGUMENT
-            .withDescription("no message of this method: " + e.getMessage())
+            .withDescription("cannot parse the peer message: " + e.getMessage())
             .withCause(e)
             .asRuntimeException();
       }

@@ -70,7 +70,10 @@ public final class PeerReconnector implements AutoCloseable {
   private void reconnectTo(String member) {
     try {
       reconnect.accept(member);
-      LOG.info("event=member-returned {} is heard again; the engine connects to it anew", member);
+      LOG.info(
+          "event=member-returned member {} answers peer heartbeats again; reconnecting to it for"
+              + " Raft replication",
+          member);
     } catch (RuntimeException e) {
       LOG.debug("event=member-return-failed {}: {}", member, e.toString()); // closed meanwhile
     } finally {

@@ -94,6 +94,7 @@ public record PeerSecurity(Optional<PeerTls> tls, PeerTls.ExpectedMembers expect
   }
 
   private static IllegalStateException tlsUnavailable(SSLException e) {
-    return new IllegalStateException("this Java runtime cannot do TLS: " + e.getMessage(), e);
+    return new IllegalStateException(
+        "cannot set up TLS in this Java runtime: " + e.getMessage(), e);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param levelSupported the highest cluster level that this version supports
  */
 public record CommandLimits(int levelSupported) {
-  /** The most octets of one encoded command. */
+  /** The maximum size of an encoded command. */
   public static final int COMMAND_BYTES_MAX = 256 << 10;
 
   /**
@@ -24,11 +24,17 @@ public record CommandLimits(int levelSupported) {
   Optional<String> check(Command command, int size) {
     if (command.getProposedAtMillis() != 0) {
       return Optional.of(
-          "a command with a stamp of " + command.getProposedAtMillis() + " (expected 0)");
+          "the command already has the timestamp "
+              + command.getProposedAtMillis()
+              + " (expected 0)");
     }
     if (size > COMMAND_BYTES_MAX) {
       return Optional.of(
-          "a command of " + size + " octets (expected at most " + COMMAND_BYTES_MAX + ")");
+          "the command is too large: "
+              + size
+              + " bytes (expected at most "
+              + COMMAND_BYTES_MAX
+              + ")");
     }
     return checkRules(command);
   }
@@ -39,7 +45,12 @@ public record CommandLimits(int levelSupported) {
    */
   Optional<String> checkRules(Command command) {
     if (command.getLevel() > levelSupported) {
-      return Optional.of("level " + command.getLevel() + " (expected <= " + levelSupported + ")");
+      return Optional.of(
+          "the command requires cluster level "
+              + command.getLevel()
+              + ", which this version does not support (expected at most "
+              + levelSupported
+              + ")");
     }
     for (Group group : command.getApply().getGroupsList()) {
       for (Item item : group.getItemsList()) {
@@ -47,11 +58,11 @@ public record CommandLimits(int levelSupported) {
         long bytes = (long) exchange.getRelayIdsCount() * exchange.getSerializedSize();
         if (bytes > AMPLIFIED_BYTES_MAX) {
           return Optional.of(
-              "an exchange of source "
+              "an exchange from source "
                   + group.getSource()
-                  + " that would take "
+                  + " is too large: it is stored once for each relay-ID and would take "
                   + bytes
-                  + " octets in rows, once for each of its relay-IDs (expected <= "
+                  + " bytes (expected at most "
                   + AMPLIFIED_BYTES_MAX
                   + ")");
         }

@@ -123,7 +123,7 @@ public final class FlowControl implements AutoCloseable {
       reject(
           proposal,
           Outcome.OVERLOADED,
-          WAITING_MAX + " proposals already wait at the leader; send this one again later");
+          WAITING_MAX + " proposals are already waiting at the leader; retry later");
     }
     return proposal.reply();
   }
@@ -147,7 +147,7 @@ public final class FlowControl implements AutoCloseable {
     if (leadership.isLeader()) {
       admitAsLeader();
     } else {
-      rejectAll("this member does not lead");
+      rejectAll("this member is not the leader");
     }
     waiting = queue.size();
     if (queue.size() > 0 && !isTimerSet) {

@@ -10,10 +10,16 @@ import java.time.Duration;
  * thread-safe.
  */
 final class FollowerQuota {
-  /** A follower that applies nothing for this long stops being counted, unless it is the best. */
+  /**
+   * A follower that applies nothing for this long is no longer waited for, unless it is the most
+   * up-to-date voter.
+   */
   static final Duration STALL_MAX = Duration.ofMillis(500);
 
-  /** A follower that catches up lets the leader admit one byte for this many that it applies. */
+  /**
+   * While a follower catches up, the leader admits one byte for this many bytes that the follower
+   * applies.
+   */
   private static final int CATCH_UP_RATIO = 2;
 
   /** A follower is too slow if the cluster without it could go this many times as fast. */
@@ -114,7 +120,9 @@ final class FollowerQuota {
     return appliedIndex;
   }
 
-  /** Returns the shortest recent round trip, which is the network's and holds no queueing. */
+  /**
+   * Returns the shortest recent round trip, which approximates the network delay without queueing.
+   */
   long roundTripNanos() {
     return roundTripNanos;
   }

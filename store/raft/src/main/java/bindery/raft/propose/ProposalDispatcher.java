@@ -117,7 +117,7 @@ public final class ProposalDispatcher implements AutoCloseable {
       return CompletableFuture.failedFuture(
           new ProposalException(
               ProposalException.Kind.OVERLOADED,
-              "more than " + IN_FLIGHT_MAX + " proposals in flight at this node"));
+              "more than " + IN_FLIGHT_MAX + " proposals are in flight at this node; retry later"));
     }
     return start(new Proposal(calls.incrementAndGet(), true, priority, command, encoded), timeout);
   }
@@ -276,7 +276,7 @@ public final class ProposalDispatcher implements AutoCloseable {
           proposal,
           new ProposalException(
               ProposalException.Kind.INDETERMINATE,
-              "applied, but its result is of a grammar that this program does not know",
+              "the write was applied, but this version of Bindery cannot parse its result",
               e));
     }
   }
@@ -397,7 +397,7 @@ public final class ProposalDispatcher implements AutoCloseable {
                   LocalLogAppender.notAppended(
                       request.getCall(),
                       ProposeReply.Outcome.NOT_TAKEN,
-                      "this member does not lead"));
+                      "this member is not the leader"));
             }
           });
     } catch (RejectedExecutionException e) {
@@ -414,7 +414,7 @@ public final class ProposalDispatcher implements AutoCloseable {
           proposal.mayBeLogged()
               ? new ProposalException(
                   ProposalException.Kind.INDETERMINATE,
-                  "this node is stopping; it may still be committed")
+                  "this node is stopping; the write may still be committed")
               : stopping());
     }
   }

@@ -54,7 +54,10 @@ final class ProposalQuota {
     periodStartNanos = now;
   }
 
-  /** Sets the other members. A learner is paced like any follower, but is never the best. */
+  /**
+   * Sets the other members. A learner is paced like any follower, but never counts as the best
+   * follower, which is the most up-to-date voter.
+   */
   void setFollowers(List<Member> members) {
     followers.keySet().retainAll(members.stream().map(Member::name).toList());
     members.forEach(
@@ -164,7 +167,7 @@ final class ProposalQuota {
     }
     long periodNanos = now - periodStartNanos;
     if (periodNanos >= PERIOD.toNanos()) {
-      // Time in which nothing was in flight is time that a follower or an idle feed has cost.
+      // Only busy time counts: the rest was spent waiting for a follower or for the feed.
       double capacity =
           (double) (positions.end() - periodStartPosition) / (double) Math.max(1, periodBusyNanos);
       followers.values().forEach(follower -> follower.endPeriod(periodNanos, capacity));

@@ -80,10 +80,10 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
               .setCommand(UnsafeByteOperations.unsafeWrap(proposal.encoded()))
               .build());
     } catch (IllegalStateException e) {
-      close("the stream to " + leader + " is over: " + e.getMessage());
+      close("the proposal stream to leader " + leader + " is closed: " + e.getMessage());
     }
     if (closed) {
-      failOutstanding("the stream to " + leader + " ended");
+      failOutstanding("the proposal stream to leader " + leader + " was closed");
     }
     return true;
   }
@@ -95,9 +95,9 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
   void abandon() {
     ClientCallStreamObserver<ProposeRequest> stream = requests;
     if (!closed) {
-      close(leader + " leads no more");
+      close(leader + " is no longer the leader");
       if (stream != null) {
-        stream.cancel("another member leads", null);
+        stream.cancel("the leader has changed", null);
       }
     }
   }
@@ -118,12 +118,12 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
 
   @Override
   public void onError(Throwable error) {
-    close("the stream to " + leader + " broke: " + error.getMessage());
+    close("the proposal stream to leader " + leader + " failed: " + error.getMessage());
   }
 
   @Override
   public void onCompleted() {
-    close("the stream to " + leader + " ended");
+    close("the proposal stream to leader " + leader + " was closed");
   }
 
   private void close(String reason) {

@@ -118,10 +118,14 @@ public final class ReadBarriers {
     if (cause instanceof TimeoutException) {
       return new ProposalException(
           ProposalException.Kind.NO_LEADER,
-          "no majority answered a read barrier within " + timeout.toMillis() + " ms");
+          "no quorum: a majority of the members did not confirm within "
+              + timeout.toMillis()
+              + " ms that this node's data is current (read barrier)");
     }
     return new ProposalException(
-        ProposalException.Kind.NO_LEADER, "the read barrier failed: " + cause, cause);
+        ProposalException.Kind.NO_LEADER,
+        "cannot confirm that this node's data is current (read barrier): " + cause,
+        cause);
   }
 
   private CompletableFuture<ReadPoint> readIndexRound() {

@@ -64,7 +64,7 @@ final class ReadIndexQuorum {
   private void fail() {
     outcome.completeExceptionally(
         new ProposalException(
-            ProposalException.Kind.NO_LEADER, "no majority stands behind a leader's answer"));
+            ProposalException.Kind.NO_LEADER, "no quorum confirmed the leader's commit index"));
   }
 
   private static boolean isConfirmed(ReadIndexReply leader, Map<String, ReadIndexReply> replies) {

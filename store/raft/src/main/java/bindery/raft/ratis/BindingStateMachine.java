@@ -191,7 +191,9 @@ public final class BindingStateMachine extends BaseStateMachine {
           .setLogData(ByteString.EMPTY)
           .build()
           .setException(
-              new IOException("only a member of the cluster can propose, by its own way"));
+              new IOException(
+                  "Ratis client requests are not accepted; only cluster members can propose"
+                      + " commands"));
     }
     long stamp = clock.nextTimestamp();
     return context
@@ -251,14 +253,14 @@ public final class BindingStateMachine extends BaseStateMachine {
               result.toByteArray(),
               transaction.getStateMachineContext() instanceof StampedCommand));
     } catch (InvalidProtocolBufferException e) {
-      fatal.report("entry " + index + " of the log is no command of this program's grammar", e);
+      fatal.report("cannot parse Raft log entry " + index + " as a command", e);
       throw new IllegalStateException(e);
     } catch (RuntimeException e) {
       applyMarker.end(); // not a crash: the error is reported below
-      fatal.report("cannot apply entry " + index, e);
+      fatal.report("cannot apply Raft log entry " + index, e);
       throw e;
     } catch (Error e) {
-      fatal.report("cannot apply entry " + index, e);
+      fatal.report("cannot apply Raft log entry " + index, e);
       throw e;
     }
   }
@@ -362,7 +364,7 @@ public final class BindingStateMachine extends BaseStateMachine {
                 waiters.advanceTo(position.index());
               });
     } catch (IOException | RuntimeException e) {
-      fatal.report("cannot install a copy of another member's store", e);
+      fatal.report("cannot install the checkpoint fetched from another member", e);
       throw e;
     }
   }
@@ -375,7 +377,7 @@ public final class BindingStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> query(Message request) {
     return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("the store is not read through the log"));
+        new UnsupportedOperationException("reading the store through Ratis is not supported"));
   }
 
   @Override
@@ -407,10 +409,10 @@ public final class BindingStateMachine extends BaseStateMachine {
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     fatal.report(
-        "the Raft log cannot be written"
+        "cannot write the Raft log"
             + (entry == null ? "" : " at entry " + entry.getIndex())
             + ": "
-            + FileShortage.advice(cause, "is the disk full or broken?"),
+            + FileShortage.advice(cause, "check whether the disk is full or failing"),
         cause);
   }
 

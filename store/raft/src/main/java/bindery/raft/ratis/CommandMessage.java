@@ -55,7 +55,7 @@ public final class CommandMessage implements Message {
       stamp.writeUInt64(Command.PROPOSED_AT_MILLIS_FIELD_NUMBER, proposedAtMillis);
       stamp.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array of the computed size was too short", e);
+      throw new UncheckedIOException("bug: the buffer for the command's timestamp is too small", e);
     }
     return UnsafeByteOperations.unsafeWrap(all);
   }

@@ -59,7 +59,11 @@ public final class HashSnapshotCache implements AutoCloseable {
     try {
       add(new Pinned(token, store.view()));
     } catch (RuntimeException e) {
-      LOG.warn("event=rows-not-kept at entry {}: {}", store.applied().index(), e.toString(), e);
+      LOG.warn(
+          "event=rows-not-kept cannot pin a store snapshot for bindery hash at entry {}: {}",
+          store.applied().index(),
+          e.toString(),
+          e);
     }
   }
 

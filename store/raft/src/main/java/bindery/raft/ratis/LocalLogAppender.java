@@ -65,7 +65,8 @@ public final class LocalLogAppender {
       @Nullable RaftClientReply ratisReply,
       @Nullable Throwable error) {
     if (ratisReply == null) {
-      return failure(call, message, error == null ? new IOException("no answer") : error);
+      return failure(
+          call, message, error == null ? new IOException("Ratis returned no reply") : error);
     }
     if (!ratisReply.isSuccess()) {
       return failure(call, message, ratisReply.getException());
@@ -75,7 +76,7 @@ public final class LocalLogAppender {
       return ProposeReply.newBuilder()
           .setCall(call)
           .setOutcome(Outcome.UNKNOWN)
-          .setMessage("applied before, and its result is gone")
+          .setMessage("the write was already applied, but its result is no longer cached")
           .build();
     }
     return ProposeReply.newBuilder()

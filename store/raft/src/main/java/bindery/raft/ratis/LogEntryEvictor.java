@@ -38,7 +38,8 @@ import org.apache.ratis.util.AutoCloseableLock;
  * hundred bytes per entry. A lagging follower reads each segment once more.
  */
 final class LogEntryEvictor {
-  // Besides the open segment. Followers that keep up read only these.
+  // The closed segments that stay cached, in addition to the open one. Followers that keep up read
+  // only these.
   private static final int NEWEST_SEGMENTS = 2;
   private static final long SWEEP_EVERY_BYTES = RatisProperties.SEGMENT_BYTES_MAX / 2;
 

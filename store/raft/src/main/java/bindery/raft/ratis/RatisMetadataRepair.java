@@ -82,10 +82,17 @@ public final class RatisMetadataRepair implements PeriodicTask {
         reserve.release();
         write(file, content.read());
       }
-      LOG.warn("event=emptied_file_filled {} was empty, as a full disk leaves it", file);
+      LOG.warn(
+          "event=emptied_file_filled rewrote the Raft metadata file {}, which was empty, probably"
+              + " because the disk was full",
+          file);
     } catch (IOException e) {
       if (!loggedFailure) {
-        LOG.warn("event=emptied_file_left {} is empty, and there is no room for it: {}", file, e);
+        LOG.warn(
+            "event=emptied_file_left the Raft metadata file {} is empty and cannot be rewritten;"
+                + " free disk space: {}",
+            file,
+            e);
       }
       loggedFailure = true; // the next run retries
     }

@@ -84,7 +84,8 @@ final class RatisProperties {
   }
 
   private static void configureLog(RaftProperties settings, ReplicaOptions options) {
-    // Whole segments are purged, so they must be small beside what triggers a snapshot.
+    // Whole segments are purged, so they must be small compared with the log size that triggers a
+    // snapshot.
     long segment =
         Math.max(
             SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, options.snapshots().logBytes() / 4));

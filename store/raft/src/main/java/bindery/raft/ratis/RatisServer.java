@@ -141,12 +141,13 @@ public final class RatisServer implements Leadership {
       server.start();
     } catch (IOException | RuntimeException e) {
       throw new IOException(
-          "the Raft engine does not start on its log in "
+          "cannot start the Raft server (Ratis) with the log in "
               + directory
               + ": "
               + FutureFailure.root(e)
-              + " (if files are damaged, replace the member by one with a new name and an empty"
-              + " folder: bindery member replace; the other members go on meanwhile)",
+              + "; if files are damaged, replace the member with one that has a new name and an"
+              + " empty data directory (bindery member replace); the other members keep running"
+              + " meanwhile",
           e);
     }
   }
@@ -164,7 +165,7 @@ public final class RatisServer implements Leadership {
     try {
       return server.getDivision(group);
     } catch (IOException e) {
-      throw new IllegalStateException("the Raft group is not there: " + e.getMessage(), e);
+      throw new IllegalStateException("the Raft group is not available: " + e.getMessage(), e);
     }
   }
 
@@ -272,7 +273,7 @@ public final class RatisServer implements Leadership {
     server
         .getServerRpc()
         .handleException(
-            RaftPeerId.valueOf(member), new IOException(member + " is connected anew"), true);
+            RaftPeerId.valueOf(member), new IOException("reconnecting to member " + member), true);
   }
 
   /**

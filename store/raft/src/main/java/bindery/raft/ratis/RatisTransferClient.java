@@ -88,8 +88,8 @@ public final class RatisTransferClient {
               .whenComplete(
                   (reply, failure) ->
                       LOG.warn(
-                          "event=leader_steps_down a hand-over failed at once, and an election"
-                              + " follows{}",
+                          "event=leader_steps_down a leadership transfer failed immediately; this"
+                              + " node steps down to force an election{}",
                           failure == null ? "" : ": " + failure));
     }
   }

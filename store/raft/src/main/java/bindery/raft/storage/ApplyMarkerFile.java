@@ -45,8 +45,8 @@ public final class ApplyMarkerFile {
     ApplyMarkerFile marker = new ApplyMarkerFile(map(dataDirectory));
     if (marker.interruptedRuns > 1) {
       LOG.error(
-          "event=entry-ends-node the last {} runs of this node ended while it applied entry {}: give"
-              + " it more memory, or have all members pass over the entry (bindery skip-entry)",
+          "event=entry-ends-node this node exited {} times in a row while applying Raft log entry"
+              + " {}; give it more memory, or skip the entry on all members (bindery skip-entry)",
           marker.interruptedRuns,
           marker.interruptedIndex);
     }

@@ -1,6 +1,7 @@
 package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
+import bindery.base.Plural;
 import bindery.base.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
@@ -109,14 +110,24 @@ public final class CheckpointProvider {
     long applied = appliedIndex.getAsLong();
     if (applied < request.getIndexMin()) {
       throw new RefusedException(
-          "applied up to entry " + applied + " here (asked for " + request.getIndexMin() + ")");
+          "that member has applied the log only up to entry "
+              + applied
+              + " (expected at least "
+              + request.getIndexMin()
+              + ")");
     }
     long id;
     Path directory;
     synchronized (this) {
       if (closed || transfers.size() >= OPEN_MAX) {
         throw new RefusedException(
-            closed ? "stopping" : transfers.size() + " copies are lent (at most " + OPEN_MAX + ")");
+            closed
+                ? "that member is stopping"
+                : "that member is already sending "
+                    + Plural.of(transfers.size(), "checkpoint")
+                    + " (limit "
+                    + OPEN_MAX
+                    + ")");
       }
       id = random.nextLong() >>> 1;
       directory = tmp.resolve("lent-" + Long.toHexString(id));
@@ -129,7 +140,11 @@ public final class CheckpointProvider {
       synchronized (this) {
         transfers.put(id, new Transfer(directory, paths));
       }
-      LOG.info("event=checkpoint-lent entry {} in {} files", position.index(), files.size());
+      LOG.info(
+          "event=checkpoint-lent created a checkpoint at entry {} ({} files) for another member to"
+              + " fetch",
+          position.index(),
+          files.size());
       return Checkpoint.newBuilder()
           .setId(id)
           .setTerm(position.term())
@@ -179,7 +194,10 @@ public final class CheckpointProvider {
       Transfer transfer = transfers.get(request.getId());
       if (transfer == null || !transfer.files.contains(request.getPath())) {
         throw new RefusedException(
-            "no copy " + request.getId() + " with a file " + request.getPath());
+            "checkpoint "
+                + request.getId()
+                + " does not exist or has no file "
+                + request.getPath());
       }
       transfer.usedNanos = System.nanoTime();
       file = transfer.directory.resolve(request.getPath());
@@ -188,7 +206,10 @@ public final class CheckpointProvider {
       long remaining = channel.size() - request.getOffset();
       if (request.getOffset() < 0 || remaining < 0) {
         throw new RefusedException(
-            "offset " + request.getOffset() + " in a file of " + channel.size() + " octets");
+            "offset "
+                + request.getOffset()
+                + " is outside the checkpoint file, which has "
+                + Plural.of(channel.size(), "byte"));
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(remaining, CHUNK_BYTES_MAX));
       for (int read = 0; bytes.hasRemaining() && read >= 0; ) {
@@ -210,7 +231,11 @@ public final class CheckpointProvider {
       try {
         DurableFiles.delete(transfer.directory);
       } catch (IOException e) {
-        LOG.warn("event=checkpoint-left {} is deleted at the next start", transfer.directory, e);
+        LOG.warn(
+            "event=checkpoint-left cannot delete the checkpoint {}; it will be deleted at the next"
+                + " start",
+            transfer.directory,
+            e);
       }
     }
   }

@@ -45,11 +45,11 @@ final class ChecksummedTextFile {
     if (checksumStart < 0
         || !text.substring(checksumStart).equals(CHECKSUM_PREFIX + crc(utf8) + "\n")) {
       throw new IOException(
-          "corrupt "
+          "corrupt file "
               + file
-              + ": its last line does not fit the others (expected "
+              + ": the checksum is missing or wrong (expected a last line with "
               + CHECKSUM_PREFIX
-              + "and their checksum, as this node wrote it)"
+              + "and the checksum of the other lines, as written by this node)"
               + DirectoryMarker.REMEDY);
     }
     return utf8;

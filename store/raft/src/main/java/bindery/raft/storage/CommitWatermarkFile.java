@@ -94,7 +94,10 @@ public final class CommitWatermarkFile implements AutoCloseable {
         return index;
       }
     }
-    LOG.warn("event=log_reach_damaged {} cannot be read, and is written anew", file);
+    LOG.warn(
+        "event=log_reach_damaged the commit watermark file {} is damaged; ignoring it until it is"
+            + " rewritten",
+        file);
     return -1;
   }
 

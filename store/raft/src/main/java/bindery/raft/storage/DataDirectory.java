@@ -70,13 +70,13 @@ public final class DataDirectory implements AutoCloseable {
     } catch (FileSystemException e) {
       String reason = e instanceof AccessDeniedException ? "permission denied" : e.getReason();
       throw new IOException(
-          "cannot use the data folder "
+          "cannot use the data directory "
               + root
               + ": "
               + e.getFile()
               + ": "
               + (reason == null ? e.getClass().getSimpleName() : reason)
-              + " (expected a folder that this user may write, or a place to make one)",
+              + " (expected a directory that this user can write to or create)",
           e);
     }
   }
@@ -125,7 +125,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   static void claim(Path realPath) throws IOException {
     if (!LOCKED.add(realPath)) {
-      throw inUseError(realPath, ProcessHandle.current().pid() + ", this one");
+      throw inUseError(realPath, ProcessHandle.current().pid() + " (this process)");
     }
   }
 
@@ -135,7 +135,11 @@ public final class DataDirectory implements AutoCloseable {
 
   static IOException inUseError(Path root, String pid) {
     return new IOException(
-        "the data folder " + root + " is in use by process " + pid + ": stop that one first");
+        "the data directory "
+            + root
+            + " is in use by process "
+            + pid
+            + "; stop that process first");
   }
 
   private static void restrictPermissions(Path root) {
@@ -143,7 +147,8 @@ public final class DataDirectory implements AutoCloseable {
       Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException | UnsupportedOperationException e) {
       LOG.warn(
-          "event=data-folder-open cannot make {} readable by its owner alone: {}",
+          "event=data-folder-open cannot restrict the permissions of the data directory {} to its"
+              + " owner: {}",
           root,
           e.toString());
     }
@@ -156,10 +161,10 @@ public final class DataDirectory implements AutoCloseable {
       if (!DurableFiles.isEmpty(root.resolve("raft"))
           || !DurableFiles.isEmpty(root.resolve("store"))) {
         throw new IOException(
-            "the data folder "
+            "the data directory "
                 + root
-                + " holds data but no file \"member\" that says whose: restore that file, or name the"
-                + " folder that is this node's");
+                + " contains data, but the file \"member\" that identifies its node is missing;"
+                + " restore that file, or configure this node's own data directory");
       }
       byte[] id = new byte[DIRECTORY_ID_BYTES];
       new SecureRandom().nextBytes(id);
@@ -189,16 +194,16 @@ public final class DataDirectory implements AutoCloseable {
 
   public static String removedMessage(Path root, String node) {
     return node
-        + " was removed from the cluster, and its data folder "
+        + " was removed from the cluster, and its data directory "
         + root
-        + " is of no more use: to add this machine again, give it a new name and an empty data"
-        + " folder, start it with join: true, and have it added (bindery member add)";
+        + " cannot be reused; to add this machine again, give it a new name and an empty data"
+        + " directory, start it with join: true, and run bindery member add";
   }
 
   private static IOException wrongOwnerError(
       Path root, String kind, String stored, String expected) {
     return new IOException(
-        "the data folder "
+        "the data directory "
             + root
             + " belongs to "
             + kind
@@ -206,7 +211,7 @@ public final class DataDirectory implements AutoCloseable {
             + stored
             + " (expected "
             + expected
-            + "): give each node its own folder");
+            + "); give each node its own data directory");
   }
 
   public Path path() {
@@ -256,7 +261,8 @@ public final class DataDirectory implements AutoCloseable {
       lock.release();
       lockChannel.close();
     } catch (IOException e) {
-      LOG.warn("event=data-folder-unlock cannot unlock {}: {}", root, e.toString());
+      LOG.warn(
+          "event=data-folder-unlock cannot unlock the data directory {}: {}", root, e.toString());
     }
     unclaim(root);
   }

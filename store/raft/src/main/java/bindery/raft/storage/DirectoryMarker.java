@@ -36,8 +36,8 @@ public record DirectoryMarker(
 
   /** The advice for a corrupt file without which the data directory is unusable. */
   static final String REMEDY =
-      "; replace the member by one with a new name and an empty data folder (bindery member"
-          + " replace); the other members go on meanwhile";
+      "; replace the member with one that has a new name and an empty data directory (bindery"
+          + " member replace); the other members keep running meanwhile";
 
   public enum State {
     /** Not yet accepted by a majority. Must not vote. */
@@ -98,7 +98,7 @@ public record DirectoryMarker(
               State.valueOf(field(fields, "state").toUpperCase(java.util.Locale.ROOT)),
               Long.parseLong(field(fields, "checkpoint"))));
     } catch (IllegalArgumentException e) {
-      throw new IOException("corrupt " + file + ": " + e.getMessage() + REMEDY, e);
+      throw new IOException("corrupt file " + file + ": " + e.getMessage() + REMEDY, e);
     }
   }
 
@@ -111,11 +111,11 @@ public record DirectoryMarker(
       if (version > VERSION) {
         throw new IOException(
             file
-                + " is of format "
+                + " has format version "
                 + version
-                + " (this program knows "
+                + " (this version of Bindery supports "
                 + VERSION
-                + "): run a newer program");
+                + "); run a newer version");
       }
     }
   }
@@ -123,7 +123,7 @@ public record DirectoryMarker(
   private static String field(Map<String, String> fields, String name) {
     String value = fields.get(name);
     if (value == null) {
-      throw new IllegalArgumentException("no line \"" + name + "\"");
+      throw new IllegalArgumentException("the line \"" + name + "\" is missing");
     }
     return value;
   }

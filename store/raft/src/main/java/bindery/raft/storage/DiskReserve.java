@@ -1,5 +1,6 @@
 package bindery.raft.storage;
 
+import bindery.base.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -59,12 +60,13 @@ public final class DiskReserve {
   }
 
   public static String lowSpaceMessage(Path dataDirectory, long free) {
-    return free
-        + " octets are free where the data folder "
+    return "the disk of the data directory "
         + dataDirectory
-        + " is (expected at least "
+        + " has only "
+        + Plural.of(free, "byte")
+        + " free (expected at least "
         + FREE_BYTES_MIN
-        + "): make room, then start this node again";
+        + "); free disk space, then start this node again";
   }
 
   /** Deletes the reserve file if it exists. Thread-safe. */
@@ -72,7 +74,8 @@ public final class DiskReserve {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      LOG.warn("event=reserve-kept {}", e.toString());
+      LOG.warn(
+          "event=reserve-kept cannot delete the reserve file to free disk space: {}", e.toString());
     }
   }
 }

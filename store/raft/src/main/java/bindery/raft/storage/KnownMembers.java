@@ -32,11 +32,11 @@ public final class KnownMembers {
         int space = line.lastIndexOf(' ');
         if (space < 1) {
           throw new IOException(
-              "corrupt "
+              "corrupt file "
                   + file
-                  + ": \""
+                  + ": invalid line \""
                   + line
-                  + "\" (expected a name and its folder)"
+                  + "\" (expected a member name and its data directory ID)"
                   + DirectoryMarker.REMEDY);
         }
         directoryIds.put(line.substring(0, space), Bytes.parseHex(line.substring(space + 1)));
@@ -44,7 +44,8 @@ public final class KnownMembers {
     } catch (NoSuchFileException e) {
       return new KnownMembers(file, directoryIds);
     } catch (IllegalArgumentException e) {
-      throw new IOException("corrupt " + file + ": " + e.getMessage() + DirectoryMarker.REMEDY, e);
+      throw new IOException(
+          "corrupt file " + file + ": " + e.getMessage() + DirectoryMarker.REMEDY, e);
     }
     return new KnownMembers(file, directoryIds);
   }

@@ -48,8 +48,8 @@ record LastRaftConfiguration(
     if (configuration.getPeersCount() == 0) {
       throw new IOException(
           logDirectory
-              + " does not say who the members were (expected the folder of a node that was one):"
-              + " take another member's folder, or restore a snapshot");
+              + " contains no list of members (expected the data directory of a node that was a"
+              + " member); use another member's data directory, or restore a snapshot");
     }
     List<Member> learners = new ArrayList<>(members(configuration.getListenersList(), true));
     learners.addAll(members(configuration.getOldListenersList(), true));

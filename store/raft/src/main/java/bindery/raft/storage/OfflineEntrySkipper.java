@@ -103,22 +103,22 @@ public final class OfflineEntrySkipper {
     SkippedEntries.Entry entry = text.contains(":") ? parseName(text) : findInLog(text);
     if (entry.index() <= applied) {
       throw new IOException(
-          "the rows in "
+          "the store in "
               + directory.store()
-              + " hold entry "
+              + " has already applied entry "
               + entry.index()
-              + " already (expected one above "
+              + " (expected an index above "
               + applied
               + ")");
     }
     if (OfflineStoreCopier.hasPartialEntry(directory.store())) {
       throw new IOException(
-          "the rows in "
+          "the store in "
               + directory.store()
-              + " hold a part of the entry behind "
+              + " has partly applied the entry after "
               + applied
-              + ", which other members may not hold: skip it on those first and start them, then"
-              + " replace this member (bindery member replace)");
+              + ", which other members may not have done; skip the entry on the other members and"
+              + " start them, then replace this member (bindery member replace)");
     }
     SkippedEntries.read(directory.path()).add(directory.path(), entry);
     return entry.toString();
@@ -129,7 +129,9 @@ public final class OfflineEntrySkipper {
       return SkippedEntries.Entry.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "entry \"" + text + "\" (expected INDEX, or INDEX:TERM:HASH as another member told it)",
+          "invalid entry \""
+              + text
+              + "\" (expected INDEX, or INDEX:TERM:HASH as printed on another member)",
           e);
     }
   }
@@ -139,7 +141,8 @@ public final class OfflineEntrySkipper {
     try {
       index = Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new IOException("entry \"" + text + "\" (expected its index, such as 4711)", e);
+      throw new IOException(
+          "invalid entry \"" + text + "\" (expected a log index, such as 4711)", e);
     }
     List<SkippedEntries.Entry> found = new ArrayList<>();
     Optional<String> damage =
@@ -152,13 +155,14 @@ public final class OfflineEntrySkipper {
             });
     if (found.isEmpty()) {
       throw new IOException(
-          "the log in "
+          "the Raft log in "
               + directory.log()
-              + " holds no command at "
+              + " has no command at index "
               + index
-              + damage.map(description -> " (it is damaged: " + description + ")").orElse("")
-              + " (expected one that is told without ENTRY; if another member holds it, give the"
-              + " whole name that it tells: INDEX:TERM:HASH)");
+              + damage.map(description -> " (the log is damaged: " + description + ")").orElse("")
+              + " (expected an index that bindery skip-entry lists when run without ENTRY; if"
+              + " another member has the entry, give the full name printed there:"
+              + " INDEX:TERM:HASH)");
     }
     return found.get(0);
   }
@@ -174,7 +178,7 @@ public final class OfflineEntrySkipper {
     try {
       description = describe(Command.parseFrom(data.asReadOnlyByteBuffer()));
     } catch (InvalidProtocolBufferException e) {
-      description = "no command of this program's grammar";
+      description = "unparsable command";
     }
     return new LoggedEntry(
         entry.getIndex(),

@@ -1,6 +1,7 @@
 package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
+import bindery.base.Plural;
 import bindery.log.v1.Command;
 import bindery.model.Bytes;
 import bindery.model.HostPort;
@@ -90,10 +91,11 @@ public final class QuorumLossRecovery {
     try (StoppedDataDirectory survivor = StoppedDataDirectory.open(dataDirectory)) {
       if (target.dataDirectory().toAbsolutePath().normalize().startsWith(survivor.path())) {
         throw new IOException(
-            target.dataDirectory()
-                + " lies in "
+            "the new data directory "
+                + target.dataDirectory()
+                + " is inside "
                 + survivor.path()
-                + " (expected a folder outside of it)");
+                + " (expected a directory outside it)");
       }
       return new QuorumLossRecovery(survivor).recover(lost, target);
     }
@@ -109,7 +111,8 @@ public final class QuorumLossRecovery {
     if (survivor.marker().state() == DirectoryMarker.State.REMOVED) {
       warnings.add(
           survivor.marker().node()
-              + " was removed from the cluster: its rows are those of that moment at the latest");
+              + " was removed from the cluster, so its store contains no changes made after its"
+              + " removal");
     }
     DurableFiles.createDirectories(target.dataDirectory());
     try {
@@ -130,22 +133,26 @@ public final class QuorumLossRecovery {
     for (String name : lost) {
       if (!all.containsKey(name)) {
         throw new IOException(
-            name + " is named lost and was no member (expected some of " + all.keySet() + ")");
+            name
+                + " is listed as lost, but was not a member (expected names from "
+                + all.keySet()
+                + ")");
       }
       if (name.equals(self)) {
         throw new IOException(
-            name + " is named lost, but its data folder is the one given (expected other members)");
+            name
+                + " is listed as lost, but the recovery reads its data directory (expected the"
+                + " names of other members)");
       }
     }
     if (members.canElectWithout(lost)) {
       throw new IOException(
-          "without "
+          "recovery is not needed: without "
               + lost
-              + " a majority of "
+              + ", a majority of "
               + members.voters().stream().map(Member::name).toList()
-              + " is left (expected a majority lost for good): the cluster can still elect a"
-              + " leader. Start the members that are left, and replace the lost ones"
-              + " (bindery member replace)");
+              + " remains and can elect a leader (expected a permanently lost majority). Start the"
+              + " remaining members, and replace the lost ones (bindery member replace)");
     }
   }
 
@@ -155,14 +162,18 @@ public final class QuorumLossRecovery {
     if (members.all().containsKey(node) && cluster.equals(survivor.marker().cluster())) {
       throw new IOException(
           node
-              + " was a member's name of the old cluster "
+              + " was the name of a member of the old cluster "
               + cluster
-              + " (expected a new name, or another cluster's name): a member that comes back after"
-              + " all would take the new node for its own");
+              + " (expected a new node name or a new cluster name); an old member that returns"
+              + " would mistake the new node for its peer");
     }
     if (!Member.isName(node) || !Member.isName(cluster)) {
       throw new IOException(
-          node + " of " + cluster + ": not a name (expected 1 to 64 letters, digits, . _ -)");
+          "invalid node name "
+              + node
+              + " or cluster name "
+              + cluster
+              + " (expected 1 to 64 letters, digits, . _ -)");
     }
   }
 
@@ -174,17 +185,20 @@ public final class QuorumLossRecovery {
       if (acceptsConnections(other)) {
         throw new IOException(
             other.name()
-                + (lost.contains(other.name()) ? " is named lost, but" : " is not named lost, and")
-                + " somebody answers at its Raft address "
+                + (lost.contains(other.name())
+                    ? " is listed as lost, but"
+                    : " is not listed as lost, and")
+                + " its Raft address "
                 + other.address()
-                + " (expected nobody): if it is the member, have it and this one elect, or stop it"
-                + " for good and name it lost; if it is another program, stop that meanwhile");
+                + " accepts connections (expected no listener); if that is the member, start this"
+                + " one too so that they can elect a leader, or stop it permanently and list it as"
+                + " lost; if it is another program, stop it during the recovery");
       }
       if (!lost.contains(other.name())) {
         warnings.add(
             other.name()
-                + " is not named lost and does not answer: it must never run again, and may hold"
-                + " what this folder does not");
+                + " is not listed as lost and does not respond; it must never run again, and may"
+                + " have data that this data directory lacks");
       }
     }
   }
@@ -221,10 +235,11 @@ public final class QuorumLossRecovery {
     long usable = Files.getFileStore(target).getUsableSpace();
     if (usable < needed) {
       throw new IOException(
-          usable
-              + " octets are free where "
+          "the disk of "
               + target
-              + " is to be (expected at least "
+              + " has only "
+              + Plural.of(usable, "byte")
+              + " free (expected at least "
               + needed
               + ", for a copy of "
               + sourceStore
@@ -252,11 +267,11 @@ public final class QuorumLossRecovery {
     }
     if (!report.errors().isEmpty()) {
       throw new StoreException(
-          "the rows in "
+          "the store in "
               + survivor.path()
-              + " do not agree: "
+              + " is inconsistent: "
               + String.join("; ", report.errors())
-              + "; take the folder of another member, or a snapshot");
+              + "; use another member's data directory, or a snapshot");
     }
     Bytes incarnation = SnapshotRestore.bootstrap(dataDirectory, cluster, node);
     return new RecoveryResult(
@@ -267,11 +282,11 @@ public final class QuorumLossRecovery {
     AppliedIndex flushed = openStore.applied();
     if (log.first() > flushed.index() + 1) {
       warnings.add(
-          "the rows end at entry "
+          "the store ends at entry "
               + flushed.index()
-              + " and the log begins at "
+              + " and the Raft log begins at entry "
               + log.first()
-              + ": what lies between is missing, so nothing of the log was taken");
+              + "; the entries in between are missing, so the log was not replayed");
       return 0;
     }
     Replay replay = new Replay(openStore, flushed, SkippedEntries.read(survivor.path()));
@@ -282,11 +297,11 @@ public final class QuorumLossRecovery {
     damage.ifPresent(
         description ->
             warnings.add(
-                "the log is damaged ("
+                "the Raft log is damaged ("
                     + description
-                    + "): it was taken up to entry "
+                    + "); it was replayed up to entry "
                     + openStore.applied().index()
-                    + ", what followed is lost"));
+                    + ", and later entries are lost"));
     return replay.appliedCount;
   }
 
@@ -307,13 +322,14 @@ public final class QuorumLossRecovery {
       long index = entry.getIndex();
       if (index == flushed.index() && entry.getTerm() != flushed.term()) {
         mismatch =
-            "the log holds entry "
+            "entry "
                 + index
-                + " of term "
+                + " has term "
                 + entry.getTerm()
-                + ", the rows of term "
+                + " in the Raft log but term "
                 + flushed.term()
-                + ": they are a copy of another member's, and nothing of the log was taken";
+                + " in the store; the store is another member's checkpoint, so the log was not"
+                + " replayed";
       }
       if (mismatch != null || index <= flushed.index()) {
         return;
@@ -331,7 +347,7 @@ public final class QuorumLossRecovery {
         return skipped.command(entry);
       } catch (InvalidProtocolBufferException e) {
         throw new StoreException(
-            "entry " + entry.getIndex() + " of the log is no command of this program's grammar", e);
+            "cannot parse Raft log entry " + entry.getIndex() + " as a command", e);
       }
     }
   }

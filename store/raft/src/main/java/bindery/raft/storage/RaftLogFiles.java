@@ -168,9 +168,9 @@ public final class RaftLogFiles {
       if (last != null && next[0] != last + 1) {
         return Optional.of(
             segment.file().getFileName()
-                + ": ends before entry "
+                + ": the segment ends before entry "
                 + next[0]
-                + " (expected up to "
+                + " (expected entries up to "
                 + last
                 + ")");
       }
@@ -182,7 +182,7 @@ public final class RaftLogFiles {
     private static final long serialVersionUID = 1L;
 
     OutOfOrderException(long expected, long actual) {
-      super("entry " + actual + " (expected " + expected + ")");
+      super("entry " + actual + " is out of order (expected " + expected + ")");
     }
   }
 

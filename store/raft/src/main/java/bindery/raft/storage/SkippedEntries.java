@@ -74,7 +74,7 @@ public record SkippedEntries(List<Entry> entries) {
       return new SkippedEntries(List.of());
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "corrupt " + file + ": \"" + e.getMessage() + "\" (expected INDEX:TERM:HASH)", e);
+          "corrupt file " + file + ": \"" + e.getMessage() + "\" (expected INDEX:TERM:HASH)", e);
     }
   }
 
@@ -94,8 +94,8 @@ public record SkippedEntries(List<Entry> entries) {
     ByteString bytes = entry.getStateMachineLogEntry().getLogData();
     if (contains(entry.getIndex(), entry.getTerm(), bytes)) {
       LOG.warn(
-          "event=entry-skipped entry {} is passed over by an operator's word: feeders tell again what"
-              + " they told in it",
+          "event=entry-skipped skipping Raft log entry {}, which an operator marked with bindery"
+              + " skip-entry; feeders will resend its updates",
           entry.getIndex());
       return Command.newBuilder().setSkipped(Skipped.getDefaultInstance()).build();
     }

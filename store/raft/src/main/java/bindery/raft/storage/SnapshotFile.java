@@ -105,7 +105,10 @@ public final class SnapshotFile {
     Path directory = target.toAbsolutePath().normalize(); // entries must stay inside it
     if (!DurableFiles.isEmpty(directory)) {
       throw new IOException(
-          "the folder " + directory + " is not empty (expected a new one: nothing is overwritten)");
+          "the directory "
+              + directory
+              + " is not empty (expected a new or empty directory; existing files are never"
+              + " overwritten)");
     }
     try {
       DurableFiles.createDirectories(directory);
@@ -131,7 +134,7 @@ public final class SnapshotFile {
         }
         Path to = target.resolve(entry.getName()).normalize();
         if (!to.startsWith(target) || ++files > FILES_MAX || Files.exists(to)) {
-          throw damaged(file, "an entry " + entry.getName() + " that no snapshot has");
+          throw damaged(file, "it contains the unexpected entry " + entry.getName());
         }
         DurableFiles.createDirectories(Objects.requireNonNull(to.getParent()));
         try (OutputStream out = Files.newOutputStream(to)) {
@@ -143,7 +146,7 @@ public final class SnapshotFile {
       throw damaged(file, String.valueOf(e.getMessage()));
     }
     if (manifest == null) {
-      throw damaged(file, "no manifest in it");
+      throw damaged(file, "it has no manifest");
     }
     return manifest;
   }
@@ -169,7 +172,7 @@ public final class SnapshotFile {
           && channel.read(trailer, position + trailer.position()) > 0) {}
       if (!new String(trailer.array(), StandardCharsets.US_ASCII)
           .equals(Sha256TrailerOutput.hex(digest))) {
-        throw damaged(file, "its seal, the last 64 octets, does not fit the octets before it");
+        throw damaged(file, "the SHA-256 checksum in its last 64 bytes does not match its content");
       }
     }
   }
@@ -201,19 +204,19 @@ public final class SnapshotFile {
               Long.parseLong(value(lines.get(2), "term")),
               Long.parseLong(value(lines.get(3), "index"))));
     } catch (IllegalArgumentException e) {
-      throw damaged(file, "its manifest: " + e.getMessage());
+      throw damaged(file, "its manifest is invalid: " + e.getMessage());
     }
   }
 
   private static String value(String line, String key) {
     if (!line.startsWith(key + " ")) {
-      throw new IllegalArgumentException("\"" + line + "\" (expected " + key + ")");
+      throw new IllegalArgumentException("unexpected line \"" + line + "\" (expected " + key + ")");
     }
     return line.substring(key.length() + 1);
   }
 
   private static IOException damaged(Path file, String problem) {
     return new IOException(
-        file + " is no snapshot, or a damaged one: " + problem + "; take another one");
+        file + " is damaged or is not a snapshot: " + problem + "; use another snapshot");
   }
 }

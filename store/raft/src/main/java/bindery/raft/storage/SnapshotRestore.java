@@ -60,7 +60,10 @@ public final class SnapshotRestore {
     StoreVerifier.Report report = verify(store);
     if (!report.errors().isEmpty()) {
       throw new IOException(
-          "the rows in " + file + " do not agree: " + String.join("; ", report.errors()));
+          "the store in the snapshot "
+              + file
+              + " is inconsistent: "
+              + String.join("; ", report.errors()));
     }
     return report;
   }
@@ -150,9 +153,10 @@ public final class SnapshotRestore {
   static void checkEmpty(Path dataDirectory) throws IOException {
     if (!DurableFiles.isEmpty(dataDirectory)) {
       throw new IOException(
-          "the folder "
+          "the directory "
               + dataDirectory
-              + " is not empty (expected a new one: nothing is overwritten)");
+              + " is not empty (expected a new or empty directory; existing files are never"
+              + " overwritten)");
     }
   }
 

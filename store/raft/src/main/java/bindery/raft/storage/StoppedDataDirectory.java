@@ -27,7 +27,7 @@ final class StoppedDataDirectory implements AutoCloseable {
 
   static StoppedDataDirectory open(Path root) throws IOException {
     if (!Files.isDirectory(root)) {
-      throw new IOException(root + " is no folder (expected the data folder of a node)");
+      throw new IOException(root + " is not a directory (expected the data directory of a node)");
     }
     Path realPath = root.toRealPath();
     DataDirectory.claim(realPath);
@@ -40,8 +40,8 @@ final class StoppedDataDirectory implements AutoCloseable {
                   () ->
                       new IOException(
                           realPath
-                              + " has no file \"member\" that says whose it is (expected the data"
-                              + " folder of a node)"));
+                              + " has no file \"member\" that identifies its node (expected the"
+                              + " data directory of a node)"));
       return new StoppedDataDirectory(realPath, marker, channel);
     } catch (IOException | RuntimeException e) {
       DataDirectory.unclaim(realPath);

@@ -68,15 +68,15 @@ final class TornTailRepair {
       throw new IOException(
           "the Raft log segment "
               + segment
-              + " is damaged at octet "
+              + " is damaged at byte "
               + offset
               + " of "
               + written
-              + ": what this node acknowledged may be in there");
+              + ", so entries that this node acknowledged may be lost");
     }
     LOG.warn(
-        "event=log-tail-torn {} from octet {} of {} on: the power went while it was written, and"
-            + " nothing of it was acknowledged",
+        "event=log-tail-torn truncating the Raft log segment {} at byte {} of {}: a power failure"
+            + " interrupted the last write; no acknowledged entry is lost",
         segment,
         offset,
         written);

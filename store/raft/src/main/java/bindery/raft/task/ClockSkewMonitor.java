@@ -28,7 +28,8 @@ public final class ClockSkewMonitor {
     if (shouldLog(offsetMillis)) {
       if (loggedOffsetMillis == 0) {
         LOG.info(
-            "event=clock-right this node's clock is {} ms off the median of the members' clocks",
+            "event=clock-right this node's clock is in sync again; it differs from the median of"
+                + " the members' clocks by {} ms",
             offsetMillis);
       } else {
         LOG.warn(
@@ -44,8 +45,8 @@ public final class ClockSkewMonitor {
   private void logIfWaitingForClocks(boolean isWaiting) {
     if (isWaiting && !loggedWaiting) {
       LOG.warn(
-          "event=clock-unknown this node leads, but has not heard the clocks of a majority:"
-              + " proposals wait until it has");
+          "event=clock-unknown this node is the leader, but has not received the clock readings of"
+              + " a majority of the members yet; writes wait until it has");
     }
     loggedWaiting = isWaiting;
   }

@@ -69,13 +69,17 @@ public final class ClusterBootstrap {
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
-                    LOG.warn("event=cluster-not-founded {}; tried again", failure.getMessage());
+                    LOG.warn(
+                        "event=cluster-not-founded cannot bootstrap the cluster: {}; retrying",
+                        failure.getMessage());
                     nextAttemptNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
                   } else if (result.hasRefusal()) {
                     Refusal refusal = result.getRefusal();
-                    LOG.warn("event=cluster-not-founded {}; tried again", refusal.getMessage());
+                    LOG.warn(
+                        "event=cluster-not-founded cannot bootstrap the cluster: {}; retrying",
+                        refusal.getMessage());
                   } else {
-                    LOG.info("event=cluster-founded {}", cluster);
+                    LOG.info("event=cluster-founded bootstrapped the new cluster {}", cluster);
                   }
                 });
   }

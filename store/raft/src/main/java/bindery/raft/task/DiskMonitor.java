@@ -48,7 +48,7 @@ public final class DiskMonitor implements AutoCloseable {
   // Written only by the worker thread.
   private volatile @Nullable Long probeStartNanos; // of the running probe
   private volatile long durationNanos;
-  private volatile @Nullable SlowProbe lastSlowProbe; // the last slow probe
+  private volatile @Nullable SlowProbe lastSlowProbe;
   private volatile long usableBytes = -1; // -1 before the first probe
   private volatile @Nullable Problem failure; // of the last probe
   private volatile @Nullable Long outOfFilesSinceNanos; // since when no file can be opened
@@ -172,7 +172,8 @@ public final class DiskMonitor implements AutoCloseable {
     Long start = probeStartNanos;
     if (start != null && now - start > syncLimitNanos) {
       return Optional.of(
-          slowProblem("a write has not been on this node's disk for " + seconds(now - start)));
+          slowProblem(
+              "a test write to this node's disk has been pending for " + seconds(now - start)));
     }
     Problem error = failure;
     if (error != null) {
@@ -183,20 +184,21 @@ public final class DiskMonitor implements AutoCloseable {
       return Optional.of(
           new Problem(
               Kind.LOW,
-              mebibytes(free)
-                  + " are free where this node's data folder is (expected "
+              "the disk of this node's data directory has only "
+                  + mebibytes(free)
+                  + " free (expected at least "
                   + mebibytes(freeBytesMin)
-                  + ", by raft.free-space-min): make room, since it ends when none is left"));
+                  + ", set by raft.free-space-min); free disk space, because the node exits when"
+                  + " the disk is full"));
     }
     SlowProbe last = lastSlowProbe;
     if (last != null && now - last.endedNanos() <= SLOW_FOR.toNanos()) {
       return Optional.of(
           slowProblem(
-              "a write took "
-                  + seconds(last.durationNanos())
-                  + " to be on this node's disk, "
+              "a test write to this node's disk "
                   + seconds(now - last.endedNanos())
-                  + " ago"));
+                  + " ago took "
+                  + seconds(last.durationNanos())));
     }
     return Optional.empty();
   }
@@ -206,13 +208,18 @@ public final class DiskMonitor implements AutoCloseable {
         ? new Problem(Kind.NO_FILES, FileShortage.REMEDY)
         : new Problem(
             Kind.FAILING,
-            "this node's disk cannot be written: " + e.getMessage() + "; make room, or replace it");
+            "cannot write to this node's disk: "
+                + e.getMessage()
+                + "; free disk space, or replace the disk");
   }
 
   private Problem slowProblem(String description) {
     return new Problem(
         Kind.SLOW,
-        description + " (expected within " + seconds(syncLimitNanos) + "): look at the disk");
+        description
+            + " (expected at most "
+            + seconds(syncLimitNanos)
+            + "); check the disk's load and health");
   }
 
   private static String seconds(long valueNanos) {
@@ -245,7 +252,7 @@ public final class DiskMonitor implements AutoCloseable {
       if (current.isPresent()) {
         LOG.warn("event={} {}", event(current.get().kind()), current.get().text());
       } else {
-        LOG.info("event=disk-well the disk is as it should be again");
+        LOG.info("event=disk-well this node's disk is healthy again");
       }
     }
   }

@@ -41,7 +41,7 @@ public final class JobDriver {
   // Accessed only by the thread that set isBusy.
   private long lastJobId;
   private long ticks;
-  // by sweep: the tick at which its count was first seen
+  // For each sweep, the tick at which its count was first seen.
   private final Map<Long, Long> countedAtTick = new HashMap<>();
   private long idleAtIndex = -1; // the applied index at which no step was due
 
@@ -128,13 +128,19 @@ public final class JobDriver {
   private void onStepCompleted(Step step, @Nullable Result result, @Nullable Throwable failure) {
     if (failure != null || result == null) {
       // The next tick retries, on whichever node leads then.
-      LOG.info("event=step-failed job={}: {}", step.getJob(), String.valueOf(failure));
+      LOG.info(
+          "event=step-failed job={}: a step of this background job failed and will be retried: {}",
+          step.getJob(),
+          String.valueOf(failure));
       isBusy.set(false);
       return;
     }
     StepResult stepResult = result.getStep();
     if (stepResult.getDone() && step.getJob() != PURGE) {
-      LOG.info("event=job-step-last job={}: it is done, or waits to be accepted", step.getJob());
+      LOG.info(
+          "event=job-step-last job={}: the background job has finished, or is a sweep that waits"
+              + " for bindery source accept-sweep",
+          step.getJob());
     }
     proposeNext();
   }

@@ -69,8 +69,8 @@ public final class ReplicationStallDetector {
         positions.put(other, new Position(applied, nowNanos));
       } else if (nowNanos - before.sinceNanos() > timeout.toNanos()) {
         LOG.warn(
-            "event=member-stands-still {} has stood at entry {} for {} s while {} is committed:"
-                + " another node shall lead",
+            "event=member-stands-still the applied index of member {} has been stuck at {} for {} s"
+                + " while the commit index is {}; transferring leadership to restart replication",
             other,
             applied,
             timeout.toSeconds(),

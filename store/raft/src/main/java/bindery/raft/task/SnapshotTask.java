@@ -65,7 +65,9 @@ public final class SnapshotTask implements PeriodicTask {
                 (index, failure) -> {
                   isInProgress = false;
                   if (failure != null) {
-                    LOG.warn("event=snapshot-failed {}", failure.toString());
+                    LOG.warn(
+                        "event=snapshot-failed cannot take a Raft snapshot: {}",
+                        failure.toString());
                   }
                 });
   }

@@ -86,7 +86,9 @@ final class ExchangeApplier {
     if (!exchange.linkName().isEmpty() && links.topology().byName(exchange.linkName()).isEmpty()) {
       throw new RejectedItemException(
           RejectReason.UNKNOWN_LINK,
-          "no link named " + exchange.linkName() + " (expected one that bindery link list shows)");
+          "no link named "
+              + exchange.linkName()
+              + " (expected a name that bindery link list shows)");
     }
     if (rehomer != null) {
       rehomer.rehomeForExchange(exchange);
@@ -163,11 +165,11 @@ final class ExchangeApplier {
       LeaseRecord existing = holder.leases().get(key);
       if (existing == null) {
         throw new StoreException(
-            "the lease row of "
+            "corrupt lease index: "
                 + key
-                + " names "
+                + " is recorded as owned by "
                 + owner
-                + ", which does not hold it; "
+                + ", but that binding does not contain it; "
                 + StoreException.REMEDY);
       }
       decision.holder = holder;
@@ -245,7 +247,9 @@ final class ExchangeApplier {
           markHolder(decision, exchange.client(), origin);
           addClientBinding(clientBindings, exchange, decision);
         }
-        case UNRECOGNIZED -> throw new IllegalStateException("judged to apply");
+        case UNRECOGNIZED ->
+            throw new IllegalStateException(
+                "bug: a lease update with an unrecognized operation was accepted");
       }
     }
     for (BindingRecord binding : clientBindings) {

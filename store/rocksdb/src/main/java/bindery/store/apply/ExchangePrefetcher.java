@@ -55,7 +55,7 @@ final class ExchangePrefetcher {
       throw found.rejection();
     }
     if (found.exchange() == null) {
-      throw new IllegalStateException("item " + item + " is no exchange");
+      throw new IllegalStateException("item " + item + " is not an exchange");
     }
     return found.exchange();
   }

@@ -118,11 +118,11 @@ final class ExchangeSizeCheck {
     if (growth.leases > 0 && binding.leases().size() + growth.leases > BindingRecord.LEASES_MAX) {
       throw new RejectedItemException(
           RejectReason.TOO_MANY_LEASES,
-          "more than "
-              + BindingRecord.LEASES_MAX
-              + " leases of "
+          "the binding of "
               + binding.key()
-              + " (expected fewer)");
+              + " would have too many leases (expected at most "
+              + BindingRecord.LEASES_MAX
+              + ")");
     }
     long before = binding.rowBytes();
     long bytes =
@@ -134,13 +134,13 @@ final class ExchangeSizeCheck {
     if (bytes > limits.bindingBytes() && bytes > before) {
       throw new RejectedItemException(
           RejectReason.TOO_LARGE,
-          "the binding "
+          "the binding of "
               + binding.key()
-              + " would take "
+              + " would use "
               + bytes
-              + " octets in all rows, once for each relay-ID (expected at most "
+              + " bytes in the store, including one copy per relay-ID (expected at most "
               + limits.bindingBytes()
-              + ": fewer leases, options or relay-IDs)");
+              + "); send fewer leases, options or relay-IDs");
     }
     return bytes;
   }
@@ -160,11 +160,11 @@ final class ExchangeSizeCheck {
     if (bytes > limits.exchangeBytes()) {
       throw new RejectedItemException(
           RejectReason.TOO_LARGE,
-          "the clients that hold its leases have further bindings of "
+          "the exchange touches too much data: the bindings that hold its leases use "
               + bytes
-              + " octets in all rows (expected at most "
+              + " bytes in the store, not counting the largest (expected at most "
               + limits.exchangeBytes()
-              + ": tell fewer leases in one exchange)");
+              + "); send fewer leases per exchange");
     }
   }
 }

@@ -134,10 +134,11 @@ final class FeedEntryApplier {
                       + " of feeder "
                       + group.getFeeder()
                       + (feeder == null
-                          ? " is over: source "
+                          ? " is no longer valid: source "
                               + group.getSource()
-                              + " was removed, or forgot a feeder that was silent for long"
-                          : " is over: it opened again"),
+                              + " was removed, or the feeder was removed after a long inactivity"
+                          : " is no longer valid: a feeder with the same name opened a newer"
+                              + " session"),
                   feeder == null ? 0 : feeder.getEpoch()))
           .build();
     }
@@ -148,7 +149,7 @@ final class FeedEntryApplier {
               Refusal.newBuilder()
                   .setCode(Refusal.Code.GAP)
                   .setMessage(
-                      "a group begins at "
+                      "gap in the feeder's sequence numbers: the batch starts at "
                           + group.getFirstSequence()
                           + " (expected "
                           + (last + 1)
@@ -216,7 +217,10 @@ final class FeedEntryApplier {
         yield null;
       }
       case VOID -> null;
-      case KIND_NOT_SET -> rejected(RejectReason.MALFORMED_ITEM, "an item of no kind");
+      case KIND_NOT_SET ->
+          rejected(
+              RejectReason.MALFORMED_ITEM,
+              "the item is empty (expected an exchange, begin_sync, end_sync or alive)");
     };
   }
 
@@ -238,7 +242,8 @@ final class FeedEntryApplier {
       Source.Builder source, Feeder.Builder feeder, boolean isIncomplete) {
     if (!feeder.getSyncOpen()) {
       return rejected(
-          RejectReason.NO_SYNC_OPEN, "no sync is open (expected one that this feeder began)");
+          RejectReason.NO_SYNC_OPEN,
+          "cannot end a resync: this feeder has none in progress (expected begin_sync first)");
     }
     feeder.setSyncOpen(false);
     if (isIncomplete) {

@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.OpenResult;
@@ -82,7 +83,10 @@ public final class FeederSessions {
       return new OpenOutcome(
           null,
           fenced(
-              "epoch " + request.getEpoch() + " is below the held " + feeder.getEpoch(),
+              "the feeder opened a session with epoch "
+                  + request.getEpoch()
+                  + ", which is lower than its current epoch "
+                  + feeder.getEpoch(),
               feeder.getEpoch()));
     }
     if (source == null) {
@@ -90,8 +94,9 @@ public final class FeederSessions {
         return new OpenOutcome(
             null,
             tooMany(
-                limits.sources()
-                    + " sources are held (expected fewer; bindery source remove takes one away)"));
+                "cannot add a source: the cluster has reached the limit of "
+                    + Plural.of(limits.sources(), "source")
+                    + "; remove an unused one with bindery source remove"));
       }
       source = addSource(request.getSource());
     }
@@ -101,12 +106,11 @@ public final class FeederSessions {
         return new OpenOutcome(
             null,
             tooMany(
-                "source "
+                "cannot add a feeder: source "
                     + request.getSource()
-                    + " has "
-                    + limits.feeders()
-                    + " feeders that were heard within the hour (expected fewer; give one that"
-                    + " starts again its old name)"));
+                    + " has reached the limit of "
+                    + Plural.of(limits.feeders(), "feeder")
+                    + " active in the last hour; let a restarted feeder reuse its previous name"));
       }
       feeder = addFeeder(source, request.getFeeder());
     }
@@ -213,7 +217,6 @@ public final class FeederSessions {
         .build();
   }
 
-  /** Writes every source that was loaded or added. */
   void writeTo(RowBatch batch) {
     sources.forEach(
         (name, source) ->

@@ -90,11 +90,11 @@ record JobScan(ByteString cursor, int visited, int changed) {
           LeaseRecord stored = holder.leases().get(lease);
           if (stored == null) {
             throw new StoreException(
-                "the lease row of "
+                "corrupt lease index: "
                     + lease
-                    + " names "
+                    + " is recorded as owned by "
                     + owner
-                    + ", which does not hold it; "
+                    + ", but that binding does not contain it; "
                     + StoreException.REMEDY);
           }
           return Cost.of(holder.leases().size(), visitor.visit(holder, stored));

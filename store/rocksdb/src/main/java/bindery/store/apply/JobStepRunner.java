@@ -78,7 +78,8 @@ final class JobStepRunner {
       case REHOME -> rehome(job);
       case SWEEP -> sweep(job);
       case REMOVAL -> removeSource(job);
-      case KIND_NOT_SET -> throw new StoreException("a job of no kind: " + job.getId());
+      case KIND_NOT_SET ->
+          throw new StoreException("background job " + job.getId() + " has an unknown type");
     };
   }
 

@@ -29,7 +29,7 @@ final class LeaseDecision {
   BindingRecord target(DecodedExchange exchange, Overlay overlay) {
     Duid client = exchange.client();
     if (client == null) {
-      throw new IllegalStateException("a put without a client was judged to apply");
+      throw new IllegalStateException("bug: a lease put without a client was accepted");
     }
     return overlay.binding(new BindingKey(link, client));
   }

@@ -96,9 +96,9 @@ final class LinkChangeApplier {
             != request.getExpectedLinksChanged()) {
       throw new RefusedException(
           Refusal.Code.VERSION_MISMATCH,
-          "another link was changed at the same time as link "
+          "cannot save link "
               + request.getLink().getName()
-              + " (put it again)");
+              + ": another link was changed at the same time; try again");
     }
   }
 
@@ -106,7 +106,7 @@ final class LinkChangeApplier {
     try {
       var unused = ranges(link); // parses every range
       if (link.getName().isEmpty()) {
-        throw new RefusedException(Refusal.Code.CONFLICT, "a link without a name");
+        throw new RefusedException(Refusal.Code.CONFLICT, "the link has no name");
       }
     } catch (IllegalArgumentException e) {
       throw new RefusedException(
@@ -122,9 +122,9 @@ final class LinkChangeApplier {
     if (LinkRules.exceedsLimit(link, existing, total, limits)) {
       throw new RefusedException(
           Refusal.Code.TOO_MANY_ROWS,
-          "link "
+          "cannot save link "
               + link.getName()
-              + ": all links would have "
+              + ": all links together would have "
               + total
               + " prefixes, pools, aliases and subnets (expected at most "
               + limits.linkParts()

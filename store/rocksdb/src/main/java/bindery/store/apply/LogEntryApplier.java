@@ -44,7 +44,9 @@ public final class LogEntryApplier {
   private static final Refusal PARTIALLY_APPLIED =
       Refusal.newBuilder()
           .setCode(Refusal.Code.GAP)
-          .setMessage("applied in part before this node was started: its results are gone")
+          .setMessage(
+              "this node restarted while it applied the log entry, so the results of its items are"
+                  + " not available")
           .build();
 
   private final JobLimits jobLimits;
@@ -98,7 +100,7 @@ public final class LogEntryApplier {
           result.setRefusal(
               Refusal.newBuilder()
                   .setCode(Refusal.Code.NOT_SUPPORTED)
-                  .setMessage("an entry of no kind that this level knows"));
+                  .setMessage("the log entry has a type that this cluster level does not support"));
     }
     batch.put(
         ColumnFamily.META,
@@ -117,7 +119,10 @@ public final class LogEntryApplier {
     result.setRefusal(
         Refusal.newBuilder()
             .setCode(Refusal.Code.NOT_SUPPORTED)
-            .setMessage("entry " + position.index() + " was passed over by an operator's word"));
+            .setMessage(
+                "log entry "
+                    + position.index()
+                    + " was not applied because an operator chose to skip it"));
   }
 
   private EntryLimits effectiveLimits(RowReader reader) {
@@ -219,7 +224,7 @@ public final class LogEntryApplier {
       writeSourceResult(step.get(), jobApplier, batch, result);
     } else {
       result.setRefusal(
-          notFound("no sweep of source " + request.getSource() + " waits to be accepted"));
+          notFound("source " + request.getSource() + " has no sweep that is waiting for approval"));
     }
   }
 

@@ -203,7 +203,8 @@ final class Overlay {
   void markChanged(BindingRecord binding) {
     Entry entry = bindings.get(binding.key());
     if (entry == null) {
-      throw new IllegalStateException("not of this overlay: " + binding);
+      throw new IllegalStateException(
+          "bug: the binding was not loaded by this overlay: " + binding);
     }
     entry.isChanged = true;
     updateSize(entry);

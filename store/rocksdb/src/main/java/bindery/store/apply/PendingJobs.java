@@ -33,7 +33,6 @@ public final class PendingJobs {
     return all().stream().filter(condition).findFirst();
   }
 
-  /** Adds a job and assigns it the next id. */
   Job add(Job.Builder job) {
     jobs.setLastId(jobs.getLastId() + 1);
     Job added = job.setId(jobs.getLastId()).build();

@@ -40,7 +40,6 @@ public final class HistoryCoverage {
     }
   }
 
-  /** Opens a gap at the last applied entry. */
   public static void openGap(RowReader reader, RowBatch batch) {
     List<Long> gaps = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS));
     if (!endsOpen(gaps)) {
@@ -51,7 +50,6 @@ public final class HistoryCoverage {
     }
   }
 
-  /** Closes the open gap, if there is one, at the time of this entry. */
   public static void closeGap(RowReader reader, RowBatch batch, ClusterTime entry) {
     List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
     if (endsOpen(gaps)) {

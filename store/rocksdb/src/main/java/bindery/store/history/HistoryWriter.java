@@ -122,8 +122,8 @@ public final class HistoryWriter {
   }
 
   /**
-   * Records what selected a link in queries before it changed. A new link needs no record: all its
-   * bindings are newer than the link.
+   * Records a link's former name, prefixes and aliases, so that queries can still match the
+   * bindings that were on it. A new link needs no record: all its bindings are newer than the link.
    *
    * @param after null if the link was deleted
    */

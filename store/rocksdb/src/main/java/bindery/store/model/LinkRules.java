@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a link may be put or deleted. The state machine applies these rules to each log
  * entry, and the feed service applies them to a batch of changes before it proposes the first.
  *
- * <p>In every method, {@code held} is the current link of that name, or null if there is none.
+ * <p>In every method, {@code existing} is the current link of that name, or null if there is none.
  */
 public final class LinkRules {
   public static final class RefusedException extends Exception {
@@ -26,7 +26,6 @@ public final class LinkRules {
       refusal = Refusal.newBuilder().setCode(code).setMessage(message).build();
     }
 
-    /** Returns the code and message of the refusal. */
     public Refusal refusal() {
       return refusal;
     }
@@ -34,7 +33,6 @@ public final class LinkRules {
 
   private LinkRules() {}
 
-  /** Refuses a put that expects another version than the current one. */
   public static void checkPut(PutLink request, @Nullable Link existing) throws RefusedException {
     if (request.hasExpectedVersion()) {
       checkVersion(request.getLink().getName(), existing, request.getExpectedVersion());
@@ -78,9 +76,9 @@ public final class LinkRules {
                 + subnet.getSource()
                 + "/"
                 + subnet.getSubnetId()
-                + " is on link "
+                + " already belongs to link "
                 + other.get().getName()
-                + " (expected on no other; take it from there first)");
+                + "; remove it from that link first");
       }
     }
   }
@@ -107,7 +105,6 @@ public final class LinkRules {
             + link.getSubnetsCount();
   }
 
-  /** Returns the version of a link; 0 for null. */
   public static long version(@Nullable Link link) {
     return link == null ? 0 : link.getVersion();
   }

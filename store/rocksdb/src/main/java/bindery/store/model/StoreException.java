@@ -6,8 +6,8 @@ package bindery.store.model;
  */
 public final class StoreException extends RuntimeException {
   public static final String REMEDY =
-      "stop this node and delete the folder store of its data: at its next start it fetches the"
-          + " rows from another member";
+      "stop this node and delete the store/ subdirectory of its data directory; at the next start"
+          + " the node downloads the store from another member";
 
   private static final long serialVersionUID = 1L;
 

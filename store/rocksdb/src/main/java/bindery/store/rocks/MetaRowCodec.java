@@ -1,5 +1,6 @@
 package bindery.store.rocks;
 
+import bindery.base.Plural;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Jobs;
 import bindery.log.v1.Link;
@@ -169,7 +170,13 @@ public final class MetaRowCodec {
       return parser.parseFrom(row, in.position(), in.remaining());
     } catch (InvalidProtocolBufferException e) {
       throw new StoreException(
-          "corrupt " + rowName + " of " + row.length + " octets; " + StoreException.REMEDY, e);
+          "corrupt "
+              + rowName
+              + " of "
+              + Plural.of(row.length, "byte")
+              + "; "
+              + StoreException.REMEDY,
+          e);
     }
   }
 }

@@ -31,7 +31,7 @@ public final class RangeScan implements AutoCloseable {
 
   private static final int NOT_READ = -1;
 
-  // The longest keys are those of `remote`.
+  // The longest keys are those of the remote-ID index.
   private static final int KEY_MAX = 4 + RemoteId.SIZE_MAX + BindingKey.SIZE_MAX;
 
   private final PinnedSnapshot pinned;
@@ -150,7 +150,8 @@ public final class RangeScan implements AutoCloseable {
       try {
         cursor.status();
       } catch (RocksDBException e) {
-        throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+        throw RocksDbHandle.toStoreException(
+            "cannot read from RocksDB column family " + family.label(), e);
       }
       return false;
     }
@@ -165,7 +166,8 @@ public final class RangeScan implements AutoCloseable {
     if (keySize == NOT_READ) {
       keySize = current().key(key);
       if (keySize > key.length) {
-        throw Keys.corrupt("key in " + family.label(), key, "at most " + key.length + " octets");
+        throw Keys.corrupt(
+            "key in column family " + family.label(), key, "at most " + key.length + " bytes");
       }
     }
     return keySize;
@@ -182,7 +184,8 @@ public final class RangeScan implements AutoCloseable {
 
   private RocksIterator current() {
     if (iterator == null) {
-      throw new IllegalStateException("no current row in " + family.label());
+      throw new IllegalStateException(
+          "the scan of column family " + family.label() + " has no current row");
     }
     return iterator;
   }

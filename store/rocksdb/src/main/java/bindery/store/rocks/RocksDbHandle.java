@@ -147,9 +147,9 @@ public final class RocksDbHandle {
       // With the write-ahead log off, RocksDB does not notify listeners of a failed flush.
       if (db.getLongProperty("rocksdb.background-errors") != 0) {
         throw new StoreException(
-            "a flush or compaction failed in the background in "
+            "a RocksDB background flush or compaction failed in "
                 + directory
-                + " (its LOG file says why); look at the disk, then start the node again");
+                + " (see the LOG file there); check the disk, then restart the node");
       }
     } catch (RocksDBException e) {
       throw toStoreException("cannot write to the store in " + directory, e);
@@ -251,7 +251,6 @@ public final class RocksDbHandle {
     }
   }
 
-  /** Waits until the database is closed, and returns false on timeout. */
   public boolean awaitClosed(long seconds) {
     try {
       return closed.await(seconds, TimeUnit.SECONDS);
@@ -283,16 +282,16 @@ public final class RocksDbHandle {
     Status status = e.getStatus();
     String text = String.valueOf(e.getMessage());
     if (status != null && status.getCode() == Status.Code.Corruption) {
-      return "; a file is damaged: " + StoreException.REMEDY;
+      return "; a file of the store is corrupt: " + StoreException.REMEDY;
     }
     if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
-      return "; the disk is full: make room, then start the node again";
+      return "; the disk is full: free some space, then restart the node";
     }
     if (FileShortage.isCauseOf(e)) {
       return "; " + FileShortage.REMEDY;
     }
     if (text.contains("lock file") || text.contains("lock hold")) {
-      return "; another process has it open: stop that one first";
+      return "; another process has the store open: stop that process first";
     }
     return "";
   }

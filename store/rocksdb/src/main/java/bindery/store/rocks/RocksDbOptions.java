@@ -133,7 +133,6 @@ public final class RocksDbOptions implements AutoCloseable {
     return dbOptions;
   }
 
-  /** Returns a ticker's count since the database was opened. */
   long tickerCount(TickerType ticker) {
     return statistics.getTickerCount(ticker);
   }

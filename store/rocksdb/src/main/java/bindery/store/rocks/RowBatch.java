@@ -89,7 +89,7 @@ public final class RowBatch {
   private RowEncoder begin(int change, ColumnFamily family) {
     Integer id = familyIds.get(family);
     if (id == null) {
-      throw new IllegalArgumentException("no number for the family " + family.label());
+      throw new IllegalArgumentException("unknown column family " + family.label());
     }
     count++;
     touched.add(family);

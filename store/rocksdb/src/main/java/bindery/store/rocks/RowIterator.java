@@ -49,7 +49,8 @@ public final class RowIterator implements AutoCloseable {
    */
   public boolean next() {
     if (closed) {
-      throw new IllegalStateException("a closed range of " + family.label());
+      throw new IllegalStateException(
+          "the iterator over column family " + family.label() + " is closed");
     }
     if (exhausted) {
       return false;
@@ -65,7 +66,8 @@ public final class RowIterator implements AutoCloseable {
     try {
       iterator.status();
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+      throw RocksDbHandle.toStoreException(
+          "cannot read from RocksDB column family " + family.label(), e);
     }
     return false;
   }
@@ -80,7 +82,8 @@ public final class RowIterator implements AutoCloseable {
 
   private RocksIterator current() {
     if (closed || exhausted || !started) {
-      throw new IllegalStateException("no current row in " + family.label());
+      throw new IllegalStateException(
+          "the iterator over column family " + family.label() + " has no current row");
     }
     return iterator;
   }

@@ -29,12 +29,12 @@ public final class RowReader {
     return database;
   }
 
-  /** Returns the value, or null if the row does not exist. */
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
     try {
       return database.db().get(database.handle(family), options, key);
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+      throw RocksDbHandle.toStoreException(
+          "cannot read from RocksDB column family " + family.label(), e);
     }
   }
 
@@ -54,7 +54,8 @@ public final class RowReader {
     try {
       return database.db().multiGetAsList(options, handles, keys);
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException("cannot read from " + family.label(), e);
+      throw RocksDbHandle.toStoreException(
+          "cannot read from RocksDB column family " + family.label(), e);
     }
   }
 

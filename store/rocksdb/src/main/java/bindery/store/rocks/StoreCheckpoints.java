@@ -40,7 +40,7 @@ public final class StoreCheckpoints {
     } catch (RocksDBException e) {
       StoreDirectory.delete(target);
       throw RocksDbHandle.toStoreException(
-          "cannot copy " + database.directory() + " to " + target, e);
+          "cannot create a checkpoint of " + database.directory() + " in " + target, e);
     } catch (RuntimeException e) {
       StoreDirectory.delete(target);
       throw e;

@@ -73,11 +73,11 @@ public final class StoreDirectory implements AutoCloseable {
       if (acquired == null) {
         channel.close();
         throw new StoreException(
-            "the store in " + directory + " is open already: stop the process that has it first");
+            "the store in " + directory + " is already in use; stop the process that has it open");
       }
       return new StoreDirectory(directory, channel, acquired);
     } catch (IOException e) {
-      throw new StoreException("cannot open the folder of the store " + directory + ": " + e, e);
+      throw new StoreException("cannot open the store directory " + directory + ": " + e, e);
     }
   }
 
@@ -99,9 +99,9 @@ public final class StoreDirectory implements AutoCloseable {
       String name = Files.readString(directory.resolve(POINTER), StandardCharsets.US_ASCII).strip();
       if (!DATABASE_NAME.matcher(name).matches()) {
         throw new StoreException(
-            "corrupt "
+            "corrupt file "
                 + directory.resolve(POINTER)
-                + ": \""
+                + ": it contains \""
                 + name
                 + "\" (expected rows-NNNNNNNNNN); "
                 + StoreException.REMEDY);
@@ -111,13 +111,13 @@ public final class StoreDirectory implements AutoCloseable {
       List<Path> databases = listDatabases(directory);
       if (!databases.isEmpty()) {
         throw new StoreException(
-            "no file "
-                + POINTER
-                + " in "
+            "the store in "
                 + directory
-                + " beside "
+                + " is an incomplete copy: it has "
                 + databases.get(0).getFileName()
-                + ": a copy that was broken off; delete the folder and copy again");
+                + " but no file named "
+                + POINTER
+                + "; delete the directory and copy it again");
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -142,7 +142,7 @@ public final class StoreDirectory implements AutoCloseable {
     try {
       Files.createDirectory(directory, OWNER_ONLY);
     } catch (IOException e) {
-      throw new StoreException("cannot make the folder " + directory + ": " + e, e);
+      throw new StoreException("cannot create the directory " + directory + ": " + e, e);
     }
   }
 
@@ -197,7 +197,6 @@ public final class StoreDirectory implements AutoCloseable {
     return found;
   }
 
-  /** Deletes a file or directory tree, if it exists. */
   public static void delete(Path target) {
     try {
       DurableFiles.delete(target);
@@ -235,7 +234,7 @@ public final class StoreDirectory implements AutoCloseable {
           });
       return total[0];
     } catch (IOException e) {
-      throw new StoreException("cannot measure " + target + ": " + e, e);
+      throw new StoreException("cannot determine the size of " + target + ": " + e, e);
     }
   }
 

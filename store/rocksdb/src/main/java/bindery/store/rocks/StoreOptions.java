@@ -1,5 +1,6 @@
 package bindery.store.rocks;
 
+import bindery.base.Plural;
 import bindery.store.model.StoreException;
 import bindery.store.row.Schema;
 
@@ -19,11 +20,15 @@ public record StoreOptions(long cacheBytes, long memtableBytes, int levelSupport
   public StoreOptions {
     if (cacheBytes < 8L << 20) {
       throw new IllegalArgumentException(
-          "a cache of " + cacheBytes + " octets (expected >= 8 MiB)");
+          "the block cache size of "
+              + Plural.of(cacheBytes, "byte")
+              + " is too small (expected at least 8 MiB)");
     }
     if (memtableBytes < 1L << 20) {
       throw new IllegalArgumentException(
-          "memory tables of " + memtableBytes + " octets (expected >= 1 MiB)");
+          "the memtable size of "
+              + Plural.of(memtableBytes, "byte")
+              + " is too small (expected at least 1 MiB)");
     }
   }
 
@@ -32,11 +37,11 @@ public record StoreOptions(long cacheBytes, long memtableBytes, int levelSupport
     if (level > levelSupported) {
       throw new StoreException(
           subject
-              + " is of level "
+              + " requires cluster level "
               + level
-              + " (this program knows up to "
+              + ", but this version of Bindery supports only levels up to "
               + levelSupported
-              + "); run the program that the cluster was upgraded to");
+              + "; install the version that the cluster was upgraded to");
     }
   }
 }

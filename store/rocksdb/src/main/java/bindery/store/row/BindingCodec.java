@@ -150,7 +150,10 @@ public final class BindingCodec {
     clientData.wrap(row, 0, row.length);
     if (!clientData.client().equals(key.client())) {
       throw new StoreException(
-          "corrupt binding row: key of " + key + ", row of client " + clientData.client());
+          "corrupt binding row: the key is for "
+              + key
+              + ", but the value is for client "
+              + clientData.client());
     }
     BindingRecord binding = new BindingRecord(key);
     binding.setCltt(clientData.cltt());
@@ -250,7 +253,7 @@ public final class BindingCodec {
       source = (int) in.varint();
       subnet = in.varint();
       if (source == 0) {
-        throw in.corrupt("subnet id " + subnet + " of no source", "a source");
+        throw in.corrupt("subnet id " + subnet + " without a source", "a source id");
       }
     }
     Ipv6Address linkAddress =

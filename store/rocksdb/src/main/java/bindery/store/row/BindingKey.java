@@ -25,7 +25,7 @@ public record BindingKey(int link, Duid client) implements Comparable<BindingKey
   static BindingKey parse(byte[] bytes, int offset, int end) {
     int size = end - offset - LINK_SIZE;
     if (!Duid.isValidSize(size)) {
-      throw Keys.corrupt("binding key", bytes, "link id (4) and a DUID of 3..130 octets");
+      throw Keys.corrupt("binding key", bytes, "a 4-byte link id and a DUID of 3..130 octets");
     }
     return new BindingKey(
         BigEndian.getInt(bytes, offset), new Duid(Bytes.of(bytes, offset + LINK_SIZE, size)));

@@ -1,5 +1,6 @@
 package bindery.store.row;
 
+import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
@@ -223,6 +224,6 @@ public final class BindingRecord {
 
   @Override
   public String toString() {
-    return key + " with " + leases.size() + " leases";
+    return key + " with " + Plural.of(leases.size(), "lease");
   }
 }

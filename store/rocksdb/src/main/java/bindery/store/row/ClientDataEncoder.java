@@ -68,7 +68,7 @@ final class ClientDataEncoder {
   private static void checkLimit(String what, int count, int max) {
     if (count > max) {
       throw new IllegalArgumentException(
-          "a binding with " + count + " " + what + " (expected <= " + max + ")");
+          "cannot encode a binding with " + count + " " + what + " (expected at most " + max + ")");
     }
   }
 

@@ -93,7 +93,8 @@ public record DecodedExchange(
     checkIds(RejectReason.BAD_REMOTE_ID, "remote-IDs", message.getRemoteIdsCount(), limits);
     if (message.getSpace() != Keys.GLOBAL_SPACE) {
       throw new RejectedItemException(
-          RejectReason.UNKNOWN_SPACE, "space " + message.getSpace() + " (expected 0)");
+          RejectReason.UNKNOWN_SPACE,
+          "unknown address space (VPN) " + message.getSpace() + " (expected 0)");
     }
     if (message.getRelayData().size() > OPTION_DATA_MAX) {
       throw tooLong(RejectReason.BAD_RELAY, "relay data", message.getRelayData(), OPTION_DATA_MAX);
@@ -119,14 +120,15 @@ public record DecodedExchange(
       throws RejectedItemException {
     if (count > limits.ids()) {
       throw new RejectedItemException(
-          reason, count + " " + field + " (expected at most " + limits.ids() + ")");
+          reason,
+          "the exchange has " + count + " " + field + " (expected at most " + limits.ids() + ")");
     }
   }
 
   private static RejectedItemException tooLong(
       RejectReason reason, String field, ByteString value, int max) {
     return new RejectedItemException(
-        reason, field + " of " + value.size() + " octets (expected <= " + max + ")");
+        reason, field + " too long: " + value.size() + " octets (expected at most " + max + ")");
   }
 
   private static DecodedExchange decodeFields(Exchange message) throws RejectedItemException {
@@ -142,15 +144,17 @@ public record DecodedExchange(
       if (!seen.add(decoded.key())) {
         throw new RejectedItemException(
             RejectReason.BAD_ADDRESS,
-            decoded.key() + " stands twice in one exchange (expected once)");
+            decoded.key() + " appears twice in one exchange (expected once)");
       }
       if (client == null && !decoded.isDecline()) {
-        throw new RejectedItemException(RejectReason.BAD_CLIENT, "no client (expected a DUID)");
+        throw new RejectedItemException(
+            RejectReason.BAD_CLIENT, "the exchange has no client (expected a DUID)");
       }
       leases.add(decoded);
     }
     if (client == null && leases.isEmpty()) {
-      throw new RejectedItemException(RejectReason.BAD_CLIENT, "no client (expected a DUID)");
+      throw new RejectedItemException(
+          RejectReason.BAD_CLIENT, "the exchange has no client (expected a DUID)");
     }
     return new DecodedExchange(
         client,
@@ -179,19 +183,16 @@ public record DecodedExchange(
                 Ipv6Address.of(lease.getAddress().toByteArray()), lease.getPrefixLength()));
     if (lease.getOptions().size() > LeaseRecord.OPTIONS_MAX) {
       throw tooLong(
-          RejectReason.BAD_OPTIONS,
-          "options of a lease",
-          lease.getOptions(),
-          LeaseRecord.OPTIONS_MAX);
+          RejectReason.BAD_OPTIONS, "lease options", lease.getOptions(), LeaseRecord.OPTIONS_MAX);
     }
     if (lease.getHostname().getBytes(StandardCharsets.UTF_8).length > LeaseRecord.HOSTNAME_MAX) {
       throw new RejectedItemException(
           RejectReason.MALFORMED_ITEM,
           "the hostname of "
               + key
-              + " has more octets than a row takes (expected <= "
+              + " is too long (expected at most "
               + LeaseRecord.HOSTNAME_MAX
-              + ")");
+              + " bytes)");
     }
     return new DecodedLease(
         lease.getOperation(),

@@ -1,5 +1,6 @@
 package bindery.store.row;
 
+import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
@@ -92,11 +93,11 @@ public final class EncodedClientData {
     offset = from;
     if (available > 0 && row[from] > Schema.ROW_FORMAT_NEWEST) {
       throw new StoreException(
-          "stream part of format "
+          "stored client data has format "
               + row[from]
-              + " (this program knows up to "
+              + ", but this version of Bindery reads only formats up to "
               + Schema.ROW_FORMAT_NEWEST
-              + "); run the newer program that wrote it");
+              + "; install the newer version that wrote it");
     }
     if (available < HEADER_SIZE || row[from] < FORMAT_FIRST) {
       throw corrupt(available, "a row of format " + FORMAT_FIRST + " or above");
@@ -113,7 +114,7 @@ public final class EncodedClientData {
             + relayDataSize()
             + optionsSize();
     if (total > available || !Duid.isValidSize(clientSize)) {
-      throw corrupt(available, total + " octets with a client of " + clientSize);
+      throw corrupt(available, total + " bytes with a client DUID of length " + clientSize);
     }
     size = (int) total;
     leasesFrom = from + HEADER_SIZE + headSize;
@@ -124,9 +125,9 @@ public final class EncodedClientData {
   private StoreException corrupt(int available, String expected) {
     int format = available > 0 ? buffer[offset] & 0xff : 0;
     return new StoreException(
-        "corrupt stream part: "
-            + available
-            + " octets that begin with format "
+        "corrupt client data in the store: "
+            + Plural.of(available, "byte")
+            + " in format "
             + format
             + " (expected "
             + expected
@@ -148,11 +149,12 @@ public final class EncodedClientData {
   }
 
   RowDecoder leaseReader(byte[] row) {
-    return new RowDecoder("leases of a stream part", row, leasesFrom, leasesEnd);
+    return new RowDecoder("leases in stored client data", row, leasesFrom, leasesEnd);
   }
 
   RowDecoder wideReader(byte[] row) {
-    return new RowDecoder("wide ends of a stream part", row, leasesEnd, relayDataOffset());
+    return new RowDecoder(
+        "64-bit expiry times in stored client data", row, leasesEnd, relayDataOffset());
   }
 
   Bytes relayData() {
@@ -359,7 +361,7 @@ public final class EncodedClientData {
       lease += OPTION_HEADER + BigEndian.getUnsignedShort(target, lease + 2);
     }
     if (lease != end) {
-      throw corrupt(size, "leases that fill " + leasesSize() + " octets");
+      throw corrupt(size, "lease options that fill " + Plural.of(leasesSize(), "byte"));
     }
   }
 
@@ -380,7 +382,7 @@ public final class EncodedClientData {
             : leasesEnd + 1;
     if (next > leasesEnd
         || next - lease < (isAddress(lease) ? ADDRESS_OPTION_MIN : PREFIX_OPTION_MIN)) {
-      throw corrupt(size, "leases that fill " + leasesSize() + " octets");
+      throw corrupt(size, "lease options that fill " + Plural.of(leasesSize(), "byte"));
     }
     return next;
   }
@@ -399,7 +401,7 @@ public final class EncodedClientData {
 
   private int wideEndsOffset(int leaseIndex) {
     if (leaseIndex >= leaseCount()) {
-      throw corrupt(size, leaseCount() + " leases");
+      throw corrupt(size, Plural.of(leaseCount(), "lease"));
     }
     return leasesEnd + leaseIndex * WIDE_SIZE;
   }
@@ -441,6 +443,6 @@ public final class EncodedClientData {
 
   @Override
   public String toString() {
-    return "stream part of " + size + " octets at " + offset + " of " + buffer.length;
+    return "client data of " + size + " bytes at offset " + offset + " of " + buffer.length;
   }
 }

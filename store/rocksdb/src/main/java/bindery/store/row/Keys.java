@@ -132,7 +132,7 @@ public final class Keys {
   private static int writeExpiryHeader(byte[] key, long time, int type) {
     if (time < 0) {
       throw new IllegalArgumentException(
-          "an expiry at " + time + " s since 2000 (expected 0 or above)");
+          "invalid expiry time: " + time + " s since 2000 (expected 0 or more)");
     }
     BigEndian.putLong(key, 0, time);
     key[8] = (byte) type;
@@ -249,7 +249,7 @@ public final class Keys {
       LeaseKey lease = parseLease(key, EXPIRY_HEADER_SIZE);
       return new ExpiryKey(time, null, BigEndian.getUnsignedShort(key, EXPIRY_HEADER_SIZE), lease);
     }
-    throw corrupt("expiry key", key, "instant (8), 1 or 2, key of a binding or of a lease");
+    throw corrupt("expiry key", key, "time (8), type 1 or 2, binding key or lease key");
   }
 
   public static StoreException corrupt(String what, byte[] key, String expected) {

@@ -79,7 +79,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
     }
     int size = in.u8();
     if (size != 0 && !Duid.isValidSize(size)) {
-      throw in.corrupt("a client of " + size + " octets", "0 or 3..130");
+      throw in.corrupt("a client DUID of length " + size, "0 or 3..130");
     }
     Duid client = size == 0 ? null : new Duid(in.bytes(size));
     long cltt = in.zigzag();
@@ -105,12 +105,11 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
         remoteIds.add(new RemoteId(in.lengthPrefixed(RemoteId.SIZE_MAX)));
       }
     } catch (IllegalArgumentException e) {
-      throw in.corrupt(String.valueOf(e.getMessage()), "ids of relays");
+      throw in.corrupt(String.valueOf(e.getMessage()), "valid relay-IDs and remote-IDs");
     }
     return new FormerBinding(link, relayIds, remoteIds);
   }
 
-  /** Encodes the row in format 01. */
   public byte[] encode() {
     return encode(false);
   }
@@ -126,7 +125,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
       return new RowEncoder(160).u8(FORMAT).u8(OWNED).bytes(key).toArray();
     }
     if (tombstone == null) {
-      throw new IllegalStateException("a lease row without owner and tombstone");
+      throw new IllegalStateException("the lease row has neither an owner nor a tombstone");
     }
     FormerBinding former = includeFormer ? tombstone.former() : null;
     RowEncoder out = new RowEncoder(160).u8(former == null ? FORMAT : FORMAT_WITH_FORMER);

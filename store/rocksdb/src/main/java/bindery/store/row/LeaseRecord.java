@@ -61,7 +61,11 @@ public record LeaseRecord(
     holders = List.copyOf(holders);
     if (options.size() > OPTIONS_MAX) {
       throw new IllegalArgumentException(
-          options.size() + " octets of options inside a lease (expected <= " + OPTIONS_MAX + ")");
+          "lease options too long: "
+              + options.size()
+              + " octets (expected at most "
+              + OPTIONS_MAX
+              + ")");
     }
   }
 

@@ -1,5 +1,6 @@
 package bindery.store.row;
 
+import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
@@ -29,11 +30,11 @@ public final class RowDecoder {
     return new StoreException(
         "corrupt "
             + rowName
-            + " at octet "
+            + " at byte "
             + position
             + " of "
             + end
-            + ": "
+            + ": found "
             + found
             + " (expected "
             + expected
@@ -43,7 +44,7 @@ public final class RowDecoder {
 
   private int advance(long count) {
     if (count < 0 || count > end - position) {
-      throw corrupt(end - position + " octets left", count + " more");
+      throw corrupt(Plural.of(end - position, "remaining byte"), "at least " + count);
     }
     int from = position;
     position += (int) count;
@@ -75,11 +76,11 @@ public final class RowDecoder {
     if (format > known) {
       throw new StoreException(
           rowName
-              + " of format "
+              + " has format "
               + format
-              + " (this program knows up to "
+              + ", but this version of Bindery reads only formats up to "
               + known
-              + "); run the newer program that wrote it");
+              + "; install the newer version that wrote it");
     }
     if (format == 0) {
       throw corrupt("format 0", "1.." + known);
@@ -112,7 +113,7 @@ public final class RowDecoder {
         return value;
       }
     }
-    throw corrupt("a number of more than 10 octets", "at most 10");
+    throw corrupt("a varint of more than 10 bytes", "at most 10");
   }
 
   int count(int max) {
@@ -143,7 +144,7 @@ public final class RowDecoder {
 
   public void expectEnd() {
     if (position != end) {
-      throw corrupt(end - position + " octets more", "the end");
+      throw corrupt(Plural.of(end - position, "extra byte"), "the end of the row");
     }
   }
 }

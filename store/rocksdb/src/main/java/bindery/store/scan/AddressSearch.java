@@ -71,7 +71,9 @@ public final class AddressSearch {
     byte[] binding = reader.get(ColumnFamily.BINDING, owner.toBytes());
     if (binding == null) {
       throw Keys.corrupt(
-          "lease index: " + lease + " owned by", owner.toBytes(), "a row in binding");
+          "lease index: " + lease + " points to the missing binding",
+          owner.toBytes(),
+          "a row in column family binding");
     }
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(binding, 0, binding.length);

@@ -44,7 +44,7 @@ public final class BindingCursor implements AutoCloseable {
     }
   }
 
-  // Java 17 has no switch over sealed types.
+  // Uses instanceof because Java 17 has no switch over sealed types.
   private static BindingRowSource openSource(
       PinnedSnapshot pinned, BindingSelector selector, boolean bulk, long now) {
     List<Integer> links = selector.links();
@@ -73,7 +73,7 @@ public final class BindingCursor implements AutoCloseable {
       return new PointRowSource(
           pinned.reader(), findByAddress(pinned, byAddress.address(), links, now));
     }
-    throw new IllegalArgumentException("a selector that is none of the six: " + selector);
+    throw new IllegalArgumentException("unknown type of binding selector: " + selector);
   }
 
   private static List<BindingKey> findByClient(
@@ -110,7 +110,7 @@ public final class BindingCursor implements AutoCloseable {
    */
   public boolean next() {
     if (closed) {
-      throw new IllegalStateException("a closed cursor");
+      throw new IllegalStateException("the binding cursor is closed");
     }
     hasCurrent = !exhausted && source.next(row);
     exhausted = !hasCurrent;
@@ -131,7 +131,7 @@ public final class BindingCursor implements AutoCloseable {
 
   private void checkCurrent() {
     if (!hasCurrent || closed) {
-      throw new IllegalStateException("a cursor without a current binding");
+      throw new IllegalStateException("the cursor has no current binding");
     }
   }
 

@@ -49,7 +49,8 @@ final class IndexedRowSource implements BindingRowSource {
     }
     if (!advance()) {
       byte[] key = index.copyKey();
-      throw Keys.corrupt("remote index: no binding for", key, "a row in binding");
+      throw Keys.corrupt(
+          "remote-ID index: no binding exists for key", key, "a row in column family binding");
     }
     int size = bindings.readValue(); // may replace the array
     row.wrap(bindings.value(), 0, size);

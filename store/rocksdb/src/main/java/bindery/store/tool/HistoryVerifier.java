@@ -1,5 +1,6 @@
 package bindery.store.tool;
 
+import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.LeaseKey;
 import bindery.store.history.HistoryEntry;
@@ -35,7 +36,10 @@ final class HistoryVerifier {
       }
     }
     if (indexRows != indexed) {
-      errors.add("history: " + (indexRows - indexed) + " index rows belong to no record");
+      errors.add(
+          "the history index has "
+              + Plural.of(indexRows - indexed, "row")
+              + " without a history record");
     }
   }
 
@@ -50,7 +54,8 @@ final class HistoryVerifier {
         if (reader.get(ColumnFamily.HISTORY, HistoryKeys.index(lease, key)) != null) {
           indexed++;
         } else {
-          errors.add("history row " + Bytes.wrap(key) + ": no index row for " + lease);
+          errors.add(
+              "history row " + Bytes.wrap(key) + ": missing from the history index for " + lease);
         }
       }
     } catch (StoreException e) {

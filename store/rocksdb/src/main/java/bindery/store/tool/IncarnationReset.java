@@ -42,7 +42,7 @@ public final class IncarnationReset {
       Path directory, StoreOptions options, String cluster, Bytes incarnation) {
     Path store =
         StoreDirectory.currentDatabase(directory)
-            .orElseThrow(() -> new StoreException("no store in " + directory + " (expected one)"));
+            .orElseThrow(() -> new StoreException("there is no store in " + directory));
     try (StoreDirectory storeDirectory = StoreDirectory.open(directory);
         Cache cache = RocksDbOptions.newCache(options.cacheBytes())) {
       storeDirectory.deleteDatabasesExcept(store);
@@ -65,7 +65,8 @@ public final class IncarnationReset {
       throw new StoreException(
           "the store in "
               + database.directory()
-              + " is no cluster's yet (expected one that was fed)");
+              + " has no cluster identity (expected the store of a cluster that has been"
+              + " bootstrapped)");
     }
     RowBatch batch = database.newBatch();
     Identity identity =

@@ -70,7 +70,11 @@ final class IndexVerifier {
           hasher.add(Keys.space(key), lease, tombstone);
           byte[] expiry = Keys.expiry(Math.max(0, tombstone.end()), Keys.space(key), lease);
           if (reader.get(ColumnFamily.EXPIRY, expiry) == null) {
-            errors.add("tombstone of " + lease + ": no row in expiry at " + tombstone.end());
+            errors.add(
+                "tombstone of "
+                    + lease
+                    + ": missing from the expiry index at time "
+                    + tombstone.end());
           } else {
             tombstones++;
           }
@@ -131,7 +135,7 @@ final class IndexVerifier {
         binding != null
             && binding.space() == parsed.space()
             && binding.relayIds().contains(parsed.relay());
-    return matches ? null : "no such relay-ID of " + parsed.binding();
+    return matches ? null : "no binding of " + parsed.binding() + " has this relay-ID";
   }
 
   private @Nullable String checkRemoteRow(byte[] key) {
@@ -141,14 +145,14 @@ final class IndexVerifier {
         binding != null
             && binding.space() == parsed.space()
             && binding.remoteIds().contains(parsed.remote());
-    return matches ? null : "no such remote-ID of " + parsed.binding();
+    return matches ? null : "no binding of " + parsed.binding() + " has this remote-ID";
   }
 
   private @Nullable String checkClientRow(byte[] key) {
     Keys.ClientKey parsed = Keys.parseClient(key);
     BindingRecord binding = readBinding(parsed.binding());
     boolean matches = binding != null && binding.space() == parsed.space();
-    return matches ? null : "no binding of " + parsed.binding();
+    return matches ? null : "the binding of " + parsed.binding() + " does not exist";
   }
 
   private @Nullable String checkLeaseRow(byte[] key) {
@@ -163,7 +167,9 @@ final class IndexVerifier {
         binding != null
             && binding.space() == Keys.space(key)
             && binding.leases().containsKey(lease);
-    return matches ? null : "no lease " + lease + " of its owner, " + owner;
+    return matches
+        ? null
+        : "lease " + lease + " is missing from the binding of its owner, " + owner;
   }
 
   private @Nullable String checkExpiryRow(byte[] key) {
@@ -173,14 +179,16 @@ final class IndexVerifier {
     if (binding != null) {
       BindingRecord stored = readBinding(binding);
       boolean isScheduled = stored != null && stored.scheduledExpiry() == parsed.time();
-      return isScheduled ? null : "not the instant for which " + binding + " is armed";
+      return isScheduled
+          ? null
+          : "no binding of " + binding + " is scheduled to expire at this time";
     }
     if (lease == null) {
-      return "neither of a binding nor of a tombstone";
+      return "refers to neither a binding nor a tombstone";
     }
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(parsed.space(), lease));
     Tombstone tombstone = row == null ? null : LeaseOwnerRow.decode(row).tombstone();
     boolean ended = tombstone != null && Math.max(0, tombstone.end()) == parsed.time();
-    return ended ? null : "no tombstone of " + lease + " that ended then";
+    return ended ? null : "no tombstone of " + lease + " has this end time";
   }
 }

@@ -52,12 +52,12 @@ public final class OfflineStoreCopier {
   public static void copy(Path store, Path target) throws IOException {
     Path databasePath =
         StoreDirectory.currentDatabase(store)
-            .orElseThrow(() -> new IOException("no rows in " + store + " (expected a store)"));
+            .orElseThrow(() -> new IOException("there is no store in " + store));
     try (FileChannel channel = openLockFile(store)) {
       FileLock lock = channel == null ? null : tryLock(channel);
       if (channel != null && lock == null) {
         throw new IOException(
-            "the store in " + store + " is open: stop the process that has it first");
+            "the store in " + store + " is in use; stop the process that has it open");
       }
       StoreDirectory.createPrivate(target);
       Path copy = StoreDirectory.firstDatabase(target);

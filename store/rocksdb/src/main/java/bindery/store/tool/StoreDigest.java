@@ -119,7 +119,7 @@ public record StoreDigest(
 
     private boolean next(RangeScan scan) {
       if (rowsRead++ % ROWS_PER_CANCEL_CHECK == 0 && isCancelled.getAsBoolean()) {
-        throw new CancellationException("the reading of the store was ended");
+        throw new CancellationException("hashing of the store was cancelled");
       }
       return scan.next();
     }

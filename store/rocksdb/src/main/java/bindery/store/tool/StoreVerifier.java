@@ -122,29 +122,31 @@ public final class StoreVerifier {
       }
     }
     if (relaysCarried && reader.get(MetaKey.CARRIED_RELAY_ID) == null) {
-      errors.add("there is a binding with a relay-ID, but meta says that none ever had one");
+      errors.add(
+          "a binding has a relay-ID, but the store's metadata records that no binding has one");
     }
     if (remotesCarried && reader.get(MetaKey.CARRIED_REMOTE_ID) == null) {
-      errors.add("there is a binding with a remote-ID, but meta says that none ever had one");
+      errors.add(
+          "a binding has a remote-ID, but the store's metadata records that no binding has one");
     }
   }
 
   private void verify(BindingRecord binding, byte[] row) {
     BindingKey key = binding.key();
     if (!Arrays.equals(BindingCodec.encode(binding, row[0]), row)) {
-      errors.add(key + ": the row is not what its content gives");
+      errors.add(key + ": the stored row differs from the encoding of its content");
     }
     if (reader.get(ColumnFamily.CLIENT, Keys.client(binding.space(), key)) != null) {
       clientRows++;
     } else {
-      errors.add(key + ": no row in client");
+      errors.add(key + ": missing from the client index");
     }
     verifyRelays(binding, row[0]);
     for (RemoteId remote : binding.remoteIds()) {
       if (reader.get(ColumnFamily.REMOTE, Keys.remote(binding.space(), remote, key)) != null) {
         remoteRows++;
       } else {
-        errors.add(key + ": no row in remote for " + remote);
+        errors.add(key + ": missing from the remote-ID index for " + remote);
       }
     }
     for (LeaseKey lease : binding.leases().keySet()) {
@@ -158,12 +160,16 @@ public final class StoreVerifier {
       byte[] copy =
           reader.get(ColumnFamily.RELAY, Keys.relay(binding.space(), relay, binding.key()));
       if (copy == null) {
-        errors.add(binding.key() + ": no row in relay for " + relay);
+        errors.add(binding.key() + ": missing from the relay-ID index for " + relay);
         continue;
       }
       relayRows++;
       if (!Arrays.equals(BindingCodec.encodeClientData(binding, format), copy)) {
-        errors.add(binding.key() + ": the row in relay for " + relay + " is not its stream part");
+        errors.add(
+            binding.key()
+                + ": the copy in the relay-ID index for "
+                + relay
+                + " differs from the binding");
       }
     }
   }
@@ -171,14 +177,15 @@ public final class StoreVerifier {
   private void verifyLease(BindingRecord binding, LeaseKey lease) {
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(binding.space(), lease));
     if (row == null) {
-      errors.add(binding.key() + ": no row in lease for " + lease);
+      errors.add(binding.key() + ": missing from the lease index for " + lease);
       return;
     }
     BindingKey owner = LeaseOwnerRow.decode(row).owner();
     if (owner == null) {
-      errors.add(binding.key() + ": a tombstone in lease for " + lease);
+      errors.add(binding.key() + ": holds " + lease + ", but the lease index records it as ended");
     } else if (!owner.equals(binding.key())) {
-      errors.add(binding.key() + ": holds " + lease + ", which lease says is of " + owner);
+      errors.add(
+          binding.key() + ": holds " + lease + ", but the lease index assigns it to " + owner);
     } else {
       ownedRows++;
     }
@@ -193,18 +200,19 @@ public final class StoreVerifier {
     if (earliest != Long.MAX_VALUE && isLate && !isKept) {
       errors.add(
           binding.key()
-              + ": a lease ends at "
+              + ": a lease expires at time "
               + earliest
               + (isScheduled
-                  ? ", but the purge looks at " + binding.scheduledExpiry()
-                  : ", but is not armed"));
+                  ? ", but the expiry check is scheduled later, at " + binding.scheduledExpiry()
+                  : ", but no expiry check is scheduled"));
     }
     if (isScheduled) {
       if (reader.get(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()))
           != null) {
         scheduledRows++;
       } else {
-        errors.add(binding.key() + ": no row in expiry at " + binding.scheduledExpiry());
+        errors.add(
+            binding.key() + ": missing from the expiry index at time " + binding.scheduledExpiry());
       }
     }
   }
@@ -216,7 +224,11 @@ public final class StoreVerifier {
           Link link = MetaRowCodec.parseLink(range.value());
           hasher.add(link);
           if (!Arrays.equals(range.key(), Keys.link(link.getId()))) {
-            errors.add("link " + link.getName() + ": the key is not its id " + link.getId());
+            errors.add(
+                "link "
+                    + link.getName()
+                    + ": the row key does not match the link id "
+                    + link.getId());
           }
         } catch (StoreException e) {
           errors.add("link row " + Bytes.wrap(range.key()) + ": " + e.getMessage());
@@ -232,7 +244,8 @@ public final class StoreVerifier {
           Source source = MetaRowCodec.parseSource(range.value());
           hasher.add(source);
           if (!Arrays.equals(range.key(), Keys.source(source.getName()))) {
-            errors.add("source " + source.getName() + ": the key is not its name");
+            errors.add(
+                "source " + source.getName() + ": the row key does not match the source name");
           }
         } catch (StoreException e) {
           errors.add("source row " + Bytes.wrap(range.key()) + ": " + e.getMessage());
