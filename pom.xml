@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>bindery</groupId>
   <artifactId>parent</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Bindery</name>
   <description>A replicated store of DHCPv6 bindings that answers bulk leasequery from every node.</description>
@@ -33,6 +33,7 @@
   </modules>
 
   <properties>
+    <revision>0.2.0</revision> <!-- the version of the program and of all its packages -->
     <argLine></argLine> <!-- of test processes: the profile coverage sets it -->
     <!-- Processes of tests of the packaged program at a time; more than one need networks of their own (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
@@ -205,6 +206,23 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- Replaces ${revision} in the POMs that are installed. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>pre-integration-test</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Modules share test fixtures through these jars. Maven resolves them even if tests are skipped. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>bindery</groupId>
     <artifactId>parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>deploy</artifactId>
   <name>Bindery deploy</name>

@@ -3,7 +3,7 @@
 #   bindery cert ca --cluster edge-north --dir tls
 #   for n in n1 n2 n3; do bindery cert node $n --address $n --dir tls; done
 x-node: &node
-  image: bindery:0.1.0
+  image: bindery:@project.version@
   restart: on-failure
   stop_grace_period: 90s
   read_only: true

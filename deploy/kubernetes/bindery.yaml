@@ -103,7 +103,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: bindery }
       containers:
         - name: bindery
-          image: bindery:0.1.0
+          image: bindery:@project.version@
           args: [ node, --config, /etc/bindery/config/bindery.yaml ]
           env:
             - name: BINDERY_NODE

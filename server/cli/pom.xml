@@ -4,7 +4,7 @@
   <parent>
     <groupId>bindery</groupId>
     <artifactId>parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>bindery-cli</artifactId>

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>bindery</groupId>
       <artifactId>bindery-client</artifactId>
-      <version>0.1.0</version>
+      <version>@project.version@</version>
     </dependency>
   </dependencies>
   <build>

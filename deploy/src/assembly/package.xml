@@ -30,13 +30,19 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>debian</directory>
+      <outputDirectory>systemd</outputDirectory>
+      <includes><include>*.service</include></includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>sample</directory>
       <outputDirectory>sample</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>examples</directory>
       <outputDirectory>examples</outputDirectory>
-      <excludes><exclude>**/__pycache__/**</exclude></excludes>
+      <excludes><exclude>**/__pycache__/**</exclude><exclude>java/pom.xml</exclude><exclude>java/target/**</exclude></excludes>
     </fileSet>
     <fileSet>
       <!-- What clients in other languages are generated from. -->
@@ -53,11 +59,13 @@
     <fileSet>
       <directory>container</directory>
       <outputDirectory>container</outputDirectory>
+      <filtered>true</filtered>
       <includes><include>Containerfile</include><include>compose.yaml</include></includes>
     </fileSet>
     <fileSet>
       <directory>kubernetes</directory>
       <outputDirectory>kubernetes</outputDirectory>
+      <filtered>true</filtered>
     </fileSet>
     <fileSet>
       <!-- Not made by a quick build. -->
@@ -67,10 +75,13 @@
     </fileSet>
   </fileSets>
   <files>
+    <file><source>examples/java/pom.xml</source><outputDirectory>examples/java</outputDirectory><filtered>true</filtered></file>
     <file><source>../LICENSE</source><outputDirectory>.</outputDirectory></file>
     <file><source>../NOTICE</source><outputDirectory>.</outputDirectory></file>
     <file><source>classes/classes.txt</source><outputDirectory>lib</outputDirectory></file>
     <file><source>target/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
+    <file><source>debian/default</source><outputDirectory>etc/default</outputDirectory><destName>bindery</destName></file>
+    <file><source>debian/default-kea</source><outputDirectory>etc/default</outputDirectory><destName>bindery-kea</destName></file>
   </files>
   <dependencySets>
     <dependencySet>

@@ -12,7 +12,7 @@ import java.util.List;
  * changed.
  */
 final class UpgradePackageBuilder {
-  static final String VERSION = "0.1.1";
+  static final String VERSION = "999.0.0";
   static final String MARK = "# of " + VERSION;
 
   private UpgradePackageBuilder() {}
