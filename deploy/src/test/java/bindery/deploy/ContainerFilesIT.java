@@ -76,7 +76,9 @@ final class ContainerFilesIT {
   private static List<JsonNode> readYamlDocuments(String file) throws IOException {
     ObjectMapper mapper = new ObjectMapper(new YAMLFactory());
     try (var values =
-        mapper.readerFor(JsonNode.class).<JsonNode>readValues(program.home().resolve(file).toFile())) {
+        mapper
+            .readerFor(JsonNode.class)
+            .<JsonNode>readValues(program.home().resolve(file).toFile())) {
       return values.readAll();
     }
   }
@@ -257,7 +259,9 @@ final class ContainerFilesIT {
   void environmentVariables_inEveryFile_areKnownOptions() throws IOException {
     Set<String> known = variables(program.runSuccessfully("node", "--help").out());
     for (String file : List.of("container/compose.yaml", "kubernetes/bindery.yaml")) {
-      assertThat(known).as(file).containsAll(variables(Files.readString(program.home().resolve(file))));
+      assertThat(known)
+          .as(file)
+          .containsAll(variables(Files.readString(program.home().resolve(file))));
     }
     assertThat(known).containsAll(variables(containerfile.replaceAll("(?m)^#.*$", "")));
   }

@@ -35,6 +35,11 @@ final class CommandSuggesterTest {
   }
 
   @Test
+  void query_invalidKeyOfItsOwnType_doesNotSuggestTheSameCommand() {
+    assertThat(err("query link ::")).startsWith("Error: ").doesNotContain("did you mean");
+  }
+
+  @Test
   void feed_withoutSubcommand_suggestsOneForFile() {
     assertThat(err("feed /var/lib/kea/kea-leases6.csv"))
         .contains("Did you mean: bindery feed kea-csv /var/lib/kea/kea-leases6.csv?");

@@ -145,7 +145,7 @@ public final class Commands {
         "snapshot",
         () ->
             new CommandLine(new SnapshotGroup())
-                .addSubcommand(new SnapshotSaveCommand())
+                .addSubcommand(new SnapshotSaveCommand(invocation))
                 .addSubcommand(new SnapshotVerifyCommand())
                 .addSubcommand(new SnapshotRestoreCommand()));
     commands.add(

@@ -21,7 +21,7 @@ public final class StandardOutput extends FilterOutputStream {
     this(new FileOutputStream(FileDescriptor.out));
   }
 
-  StandardOutput(OutputStream target) {
+  public StandardOutput(OutputStream target) {
     super(target);
   }
 

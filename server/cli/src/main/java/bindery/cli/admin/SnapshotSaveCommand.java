@@ -9,6 +9,7 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -56,8 +57,17 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
               + " may be missing.")
   private boolean isLocal;
 
+  private final Invocation invocation;
+
+  public SnapshotSaveCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
+    if (file.toString().equals("-")) {
+      return saveToStandardOutput().number();
+    }
     if (Files.exists(file)) {
       throw new CommandException(
           ExitCode.ERROR,
@@ -71,7 +81,11 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
             ".part",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
-      long revision = save(tempFile);
+      long revision;
+      try (OutputStream out = Files.newOutputStream(tempFile)) {
+        revision = download(out);
+      }
+      DurableFiles.sync(tempFile);
       DurableFiles.move(tempFile, file);
       PrintWriter err = spec.commandLine().getErr();
       err.println(
@@ -89,19 +103,34 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
     }
   }
 
-  private long save(Path tempFile) throws CommandException, IOException, InterruptedException {
-    long revision;
-    try (ServerList servers = api.servers();
-        OutputStream out = Files.newOutputStream(tempFile)) {
-      revision =
-          new AdminClient(servers, api.timeout()).saveSnapshot(isLocal, chunk -> write(chunk, out));
+  private ExitCode saveToStandardOutput() throws CommandException, InterruptedException {
+    if (invocation.columns().isPresent()) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          "a snapshot is binary and standard output is a terminal (expected a pipe or a file, for example: bindery snapshot save - > bindery.snapshot)");
+    }
+    try {
+      long revision = download(invocation.out());
+      invocation.out().flush();
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("saved revision " + revision + " to standard output");
+      err.flush();
+    } catch (IOException e) {
+      // StandardOutput has recorded the failure; CommandRunner reports it and sets the exit code.
+    }
+    return ExitCode.OK;
+  }
+
+  private long download(OutputStream out)
+      throws CommandException, IOException, InterruptedException {
+    try (ServerList servers = api.servers()) {
+      return new AdminClient(servers, api.timeout())
+          .saveSnapshot(isLocal, chunk -> write(chunk, out));
     } catch (ApiException e) {
       throw ApiErrors.of(e);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    DurableFiles.sync(tempFile);
-    return revision;
   }
 
   private static void write(ByteString chunk, OutputStream out) {

@@ -187,6 +187,9 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           e.getMessage()
               + CommandSuggester.suggestForKey(key)
+                  .filter(
+                      suggestion ->
+                          !(suggestion + " ").contains(spec.qualifiedName() + " " + key + " "))
                   .map(suggestion -> "; did you mean: " + suggestion + "?")
                   .orElse(""),
           e);

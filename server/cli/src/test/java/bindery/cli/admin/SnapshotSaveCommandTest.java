@@ -3,12 +3,22 @@ package bindery.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
+import bindery.cli.Commands;
 import bindery.cli.StubApiNode;
+import bindery.command.CommandRunner;
+import bindery.command.Invocation;
+import bindery.command.StandardOutput;
 import io.grpc.Status;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +52,40 @@ final class SnapshotSaveCommandTest {
     assertThat(file).hasContent("onetwo");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
+  }
+
+  private int saveToStandardOutput(OutputStream out, OptionalInt terminalColumns) {
+    StandardOutput output = new StandardOutput(out);
+    Invocation invocation =
+        new Invocation(Map.of(), InputStream.nullInputStream(), output, false, terminalColumns);
+    return CommandRunner.withOutput(output, Commands.root(invocation))
+        .execute("snapshot", "save", "-", "--server", node.address());
+  }
+
+  @Test
+  void save_dash_writesToStandardOutput() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    assertThat(saveToStandardOutput(out, OptionalInt.empty())).isZero();
+
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("onetwo");
+    assertThat(Path.of("-")).doesNotExist();
+  }
+
+  @Test
+  void save_dashOnTerminal_isRefused() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    assertThat(saveToStandardOutput(out, OptionalInt.of(80))).isEqualTo(2);
+
+    assertThat(out.size()).isZero();
+  }
+
+  @Test
+  void save_dashToFullDisk_fails() throws IOException {
+    try (OutputStream full = Files.newOutputStream(Path.of("/dev/full"))) {
+      assertThat(saveToStandardOutput(full, OptionalInt.empty())).isEqualTo(1);
+    }
   }
 
   @Test
