@@ -1,309 +1,321 @@
-# Configuration of a Bindery node. Every option is here, commented out, with its default, or
-# with an example where it says so.
-# An option may also be given as a flag (--leasequery-data-timeout 30s) or in the environment
-# (BINDERY_LEASEQUERY_DATA_TIMEOUT=30s); the flag wins over the environment, that over this file.
+# Configuration of a Bindery node. Every option is listed, commented out, with its default value
+# or an example.
+# Each option can also be set by a flag (--leasequery-data-timeout 30s) or an environment variable
+# (BINDERY_LEASEQUERY_DATA_TIMEOUT=30s). Flags override variables, and variables override this file.
 # Durations: 500ms, 30s, 5m, 24h, 7d. Sizes: 64KiB, 512MiB, 1GiB.
-# Check a file without starting: bindery node --check --config FILE
+# To check a file without starting the node: bindery node --check --config FILE
 
-# The cluster's name. All members must agree; a data folder of another cluster is refused.
+# Name of the cluster. Must be the same on all members. A data directory of another cluster is
+# refused.
 #cluster: bindery
 
-# This node's name, one of the members.
+# Name of this node. Must be one of the members.
 #node: n1
 
-# The folder of the Raft log and the rows, readable by its owner alone. Without one: a folder of the
-# node's name below bindery in the user's state folder. An empty folder under a name that the
-# cluster already knows is refused, since a voter that lost its disk must not vote again.
+# Data directory for the Raft log and the store, readable only by its owner. If unset, bindery/NODE
+# in the user's state directory. An existing member cannot start with an empty directory, because a
+# voter that lost its disk must not vote again.
 # No default; an example:
 #data: /var/lib/bindery
 
-# The voters' Raft addresses by name, for the first start; afterwards the cluster's own record
-# rules. A host may be a name; it is looked up at each connection. Without any: this node alone.
+# Names and Raft addresses of the voting members. Used only at the first start; afterwards the
+# member list stored in the cluster applies. Host names are resolved on each connection. If unset,
+# this node is the only member.
 # No default; an example:
 #members: { n1: "10.0.0.1:5471", n2: "10.0.0.2:5471", n3: "10.0.0.3:5471" }
 
-# Whether this node, as long as its data folder is empty, waits to be added to a running cluster
-# (bindery member add, or replace) instead of founding one. The members are those of that cluster
-# then, and this node.
+# With an empty data directory, waits to be added to a running cluster (bindery member add or
+# replace) instead of bootstrapping a new one. members must list that cluster's members and this
+# node.
 #join: false
 
-# Whether api, raft and kea-ha may listen beyond loopback without TLS. Whoever reaches them can
-# rewrite a network with one put of a link: a closed network only. With the section tls it is not
-# needed.
+# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who can reach
+# these ports can change the cluster's data, so use it only on a closed network. Not needed with the
+# tls section.
 #insecure: false
 
 tls:
-  # The authority of this cluster (PEM), or several one after the other while one takes the other's
-  # place. With ca, cert and key, api, raft and leasequery.tls-listen speak TLS, and take only who
-  # has a certificate of it; bindery cert makes all of them. All files of this section are read
-  # again when they change.
+  # CA certificate of the cluster (PEM); may contain several during a CA rotation. With ca, cert and
+  # key set, api, raft and leasequery.tls-listen use TLS and require a client certificate from this
+  # CA. bindery cert creates the files. All files in this section are reloaded when they change.
   # No default; an example:
   #ca: /etc/bindery/tls/ca.crt
 
-  # This node's certificate (PEM), which must name it (bindery cert node).
+  # Certificate of this node (PEM), issued for its node name by bindery cert node.
   # No default; an example:
   #cert: /etc/bindery/tls/n1.crt
 
-  # The certificate's key (PEM, PKCS #8, without a password), which no other user may read.
+  # Private key of the certificate (PEM, PKCS #8, unencrypted). Must not be readable by other users.
   # No default; an example:
   #key: /etc/bindery/tls/n1.key
 
-  # The list of certificates that the authority has revoked (X.509 CRL, PEM); of several authorities
-  # one list after the other. bindery cert ca and bindery cert revoke write it. Whoever is on it is
-  # refused, also on a connection that is open. Without one nobody is revoked.
+  # Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery cert
+  # revoke. For several CAs, concatenate their CRLs. Revoked certificates are refused, even on open
+  # connections. If unset, revocation is not checked.
   # No default; an example:
   #crl: /etc/bindery/tls/ca.crl
 
 raft:
-  # Where the other members reach this one. Without one: this node's address among the members, or
+  # Address for Raft traffic from the other members. If unset, this node's address in members, or
   # 127.0.0.1:5471.
   # No default; an example:
   #listen: "10.0.0.1:5471"
 
-  # How long without a leader before an election, up to twice that is waited. Below a few hundred
-  # milliseconds a pause of the JVM or the disk looks like a dead leader.
+  # Time without a leader before an election starts; the actual wait is up to twice as long. Below a
+  # few hundred milliseconds, a JVM or disk pause looks like a failed leader.
   #election-timeout: 1s
 
-  # Rows are flushed and the log is cut when it has grown by that much. Larger: fewer flushes, a
-  # longer replay at start.
+  # Flushes the store and truncates the Raft log each time the log grows by this size. A larger
+  # value means fewer flushes but a longer replay at startup.
   #snapshot-log-bytes: 256MiB
 
-  # Rows are flushed and the log is cut at least that often, 1s or more, if there is anything new.
+  # Flushes the store and truncates the Raft log at least this often, if there are new entries.
   #snapshot-interval: 5m
 
-  # How many entries the log keeps, counted from its end, so that a member that was away briefly
-  # needs no checkpoint. The kept entries are limited to this number times 128KiB, and at a start to
-  # this number times 8KiB.
+  # Number of recent entries that the Raft log keeps, so that a member that was down briefly can
+  # catch up without a checkpoint. Their total size is limited to this number times 128KiB (times
+  # 8KiB at startup).
   #kept-entries: 2000
 
-  # With less room left where the data folder is, this node warns, and leads only if the others
-  # cannot; when none is left it ends. 0B: however little is left. The log grows by
-  # raft.snapshot-log-bytes before it is cut, so not less than that.
+  # Minimum free disk space for the data directory. Below it, the node warns and leads only if no
+  # other member can. It exits when the disk is full. 0B disables the minimum. Set it to at least
+  # raft.snapshot-log-bytes, because the log grows by that much.
   #free-space-min: 256MiB
 
 api:
-  # Where feeders and the bindery command reach this node (gRPC).
+  # Address of the gRPC API, used by feeders and the bindery command.
   #listen: "127.0.0.1:5470"
 
 http:
-  # A status page (/), health (/livez, /readyz?verbose) and Prometheus metrics (/metrics).
+  # HTTP address for the status page (/), health checks (/livez, /readyz?verbose) and Prometheus
+  # metrics (/metrics).
   #listen: "127.0.0.1:5472"
 
 leasequery:
-  # Where requestors ask (bulk leasequery over TCP, RFC 5460). A port below 1024 needs the
-  # capability CAP_NET_BIND_SERVICE. A node that is told nothing at all, neither members nor
-  # requestors nor a file, listens on 127.0.0.1:547.
+  # Address for bulk leasequery over TCP (RFC 5460). A port below 1024 requires
+  # CAP_NET_BIND_SERVICE. With no configuration file, members or requestors, the default is
+  # 127.0.0.1:547.
   #listen: "[::]:547"
 
-  # Where requestors ask over TLS, from the first octet on, beside leasequery.listen. They must be
-  # listed as everywhere, and show a certificate of tls.ca that names a viewer, an operator or a
-  # node. Needs the section tls. Without one: nowhere.
+  # Additional address for leasequery over TLS (without STARTTLS). A requestor must be listed in
+  # leasequery.requestors and present a viewer, operator or node certificate signed by tls.ca.
+  # Requires the tls section. Disabled if unset.
   # No default; an example:
   #tls-listen: "[::]:5473"
 
-  # Where requestors ask by UDP (RFC 5007: by address and by client-id). One address of this host,
-  # not [::], since replies leave from it. Without one: nowhere.
+  # Address for leasequery over UDP (RFC 5007: by address or client ID). Must be a specific address
+  # of this host, not [::], because replies are sent from it. Disabled if unset.
   # No default; an example:
   #udp-listen: "[2001:db8::547]:547"
 
-  # Whether queries by UDP that came through relays are answered. The list of requestors then knows
-  # the nearest relay alone, not who asks.
+  # Answers UDP queries that were forwarded by a relay. leasequery.requestors then checks only the
+  # nearest relay, not the original requestor.
   #udp-relayed: false
 
-  # Queries by UDP in work at one time; further ones are dropped, and come again.
+  # Maximum number of concurrent UDP queries. Further queries are dropped, and the requestors
+  # retransmit them.
   #udp-max-queries: 256
 
-  # Of them, queries of one address, or max-queries of its entry among the requestors; further ones
-  # are dropped.
+  # Maximum number of concurrent UDP queries from one address, unless its requestor entry sets
+  # max-queries. Further queries are dropped.
   #udp-max-queries-per-requestor: 64
 
-  # Datagrams in a second from one address; further ones are dropped.
+  # Maximum number of UDP datagrams per second from one address. Further datagrams are dropped.
   #udp-max-rate: 500
 
-  # linearizable: an answer holds every update acknowledged before the query, or is refused.
-  # bounded: without a quorum the node answers from what it has, no older than max-staleness, and
-  # says so in its log.
+  # Read consistency. linearizable: an answer includes every update acknowledged before the query,
+  # or the query is refused. bounded: without a quorum, the node answers from local data up to
+  # max-staleness old, and logs this.
   #reads: linearizable
 
-  # For bounded reads: how long ago the last successful read barrier may be.
+  # Maximum age of the data for bounded reads, measured from the last successful read barrier
+  # (quorum check).
   #max-staleness: 30s
 
-  # How long a query waits for a quorum before it is told QueryTerminated. Should be above one
-  # election and below the 10s at which relays give up.
+  # How long a query waits for a quorum before it gets QueryTerminated. Keep it longer than a leader
+  # election and shorter than the relays' timeout of 10s.
   #barrier-timeout: 5s
 
-  # BULK_LQ_DATA_TIMEOUT: a query must be complete within it from its first octet, and a requestor
-  # must take least-progress of its answers in it, or the connection is dropped. RFC 5460 5.6 names
-  # 300s; below 30s is not recommended.
+  # BULK_LQ_DATA_TIMEOUT. The connection is closed if a query takes longer to arrive after its first
+  # octet, or if the requestor reads less than least-progress in this time. RFC 5460 5.6 specifies
+  # 300s; less than 30s is not recommended.
   #data-timeout: 30s
 
-  # A connection with no query outstanding for that long is closed.
+  # How long a connection may stay open with no query in progress.
   #idle-timeout: 300s
 
-  # The longest an answer may take; a slower requestor is dropped, so that it cannot hold a snapshot
-  # of the store for ever.
+  # Maximum time to send one answer. A slower requestor is disconnected, so that it cannot hold a
+  # snapshot of the store indefinitely.
   #max-answer-time: 10m
 
-  # What a requestor must take of all answers of a connection together within each data-timeout.
-  # Larger: slow requestors are dropped sooner.
+  # Minimum amount of data that a requestor must read per connection in each data-timeout. A larger
+  # value disconnects slow requestors sooner.
   #least-progress: 64KiB
 
-  # Memory for answers of one connection, 198KiB or more for each of its queries. In all:
-  # connections times this.
+  # Memory for the answers of one connection; at least 198KiB per concurrent query. The total is
+  # this value times max-connections.
   #output-memory: 1MiB
 
-  # BULK_LQ_MAX_CONNS: how many connections are answered at one time. Further ones wait for a slot;
-  # see max-waiting. A connection holds its slot only while an answer is sent. If several requestors
-  # are listed, the last slot is reserved for an entry that has none; if one prefix is listed, for
-  # an address that has none. Raise it if relays read their answers slowly.
+  # BULK_LQ_MAX_CONNS: the number of connections that are answered at the same time. Others wait for
+  # a slot (see max-waiting). A connection holds a slot only while an answer is sent. The last slot
+  # is reserved for a requestor entry that has no slot or, if only one prefix is listed, for such an
+  # address. Raise it if relays read slowly.
   #max-connections: 10
 
-  # How many connections of one address are answered at one time; further ones wait. The address may
-  # also have this many active leasequery subscriptions. All requestor limits count each address
-  # separately, also within a listed prefix.
+  # Number of connections from one address that are answered at the same time; others wait. Also
+  # limits the address's active leasequery subscriptions. All requestor limits apply per address,
+  # even within a listed prefix.
   #max-connections-per-requestor: 10
 
-  # How many connections may be open beyond max-connections; one more is closed at once. One address
-  # may use a quarter of them. While more than max-connections are open, the longest-idle ones are
-  # closed after 5s without a query. Set it above the number of connections that all relays open
-  # together. 0: no connection waits.
+  # Number of connections that may be open beyond max-connections; further ones are closed
+  # immediately. One address may use a quarter of them. While more than max-connections are open,
+  # the longest-idle ones are closed after 5s without a query. Set it above the total number of
+  # connections from all relays. 0 disables waiting.
   #max-waiting: 2000
 
-  # How long a query waits for a slot, counted from its arrival. It then gets QueryTerminated. Keep
-  # it below the timeout of the relays, which is often 10s.
+  # How long after its arrival a query waits for a slot before it gets QueryTerminated. Keep it
+  # below the relays' timeout, which is often 10s.
   #max-wait: 8s
 
-  # Queries in work at one time on a connection; further ones stay unread in the socket. Memory for
-  # answers is bounded by connections times queries times one page.
+  # Maximum number of concurrent queries on one connection; further queries wait in the socket. Each
+  # query buffers up to three pages of its answer, within output-memory.
   #max-queries-per-connection: 4
 
-  # Queries in work at one time for one address, over all its connections; further ones wait.
+  # Maximum number of concurrent queries from one address, across all its connections. Further
+  # queries wait.
   #max-queries-per-requestor: 16
 
-  # After so many replies in a row that there is nothing (refusals apart) a connection is closed: a
-  # guard against guessing. Relays that ask for each interface need more.
+  # Closes a connection after this many consecutive empty replies, to hinder guessing. Refusals do
+  # not count. Relays that send one query per interface need a high limit.
   #max-empty-replies: unlimited
 
-  # Active leasequery (RFC 7653): a requestor stays connected and is told of each change. none:
-  # nobody. tls: who asks over TLS. any: everybody who may ask. Subscriptions count against
-  # max-active, not against max-connections.
+  # Who may use active leasequery (RFC 7653) to stay connected and receive each change. none:
+  # disabled. tls: requestors that use TLS. any: all allowed requestors. Subscriptions count against
+  # max-active, not max-connections.
   #active: none
 
-  # Active queries answered at one time; one more is told to come again later.
+  # Maximum number of active leasequery subscriptions. Further requestors are refused and must retry
+  # later.
   #max-active: 100
 
-  # Whether a requestor at leasequery.listen may go over to TLS (STARTTLS, RFC 7653). Needs
+  # Allows a requestor on leasequery.listen to switch to TLS (STARTTLS, RFC 7653). Requires
   # leasequery.tls-listen.
   #starttls: false
 
-  # Who may ask, by address or prefix; the longest prefix holds. Without any: this host alone, which
-  # is no longer implied once anybody is named. An entry may also say, beside from: query-types
-  # (1..5), links (names), relay-ids (then it may ask by those alone), hidden-options (codes never
-  # told to it), max-connections, max-queries, data-timeout, active (false: not by active
-  # leasequery). A change of this list in the file is put in force within seconds, without a
-  # restart.
+  # Addresses or prefixes that may send queries; the longest matching prefix applies. If unset, only
+  # this host may query; if set, this host must be listed too. Besides from, an entry may set
+  # query-types (1..5), links (names), relay-ids (allows only queries for these), hidden-options
+  # (option codes to omit), max-connections, max-queries, data-timeout and active (false denies
+  # active leasequery). Changes to this list in the file apply within seconds, without a restart.
   # No default; an example:
   #requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::1", query-types: [ 3 ] } ]
 
-  # Options of clients that are never told, even if asked for (RFC 5007 5); 47 for all that relays
-  # said, of which no single option can be hidden. Without any: all that is held is told to whoever
-  # asks for it.
+  # Codes of client options that are never returned, even if requested (RFC 5007 5). 47 hides all
+  # relay data; single relay options cannot be hidden. If unset, any stored option is returned on
+  # request.
   # No default; an example:
   #sensitive-options: [ 39 ]
 
 feed:
-  # How long the cluster keeps ended and moved leases: for active leasequery, and so that a late
-  # copy cannot bring a lease back. Seeds the cluster at its first start; afterwards `bindery
-  # settings set` changes it.
+  # How long the cluster keeps ended and moved leases, for active leasequery and so that a late
+  # update cannot restore a lease. Used only at cluster bootstrap; change it later with `bindery
+  # settings set`.
   #retain-ended: 24h
 
-  # How long a source may say nothing before it counts as silent. Seeds the cluster at its first
-  # start; afterwards `bindery settings set` changes it.
+  # How long a source may send nothing before it is considered silent. Used only at cluster
+  # bootstrap; change it later with `bindery settings set`.
   #source-silent-after: 15m
 
-  # The part of a source's live leases that a full resync may end without an operator's word. Seeds
-  # the cluster at its first start; afterwards `bindery settings set` changes it.
+  # Share of a source's live leases that a full resync may remove without an operator's approval.
+  # Used only at cluster bootstrap; change it later with `bindery settings set`.
   #sweep-limit: 10%
 
 kea-ha:
-  # Where Kea sends to, if this node is to pose as a backup server of Kea's high availability and
-  # feed what it is told, as bindery feed kea-ha does. Best on Kea's own host: Kea waits 10s for
-  # each request to a host that does not answer, while one whose node is stopped refuses at once.
-  # Without one: nowhere.
+  # Address on which this node receives lease updates as a Kea HA backup server, like bindery feed
+  # kea-ha. Use it on Kea's own host: Kea waits 10s per request for an unreachable host, but not for
+  # a stopped node. Disabled if unset.
   # No default; an example:
   #listen: "127.0.0.1:8765"
 
-  # Where Kea listens for its peers: the url of its own entry in its configuration. Of a pair both.
-  # Needed with kea-ha.listen.
+  # URL of Kea's HA listener: the url of the server's own entry under peers in its configuration.
+  # For an HA pair, give the URLs of both servers. Required with kea-ha.listen.
   # No default; an example:
   #urls: [ "http://127.0.0.1:8005/" ]
 
-  # The source that is fed: the name of that Kea, or of the pair. The feeder's name within it is the
-  # node's.
+  # Source name for the leases of this Kea server or HA pair. The node's name is used as the feeder
+  # name.
   #source: kea
 
-  # Kea's configuration, whose links are imported before the first lease is compared, and whenever
-  # it changes. Without one Kea itself is asked for it (config-get).
+  # Kea configuration file to import links from. Links are imported before the first reconciliation
+  # and whenever the file changes. If not set, the configuration is fetched from Kea with
+  # config-get.
   # No default; an example:
   #config: /etc/kea/kea-dhcp6.conf
 
-  # Kea's control socket, to ask there for its configuration. Without one it is asked at
-  # kea-ha.urls, where it may refuse.
+  # Kea control socket from which to fetch Kea's configuration. If not set, config-get is sent to
+  # the URL in kea-ha.urls, where Kea may refuse it.
   # No default; an example:
   #control-socket: /run/kea/kea6-ctrl-socket
 
-  # How long Kea waits for the commit at most. It is answered then all the same, and what may be
-  # missing is repaired by comparing everything with Kea.
+  # Maximum time to wait for the cluster to commit a lease update before responding to Kea. After
+  # this time Kea gets a success response anyway, and a reconciliation with Kea repairs any missed
+  # update.
   #ack-within: 2s
 
-  # How long after the last comparison with Kea the next one begins. It finds what expired and what
-  # an administrator changed.
+  # Time from the end of one reconciliation to the start of the next. A reconciliation reads all
+  # leases from Kea, which finds expired leases and changes made by an administrator.
   #reconcile-every: 1h
 
-  # How many leases to ask Kea for at a time, which serves nobody meanwhile.
+  # Number of leases to request from Kea at a time during reconciliation. Kea serves no clients
+  # while it reads a page.
   #page: 1000
 
-  # Whom Kea must say it is: its basic-auth-user.
+  # User name that Kea must send for HTTP basic authentication: the basic-auth-user of this peer in
+  # Kea's configuration.
   # No default; an example:
   #user: kea1
 
-  # A file with that user's password.
+  # File with the password that Kea must send for HTTP basic authentication.
   # No default; an example:
   #password-file: /etc/bindery/kea1.password
 
-  # Who to be to Kea, if it asks who connects.
+  # User name for HTTP basic authentication to Kea.
   # No default; an example:
   #kea-user: bindery
 
-  # A file with that user's password.
+  # File with the password for HTTP basic authentication to Kea.
   # No default; an example:
   #kea-password-file: /etc/bindery/bindery.password
 
-  # Listen by HTTPS, with this certificate (PEM), which is also shown to a Kea that asks for one.
+  # Certificate (PEM) that enables HTTPS on the listener for Kea. It is also sent as the client
+  # certificate if Kea requests one.
   # No default; an example:
   #certificate: /etc/bindery/kea-ha.crt
 
-  # The certificate's key (PEM, PKCS #8, without a password).
+  # Private key of the certificate for connections with Kea (PEM, PKCS #8, unencrypted).
   # No default; an example:
   #key: /etc/bindery/kea-ha.key
 
-  # Take only who has a certificate of this authority (PEM).
+  # CA certificate (PEM) for verifying clients of the listener for Kea. Connections without a
+  # certificate signed by this CA are refused.
   # No default; an example:
   #client-authority: /etc/bindery/kea-ca.crt
 
-  # The authority of Kea's own certificate (PEM), for urls of https. That certificate must name the
-  # host of the URL; Kea itself does not look at that.
+  # CA certificate (PEM) for verifying Kea's certificate at https URLs. Kea's certificate must match
+  # the host in the URL, although Kea itself does not check host names.
   # No default; an example:
   #kea-authority: /etc/bindery/kea-ca.crt
 
 store:
-  # Memory for blocks, filters and indexes of the rows. When filters and indexes do not fit, an
-  # update costs many times more.
+  # Size of the RocksDB cache for data blocks, filters and indexes. Updates become many times slower
+  # if the filters and indexes do not fit.
   #cache: 384MiB
 
-  # Memory for rows not yet on disk. Larger: fewer flushes, a longer replay at start.
+  # Memory for RocksDB memtables (data not yet flushed to disk). A larger value means fewer flushes
+  # but a longer replay at startup.
   #memtables: 64MiB
 
 log:
-  # text: a line for people. json: an object a line, for what collects logs.
+  # Log format. text: one readable line per event. json: one JSON object per line, for log
+  # collectors.
   #format: text
