@@ -57,7 +57,13 @@ final class BackgroundRequestors implements AutoCloseable {
       if (answer.finalStatus() != 0) {
         failures.add("n" + node + " ended an answer with status " + answer.finalStatus());
       } else if (bindings < minExpected) {
-        failures.add("n" + node + " answered " + bindings + " after an answer of " + minExpected);
+        failures.add(
+            "n"
+                + node
+                + " returned "
+                + bindings
+                + " bindings after an earlier answer had "
+                + minExpected);
       }
       maxBindingsSeen.accumulateAndGet(bindings, Math::max);
     } catch (IOException e) {
@@ -79,7 +85,7 @@ final class BackgroundRequestors implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "%d queries, the slowest of %d ms, %d failed"
+    return "%d queries, the slowest took %d ms, %d failed"
         .formatted(
             queryCount(), TimeUnit.NANOSECONDS.toMillis(slowestNanos.get()), failures.size());
   }
@@ -90,7 +96,7 @@ final class BackgroundRequestors implements AutoCloseable {
     threads.shutdown();
     try {
       if (!threads.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        failures.add("an answer did not end");
+        failures.add("a query did not finish");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -138,7 +138,7 @@ final class BrowserTab implements AutoCloseable {
     do {
       reply = replies.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (reply == null) {
-        throw new AssertionError("the browser does not answer " + method);
+        throw new AssertionError("the browser did not respond to " + method);
       }
     } while (reply.path("id").asInt() != id); // skip events
     if (reply.has("error")) {

@@ -40,7 +40,7 @@ final class ClassArchiveIT {
     List<String> classes = Files.readAllLines(classLoadLog);
     assertThat(classes)
         .filteredOn(line -> !line.contains("source: shared objects file"))
-        .as("not from the archive (deploy/classes/collect writes its list anew)")
+        .as("classes not loaded from the archive (run deploy/classes/collect to update its list)")
         .hasSizeLessThan(classes.size() / 10);
     assertThat(classes)
         .filteredOn(

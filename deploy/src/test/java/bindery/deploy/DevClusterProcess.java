@@ -80,7 +80,7 @@ final class DevClusterProcess implements AutoCloseable {
   static int freeBasePort() throws IOException {
     for (int base = 10_000 + (int) (ProcessHandle.current().pid() % 150) * 100; ; base += 100) {
       if (base > FIRST_EPHEMERAL_PORT - 100) {
-        throw new IOException("no free run of ports");
+        throw new IOException("no free port range");
       }
       boolean free = true;
       for (int port = base + 1; free && port <= base + 34; port++) {
@@ -146,8 +146,14 @@ final class DevClusterProcess implements AutoCloseable {
     if (process != null) {
       return process.waitFor();
     }
+    // The released versions, which ReleasedProgramLong starts, print "ended with".
     Pattern exitLine =
-        Pattern.compile("n" + node + " \\(process " + handle.pid() + "\\) ended with (\\d+)");
+        Pattern.compile(
+            "n"
+                + node
+                + " \\(process "
+                + handle.pid()
+                + "\\) (?:exited with code|ended with) (\\d+)");
     return await()
         .until(
             () ->
@@ -227,7 +233,7 @@ final class DevClusterProcess implements AutoCloseable {
   Process restartedProcess(int node) {
     Process process = restarted.get(node);
     if (process == null) {
-      throw new IllegalStateException("n" + node + " was not started again");
+      throw new IllegalStateException("n" + node + " was not restarted");
     }
     return process;
   }

@@ -188,7 +188,9 @@ final class DhcpServerFilesIT {
 
     assertThat(fed.err())
         .contains(
-            "odd.csv:2: relay 0 options: a remote-ID of 4 octets", "accepted 6", "with warnings 5");
+            "odd.csv:2: relay 0 options: the remote-ID is 4 octets long",
+            "accepted 6",
+            "with warnings 5");
     assertThat(leases("link 2001:db8:4::1 --relay-data")).hasSize(6);
     assertThat(leases("relay 0003000102005e4000aa")).containsExactly("3fff:4:1::/48");
     run(EXIT_NOTHING_FOUND, "query address 2001:db8:4::ffff");
@@ -198,7 +200,7 @@ final class DhcpServerFilesIT {
 
   @Test
   void realDhcpd_fedAsDocumented_yieldsAllClients() throws Exception {
-    assertThat(DHCPD).as("deploy/verify unpacks Debian's isc-dhcp-server there").exists();
+    assertThat(DHCPD).as("ISC dhcpd, which deploy/verify unpacks").exists();
     Path leaseFile = write("dhcpd6.leases", "");
     CommandResult served =
         execute(
@@ -223,12 +225,12 @@ final class DhcpServerFilesIT {
     CommandResult fed = run(0, "feed dhcpd " + leaseFile + " --source dhcp1");
     assertThat(fed.err())
         .contains(
-            "a DUID of 0 octets",
-            "a DUID of 2 octets",
-            "a DUID of 131 octets (expected 3..130); skipped");
+            "invalid DUID length of 0 octets",
+            "invalid DUID length of 2 octets",
+            "invalid DUID length of 131 octets (expected 3..130); skipped");
     assertThat(leases("link 2001:db8:d::1")).hasSize(1).doesNotContain(dynamic);
     assertThat(run("status").err())
-        .contains("source dhcp1 tells leases on unknown links", "--pool");
+        .contains("source dhcp1 sends leases on unknown links", "--pool");
     assertThat(program.runSuccessfully("feed", "dhcpd", "--help").out())
         .contains("--pool", "fixed-prefix6");
     // The skipped clients did not block the first resync, and dhcpd wrote no lease for the host.
@@ -269,22 +271,24 @@ final class DhcpServerFilesIT {
             write("kea.csv", KEA_HEADER),
             "unexpected 'address,duid",
             write("cr.leases", text.replace('\n', '\r')),
-            "CR line ends",
+            "CR line endings",
             Files.writeString(directory.resolve("utf16.leases"), text, StandardCharsets.UTF_16),
             "UTF-16",
             gzip,
             "gzip");
 
     causes.forEach(
-        (file, cause) -> assertThat(run(1, feed + file).err()).contains("not a lease file", cause));
-    assertThat(run(1, feed + conf + " --follow").err()).contains("not a lease file");
+        (file, cause) ->
+            assertThat(run(1, feed + file).err()).contains("not a dhcpd lease file", cause));
+    assertThat(run(1, feed + conf + " --follow").err()).contains("not a dhcpd lease file");
     assertThat(run(1, "feed kea-csv --source eight " + gzip).err()).contains("gzip");
     assertThat(run(1, "feed json --sync --source eight " + conf).err())
         .contains("not a file of JSON lines");
     assertThat(run(1, "link import-kea " + gzip).err()).contains("gzip");
     assertThat(run(8, feed + write("brace.leases", text.replaceFirst("  }\n", ""))).err())
         .contains("expected a closing brace");
-    assertThat(run(0, feed + write("empty.leases", "")).err()).contains("empty.leases: empty");
+    assertThat(run(0, feed + write("empty.leases", "")).err())
+        .contains("empty.leases: the file is empty");
     assertThat(leases("link 2001:db8:8::1")).hasSize(2);
 
     run(0, feed + write("fresh.leases", DHCPD_HEADER));
@@ -315,7 +319,9 @@ final class DhcpServerFilesIT {
             "--server",
             api);
     try {
-      await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("ends within an entry"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> Files.readString(log).contains("ends in the middle of an entry"));
       assertThat(leases("link 2001:db8:9::1")).hasSize(3);
 
       Files.writeString(file, second.substring(80), StandardOpenOption.APPEND);
@@ -369,7 +375,7 @@ final class DhcpServerFilesIT {
     CommandResult checked = program.run("node", "--config", file.toString(), "--check");
 
     assertThat(checked.exitCode()).isEqualTo(2);
-    assertThat(checked.err()).contains("line 3 column 1: a tab");
+    assertThat(checked.err()).contains("line 3 column 1: tab character found");
   }
 
   @Test

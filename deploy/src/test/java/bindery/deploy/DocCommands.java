@@ -44,7 +44,7 @@ public final class DocCommands {
                       line.strip().equals(ELLIPSIS) ? "(?:.*\\n)*?" : "^" + toRegex(line) + "\\n")
               .reduce("(?md)", String::concat); // apt prints carriage returns
       assertThat(Pattern.compile(expected).matcher(normalize(output) + "\n").find())
-          .as("the page shows\n%s\nbut the commands printed\n%s", expectedOutput, output)
+          .as("the document shows\n%s\nbut the commands printed\n%s", expectedOutput, output)
           .isTrue();
     }
 
@@ -66,7 +66,7 @@ public final class DocCommands {
     List<Step> steps = new ArrayList<>();
     Matcher block = BLOCK.matcher(Files.readString(document));
     while (block.find()) {
-      assertThat(block.group(1)).as("where: " + block.group(2)).isNotNull();
+      assertThat(block.group(1)).as("target of the code block: " + block.group(2)).isNotNull();
       String expectedOutput = block.group(3);
       steps.add(
           new Step(block.group(1), block.group(2), expectedOutput == null ? "" : expectedOutput));

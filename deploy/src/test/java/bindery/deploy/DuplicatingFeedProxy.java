@@ -124,7 +124,7 @@ final class DuplicatingFeedProxy extends FeedProxy {
 
     @Override
     public void onError(Throwable error) {
-      upstream.cancel("the feeder is gone", error);
+      upstream.cancel("the feeder disconnected", error);
     }
 
     @Override

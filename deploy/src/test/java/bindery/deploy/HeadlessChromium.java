@@ -62,7 +62,7 @@ final class HeadlessChromium {
             .start();
     if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("hangs: " + command);
+      throw new AssertionError("timed out: " + command);
     }
     assertThat(process.exitValue()).as(() -> read(err)).isZero();
     assertThat(read(err)).doesNotContain("CONSOLE");

@@ -152,9 +152,9 @@ final class LeaseFileTailingIT {
     tailer.destroy();
     assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(tailer.exitValue()).as(log()).isZero();
-    long before = countLogLines("goes on from");
+    long before = countLogLines("resuming from");
     tailer = startTailer(leases, config);
-    awaitLogged("goes on from", before + 1);
+    awaitLogged("resuming from", before + 1);
     kea.stop();
 
     cluster.awaitReady(1);
@@ -166,7 +166,9 @@ final class LeaseFileTailingIT {
           .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(leasesAt(nodeNumber)).isEqualTo(expected));
     }
-    assertThat(kea.cleanupCount()).as("clean-ups in " + kea.rowCount() + " rows").isGreaterThan(1);
+    assertThat(kea.cleanupCount())
+        .as("lease file cleanups in " + kea.rowCount() + " rows")
+        .isGreaterThan(1);
     tailer.destroy();
     assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(log()).doesNotContain("malformed 1").doesNotContain("rejected 1");

@@ -96,7 +96,7 @@ final class MemberReplacementIT {
         program.run(
             "member", "add", "n4", cluster.raftAddress(4), "--server", cluster.apiAddress(1));
     assertThat(early.exitCode()).isEqualTo(5);
-    assertThat(early.err()).contains("n4 does not answer").contains("join: true");
+    assertThat(early.err()).contains("n4 does not respond").contains("join: true");
 
     cluster.startJoiningMember(4);
     await()

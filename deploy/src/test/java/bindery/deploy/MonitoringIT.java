@@ -79,7 +79,7 @@ final class MonitoringIT {
     assertThat(result.err()).isEmpty();
     assertThat(get(2, "/readyz?verbose").body())
         .contains("[+]quorum ok: ")
-        .contains("3 of 3 voters were heard")
+        .contains("3 of 3 voters seen in the last")
         .contains("[+]read-barrier ok")
         .contains("[+]feed ok: 1 source\n")
         .endsWith("ready\n");
@@ -93,16 +93,16 @@ final class MonitoringIT {
 
     assertThat(document)
         .contains("Ready</p>")
-        .contains("n2 of dev")
-        .contains("3 of 3 voters heard, 2 needed: quorum, and 1 more may be lost")
-        .contains(">n2 (this one)</td>")
+        .contains("n2 in cluster dev")
+        .contains("3 of 3 voters reachable, 2 required: quorum, tolerates 1 more failure")
+        .contains(">n2 (this node)</td>")
         .contains("leader</td>")
         .contains("50 bindings, as of revision")
         .containsPattern("access <span class=\"sum\">2001:db8:a::/64</span>.*>50</td>")
         .contains("href=\"" + url(1, "/") + "\"", "href=\"" + url(3, "/") + "\"")
-        .contains("exchanges fed a second")
+        .contains("Exchanges received per second")
         .contains("event=serving node=n2")
-        .doesNotContain("No answer from the node")
+        .doesNotContain("Cannot load the node's status")
         .doesNotContain("https://");
     chromium.screenshot(url(2, "/"), SCREENSHOTS.resolve("page.png"), 1_100, 1_700, false);
     chromium.screenshot(url(2, "/"), SCREENSHOTS.resolve("page-phone-dark.png"), 500, 1_900, true);
@@ -124,7 +124,7 @@ final class MonitoringIT {
 
   private static List<String> tabStops() {
     return List.of(
-        "A To the content",
+        "A Skip to content",
         "A Nodes",
         "A Sources",
         "A Answers",
@@ -138,7 +138,7 @@ final class MonitoringIT {
         "DIV Answers in progress",
         "DIV Bindings by link",
         "DIV Bindings by relay",
-        "A Checks",
+        "A Health checks",
         "A Metrics",
         "A JSON");
   }
@@ -190,14 +190,16 @@ final class MonitoringIT {
     assertThat(get(2, "/livez").statusCode()).isEqualTo(200);
     PackagedProgram.CommandResult result = health();
     assertThat(result.exitCode()).isEqualTo(3);
-    assertThat(result.err()).contains("node n2: cannot commit: ").contains("no connection");
+    assertThat(result.err())
+        .contains("node n2: cannot commit to the Raft log: ")
+        .contains("no connection");
     await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () ->
                 assertThat(new HeadlessChromium(directory).dumpDom(url(2, "/")))
                     .contains("Not ready, ")
-                    .contains("1 of 3 voters heard, 2 needed: no quorum")
+                    .contains("1 of 3 voters reachable, 2 required: no quorum")
                     .contains("event=not_ready"));
   }
 }

@@ -128,7 +128,7 @@ final class MutualTlsCluster implements AutoCloseable {
     process.destroy();
     if (!process.waitFor(60, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("n" + node + " does not stop");
+      throw new AssertionError("n" + node + " did not stop");
     }
   }
 

@@ -50,7 +50,7 @@ final class MutualTlsFeedIT {
 
     PackagedProgram.CommandResult refused = bench("edge-7");
     assertThat(refused.exitCode()).isNotZero();
-    assertThat(refused.err()).contains("viewer edge-7 may not");
+    assertThat(refused.err()).contains("viewer edge-7 is not allowed to");
   }
 
   private static PackagedProgram.CommandResult bench(String client) {
@@ -115,7 +115,9 @@ final class MutualTlsFeedIT {
         PythonFeeder.start(
             program, directory, List.of(cluster.apiAddress(1)), example.toArray(new String[0]))) {
       python.awaitLogged("UNAUTHENTICATED", 2);
-      await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("node n9 is no member"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> Files.readString(log).contains("node n9 is not a member"));
       for (String suffix : List.of(".key", ".crt")) {
         Files.move(
             pki.resolve("renewed" + suffix),
@@ -188,7 +190,7 @@ final class MutualTlsFeedIT {
     arguments.set(arguments.indexOf("dhcp9"), "kea1");
     try (PythonFeeder other =
         PythonFeeder.start(program, directory, nodes, arguments.toArray(new String[0]))) {
-      other.awaitLogged("feeder dhcp9 of dhcp9 may not feed as source kea1", 1);
+      other.awaitLogged("feeder dhcp9 of dhcp9 is not allowed to feed as source kea1", 1);
     }
     try (PythonFeeder incomplete =
         PythonFeeder.start(
@@ -196,7 +198,7 @@ final class MutualTlsFeedIT {
             directory,
             nodes,
             arguments.subList(2, arguments.size()).toArray(new String[0]))) {
-      incomplete.awaitLogged("without --ca (expected --ca, --cert and --key together)", 1);
+      incomplete.awaitLogged("missing --ca (expected --ca, --cert and --key together)", 1);
     }
   }
 }

@@ -89,7 +89,7 @@ final class MutualTlsIT {
         cluster.run(
             "", "edge-7", "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
     assertThat(refused.exitCode()).isEqualTo(5);
-    assertThat(refused.err()).contains("viewer edge-7 may not PutLink");
+    assertThat(refused.err()).contains("viewer edge-7 is not allowed to PutLink");
     assertThat(
             cluster
                 .run(
@@ -116,7 +116,7 @@ final class MutualTlsIT {
             "--server",
             cluster.apiAddress(1));
     assertThat(other.exitCode()).isEqualTo(5);
-    assertThat(other.err()).contains("feeder kea-1 of kea1 may not feed as source kea2");
+    assertThat(other.err()).contains("feeder kea-1 of kea1 is not allowed to feed as source kea2");
     PackagedProgram.CommandResult fed =
         cluster.run(
             JsonPutLines.of(0, LINES),
@@ -158,7 +158,9 @@ final class MutualTlsIT {
     PackagedProgram.CommandResult refused = putLink("kea-1", nestedLink);
     assertThat(refused.exitCode()).isEqualTo(5);
     assertThat(refused.err())
-        .contains("feeder kea-1 of kea1 may not put link within-b", "2001:db8:b::/64 of link b");
+        .contains(
+            "feeder kea-1 of kea1 is not allowed to put link within-b",
+            "2001:db8:b::/64 of link b");
 
     assertThat(putLink("alice", nestedLink).exitCode()).isZero();
     PackagedProgram.CommandResult unchanged = putLink("kea-1", nestedLink);
@@ -171,7 +173,7 @@ final class MutualTlsIT {
     PackagedProgram.CommandResult plaintext =
         program.run("status", "--server", cluster.apiAddress(1));
     assertThat(plaintext.exitCode()).isEqualTo(7);
-    assertThat(plaintext.err()).contains("if that node speaks TLS: --ca, --cert and --key");
+    assertThat(plaintext.err()).contains("if the node uses TLS, specify --ca, --cert and --key");
 
     Path foreignCa = directory.resolve("strange");
     program.runSuccessfully("cert", "ca", "--cluster", "edge", "--dir", foreignCa.toString());
@@ -190,7 +192,7 @@ final class MutualTlsIT {
             foreignCa.resolve("alice.key").toString());
     assertThat(foreignClient.exitCode()).isEqualTo(7);
     assertThat(foreignClient.err())
-        .contains("CN=n1", "is signed by", "whose certificate is not in");
+        .contains("CN=n1", "is signed by", "which is not a trusted CA in");
     assertThat(cluster.log(1)).contains("event=tls_refused port=api");
   }
 
@@ -329,9 +331,9 @@ final class MutualTlsIT {
                 PackagedProgram.CommandResult refused =
                     cluster.run("", "bob", "status", "--server", api);
                 assertThat(refused.exitCode()).isEqualTo(7);
-                assertThat(refused.err()).contains("the node refused this certificate");
+                assertThat(refused.err()).contains("the node rejected the client certificate");
               });
-      assertThat(cluster.log(node)).contains("CN=bob", "is revoked by its authority");
+      assertThat(cluster.log(node)).contains("CN=bob", "is revoked by its CA");
       PackagedProgram.CommandResult other = cluster.run("", "edge-7", "status", "--server", api);
       assertThat(other.exitCode()).as(other.err()).isZero();
     }
@@ -371,7 +373,7 @@ final class MutualTlsIT {
     assertThat(check.exitCode()).isEqualTo(2);
     assertThat(check.err())
         .contains("tls.cert: " + core.resolve("n3.crt"))
-        .contains("names nobody in cluster edge but bindery:core/node/n3");
+        .contains("grants no role in cluster edge; it contains bindery:core/node/n3");
 
     // Start the other cluster's n3 at the address of this cluster's n3.
     cluster.start(
@@ -386,7 +388,8 @@ final class MutualTlsIT {
               () ->
                   assertThat(cluster.log(nodeNumber))
                       .contains("event=tls_refused port=raft")
-                      .contains("names nobody in cluster edge but bindery:core/node/n3"));
+                      .contains(
+                          "grants no role in cluster edge; it contains bindery:core/node/n3"));
     }
     PackagedProgram.CommandResult fed =
         cluster.run(

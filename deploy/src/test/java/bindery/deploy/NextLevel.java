@@ -68,7 +68,7 @@ final class NextLevel {
     if (index < 0 || text.indexOf(edit.before(), index + 1) >= 0) {
       throw new IllegalStateException(
           file
-              + " does not hold exactly once (the edits are to follow the store): "
+              + " must contain this text exactly once (update the edits to match the store): "
               + edit.before());
     }
     Files.writeString(file, text.replace(edit.before(), edit.after()));

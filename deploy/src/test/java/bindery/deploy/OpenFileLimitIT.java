@@ -55,7 +55,10 @@ final class OpenFileLimitIT {
     try {
       await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("event=serving"));
       assertThat(Files.readString(log))
-          .contains("event=open_files_few this process may have " + FILE_LIMIT + " files open");
+          .contains(
+              "event=open_files_few the open file limit of this process is "
+                  + FILE_LIMIT
+                  + " (expected");
 
       for (int i = 0; i < FILE_LIMIT; i++) {
         connections.add(new Socket(InetAddress.getLoopbackAddress(), api));
@@ -63,8 +66,9 @@ final class OpenFileLimitIT {
       // The store is flushed every second, which needs a new file.
       assertThat(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(Files.readString(log))
-          .containsPattern("event=fatal .*this process has too many open files: raise the limit")
-          .doesNotContain("disk full", "event=disk-failing");
+          .containsPattern(
+              "event=fatal .*this process has too many open files: raise the open file limit")
+          .doesNotContain("whether the disk is full", "event=disk-failing");
     } finally {
       node.destroyForcibly();
       for (Socket connection : connections) {

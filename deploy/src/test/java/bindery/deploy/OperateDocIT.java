@@ -65,7 +65,7 @@ final class OperateDocIT {
     Process process = shell.start();
     if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("hangs: " + commands + "\n" + Files.readString(out));
+      throw new AssertionError("timed out: " + commands + "\n" + Files.readString(out));
     }
     String output = Files.readString(out, StandardCharsets.UTF_8);
     assertThat(process.exitValue()).as(commands + output).isZero();
@@ -129,7 +129,7 @@ final class OperateDocIT {
         assertThat(event.get("timestamp").asLong()).as(line).isPositive();
         assertThat(event.get("level").asText()).as(line).isIn("INFO", "WARN", "ERROR");
       } catch (JsonProcessingException e) {
-        throw new AssertionError("no JSON: " + line, e);
+        throw new AssertionError("not JSON: " + line, e);
       }
     }
   }

@@ -84,7 +84,7 @@ public final class PackagedProgram {
       if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new AssertionError(
-            "hangs: bindery " + String.join(" ", arguments) + "\n" + Files.readString(err));
+            "timed out: bindery " + String.join(" ", arguments) + "\n" + Files.readString(err));
       }
       return new CommandResult(
           process.exitValue(),

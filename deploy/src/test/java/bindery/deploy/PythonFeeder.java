@@ -71,7 +71,7 @@ final class PythonFeeder implements AutoCloseable {
       error = String.valueOf(e.getMessage());
     }
     throw new AssertionError(
-        "the example client cannot be run (expected: apt-get install "
+        "cannot run the example client (expected: apt-get install "
             + debianPackage
             + ", as deploy/verify does): "
             + String.join(" ", command)

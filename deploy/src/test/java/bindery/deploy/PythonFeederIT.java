@@ -111,10 +111,10 @@ final class PythonFeederIT {
     for (int node = 1; node <= 3; node++) {
       SortedSet<String> actual = bindingsAt(node, link);
       assertThat(actual.stream().filter(line -> !expected.contains(line)).limit(3))
-          .as("by n%d alone", node)
+          .as("bindings returned only by n%d", node)
           .isEmpty();
       assertThat(expected.stream().filter(line -> !actual.contains(line)).limit(3))
-          .as("not by n%d", node)
+          .as("bindings missing from n%d", node)
           .isEmpty();
     }
   }
@@ -140,13 +140,13 @@ final class PythonFeederIT {
       var unused =
           sender.scheduleWithFixedDelay(
               () -> sendNextClient(feeder, server, next), 0, 3, TimeUnit.MILLISECONDS);
-      feeder.awaitLogged("opened at " + cluster.apiAddress(1), 1);
+      feeder.awaitLogged("session opened at " + cluster.apiAddress(1), 1);
       await().atMost(TIMEOUT).until(() -> bindingsAt(2, 1).size() > 200);
       feeder.awaitLogged("alive", 2);
 
       cluster.kill9(1);
-      feeder.awaitLogged("lost " + cluster.apiAddress(1), 1);
-      feeder.awaitLogged("opened at ", 2);
+      feeder.awaitLogged("lost connection to " + cluster.apiAddress(1), 1);
+      feeder.awaitLogged("session opened at ", 2);
       int sentBefore = next.get();
       await().atMost(TIMEOUT).until(() -> next.get() > sentBefore + 300);
       sender.shutdown();
@@ -228,7 +228,7 @@ final class PythonFeederIT {
                 }
               });
       feeder.awaitLogged("window full", 1);
-      feeder.awaitLogged("lost ", 6);
+      feeder.awaitLogged("lost connection to ", 6);
       assertThat(sending.isDone()).isFalse(); // the feeder has stopped reading
       for (int node = 1; node <= 3; node++) {
         cluster.restart(node);
@@ -320,7 +320,10 @@ final class PythonFeederIT {
       JsonNode counts = feeder.finish(0);
       assertThat(counts.get("rejected").asInt()).isZero();
       assertThat(feeder.log())
-          .containsSubsequence("ABORTED: a gap", "anew: restored", "resync complete");
+          .containsSubsequence(
+              "ABORTED: gap in sequence numbers",
+              "starting a full resync: the cluster was restored",
+              "resync complete");
     }
     assertEveryNodeReturns(5, server.expectedBindings(0, 400));
   }
@@ -344,7 +347,8 @@ final class PythonFeederIT {
           "{\"event\":\"confirm\",\"client\":\"0003000102005e200007\",\"cltt\":1764000000,\"options\":\""
               + "00".repeat(2 << 20)
               + "\"}\n");
-      unlimited.awaitLogged("ended: RESOURCE_EXHAUSTED: a request of more than 1048576 octets", 1);
+      unlimited.awaitLogged(
+          "exiting: RESOURCE_EXHAUSTED: the request is larger than the limit of 1048576 bytes", 1);
       unlimited.finish(5);
     }
   }
@@ -368,7 +372,7 @@ final class PythonFeederIT {
               cluster.apiAddress(3));
       assertThat(second.exitCode()).as(second.err()).isZero();
       first.send(String.join("", new SimulatedDhcpServer(subnet(6)).events(1)));
-      first.awaitLogged("ended: FAILED_PRECONDITION", 1);
+      first.awaitLogged("exiting: FAILED_PRECONDITION", 1);
       assertThat(first.log()).contains("held epoch");
       first.finish(5);
     }

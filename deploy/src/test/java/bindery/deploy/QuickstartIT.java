@@ -28,7 +28,7 @@ final class QuickstartIT {
     Process process = builder.start();
     if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
       process.destroy(); // the script stops its nodes
-      throw new AssertionError("hangs: " + Files.readString(output, StandardCharsets.UTF_8));
+      throw new AssertionError("timed out: " + Files.readString(output, StandardCharsets.UTF_8));
     }
 
     String text = Files.readString(output, StandardCharsets.UTF_8);

@@ -298,7 +298,7 @@ final class RealWorldInputsIT {
         command("link", "import-kea", INPUTS.resolve("kea-conf/twice-key.json").toString());
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err())
-        .contains("valid-lifetime stands twice")
+        .contains("duplicate key valid-lifetime")
         .doesNotContain("ObjectNode", "Feature");
   }
 
@@ -344,7 +344,8 @@ final class RealWorldInputsIT {
             program.run("node", "--config", file),
             program.run("status", "--server", "my_node"))) {
       assertThat(result.exitCode()).isEqualTo(2);
-      assertThat(result.err()).contains("\"my_node\" is no host", "have no underscore");
+      assertThat(result.err())
+          .contains("\"my_node\" is not a valid host", "underscores are not allowed in host names");
     }
   }
 }

@@ -47,11 +47,12 @@ final class RecoverIT {
       PackagedProgram.CommandResult lostMemberReachable = recover(program, cluster, "n2,n3");
       assertThat(lostMemberReachable.exitCode()).isEqualTo(1);
       assertThat(lostMemberReachable.err())
-          .contains("n2 is named lost, but", cluster.raftAddress(2));
+          .contains("n2 is listed as lost, but", cluster.raftAddress(2));
       cluster.kill9(2);
       PackagedProgram.CommandResult tooFewLost = recover(program, cluster, "n3");
       assertThat(tooFewLost.exitCode()).isEqualTo(1);
-      assertThat(tooFewLost.err()).contains("can still elect", "bindery member replace");
+      assertThat(tooFewLost.err())
+          .contains("remains and can elect a leader", "bindery member replace");
       assertThat(cluster.dataDirectory(4)).doesNotExist();
 
       PackagedProgram.CommandResult recovered = recover(program, cluster, "n2,n3");

@@ -102,7 +102,7 @@ final class ResyncIT {
   void link_addedAfterItsBindings_rehomesThemInStepsOnEveryNode() {
     run(lines("2001:db8:f", MANY), 1, "feed", "json", "-", "--source", "late");
     PackagedProgram.CommandResult put = run("", 2, "link", "put", "late", "2001:db8:f::/64");
-    assertThat(put.err()).contains("bindings moved so far; the rest follows in steps");
+    assertThat(put.err()).contains("bindings moved so far; the rest are moved in the background");
     awaitClientCountOnAllNodes("2001:db8:f::1", MANY);
     await()
         .atMost(TIMEOUT)

@@ -153,7 +153,8 @@ final class RollingUpgradeIT {
 
     await().atMost(MixedVersionCluster.TIMEOUT).until(() -> !nodes.restartedProcess(2).isAlive());
     assertThat(nodes.restartedProcess(2).exitValue()).isEqualTo(1);
-    assertLogged("is of level 5 (this program knows up to 4)", 2);
+    assertLogged(
+        "requires cluster level 5, but this version of Bindery supports only levels up to 4", 2);
 
     nodes.restart(2, next);
     nodes.awaitReady(2);

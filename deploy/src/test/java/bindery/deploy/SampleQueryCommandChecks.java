@@ -52,7 +52,7 @@ abstract class SampleQueryCommandChecks {
             .start();
     if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("hangs: " + command + "\n" + Files.readString(out));
+      throw new AssertionError("timed out: " + command + "\n" + Files.readString(out));
     }
     return new ShellResult(process.exitValue(), Files.readString(out, StandardCharsets.UTF_8));
   }
@@ -129,7 +129,9 @@ abstract class SampleQueryCommandChecks {
                   + " tail -1 told; cat err");
 
       assertThat(result.out()).startsWith("143\n{\"client\":").contains("}\n");
-      assertThat(result.out()).contains(" bindings/s, ").contains("was closed at this end");
+      assertThat(result.out())
+          .contains(" bindings/s, ")
+          .contains("this client closed the connection to");
     }
   }
 
@@ -287,10 +289,12 @@ abstract class SampleQueryCommandChecks {
     assertThat(page)
         .contains("bindery-query-relay")
         .contains("--attempts")
-        .contains("With --diff: how far apart the ends of a lease may be and count as one.")
-        .contains("Refused by the server; its status says why.")
+        .contains("With --diff: largest difference in lease expiry times that counts as equal.")
+        .contains("The server refused the query.")
         .contains("BINDERY_QUERY_SERVER");
-    assertThat(help.out()).contains("--attempts").containsPattern("5 +Refused by the server");
+    assertThat(help.out())
+        .contains("--attempts")
+        .containsPattern("5 +The server refused the query");
     for (String command : List.of("bindery", "bindery-node", "bindery-feed-kea-ha")) {
       assertThat(manDirectory.resolve(command + ".1")).exists();
     }

@@ -108,7 +108,7 @@ final class SbomIT {
     }
     boolean isDebian = Files.exists(Path.of("/usr/bin/dpkg-deb"));
     assertThat(!deb.equals(debDirectory))
-        .as("a package for Debian, where one can be built")
+        .as("the Debian package, if dpkg-deb is installed")
         .isEqualTo(isDebian);
     if (!isDebian) {
       return;

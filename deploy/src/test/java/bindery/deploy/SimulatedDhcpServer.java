@@ -143,7 +143,7 @@ record SimulatedDhcpServer(String subnet) {
       String line =
           data.client() + " " + String.join(" ", data.leases().keySet()) + " " + data.relayData();
       if (!bindings.add(line)) {
-        throw new AssertionError("told twice: " + line);
+        throw new AssertionError("returned twice: " + line);
       }
     }
     return bindings;

@@ -186,7 +186,7 @@ public final class SocketRequestor {
   private static byte[] readFrame(DataInputStream in) throws IOException {
     int size = in.readUnsignedShort();
     if (size < 4) {
-      throw new EOFException("a frame of " + size + " octets");
+      throw new EOFException("truncated frame of " + size + " octets");
     }
     byte[] frame = new byte[2 + size];
     frame[0] = (byte) (size >>> 8);

@@ -77,7 +77,7 @@ final class TamperingFeedProxy extends FeedProxy {
       }
       if (streamNumber == 2 && batches > SECOND_STREAM_BATCHES) {
         // The feeder sees the cancellation as an error on the response stream.
-        upstream.cancel("broken off by the test", Status.UNAVAILABLE.asException());
+        upstream.cancel("cancelled by the test", Status.UNAVAILABLE.asException());
         return;
       }
       upstream.onNext(request);
@@ -85,7 +85,7 @@ final class TamperingFeedProxy extends FeedProxy {
 
     @Override
     public void onError(Throwable error) {
-      upstream.cancel("the feeder is gone", error);
+      upstream.cancel("the feeder disconnected", error);
     }
 
     @Override

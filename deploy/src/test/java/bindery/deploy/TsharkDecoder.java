@@ -56,7 +56,7 @@ final class TsharkDecoder {
             .start();
     if (!process.waitFor(120, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("tshark hangs on " + file);
+      throw new AssertionError("tshark timed out on " + file);
     }
     List<DecodedPacket> packets = new ArrayList<>();
     for (String line : Files.readAllLines(out, StandardCharsets.UTF_8)) {

@@ -1,5 +1,5 @@
 /**
- * Tests of the packaged program: unpacked from its tar, run as an operator runs it, killed as
- * machines die. Nothing here uses Bindery's own code: what is expected is worked out anew.
+ * Tests the packaged program. The tests unpack the tar, run it as an operator does, and kill its
+ * processes. They compute the expected results independently, without Bindery's own code.
  */
 package bindery.deploy;

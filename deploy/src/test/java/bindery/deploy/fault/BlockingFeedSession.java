@@ -81,7 +81,7 @@ final class BlockingFeedSession implements AutoCloseable {
   private FeedResponse receive() throws IOException, InterruptedException {
     Optional<FeedResponse> response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (response == null) {
-      throw new IOException("no word for " + TIMEOUT_SECONDS + " s");
+      throw new IOException("no response for " + TIMEOUT_SECONDS + " s");
     }
     return response.orElseThrow(() -> new IOException(endReason));
   }

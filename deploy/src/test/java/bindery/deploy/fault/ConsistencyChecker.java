@@ -161,7 +161,7 @@ final class ConsistencyChecker {
               ? !mayBeEnded(atLeast, sent[feeder][other])
               : otherVersion < atLeast) {
             errors.add(
-                "group %d/%d at version %d beside group %d/%d at version %s: the batch that told the one told version %d of the other"
+                "group %d/%d is at version %d but group %d/%d is at version %s: the same batch wrote version %d of the second group"
                     .formatted(feeder, group, version, feeder, other, otherVersion, atLeast));
           }
         });

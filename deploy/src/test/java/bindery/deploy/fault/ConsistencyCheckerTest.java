@@ -110,6 +110,6 @@ class ConsistencyCheckerTest {
     int first = batch.firstKey();
     before.put(first, batch.get(first));
     assertThat(checker.check(1, min, ALL, before))
-        .anyMatch(text -> text.contains("the batch that told the one"));
+        .anyMatch(text -> text.contains("the same batch wrote version"));
   }
 }

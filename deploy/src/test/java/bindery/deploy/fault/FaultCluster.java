@@ -108,7 +108,7 @@ final class FaultCluster implements AutoCloseable {
           if (node.hasExitedUnexpectedly()) {
             node.recordUnexpectedExit();
             report.increment("ended_by_itself");
-            report.log(node.name() + " ended by itself: " + node.lastError());
+            report.log(node.name() + " exited on its own: " + node.lastError());
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             if (!isClosed && node.hasExitedUnexpectedly()) {
               node.start();
@@ -212,7 +212,7 @@ final class FaultCluster implements AutoCloseable {
     for (int host = 1; host <= HOSTS; host++) {
       Optional<StatusResponse> status = status(host);
       if (status.isEmpty()) {
-        return node(host).name() + " says nothing";
+        return node(host).name() + " does not respond";
       }
       committed = Math.max(committed, status.get().getCommittedIndex());
       all.add(status.get());
@@ -223,14 +223,14 @@ final class FaultCluster implements AutoCloseable {
     for (StatusResponse status : all) {
       Optional<StatusResponse> now = status(host(status.getNode()));
       if (now.isEmpty() || now.get().getRevision() < committed) {
-        return status.getNode() + " has not come to " + committed;
+        return status.getNode() + " has not reached index " + committed;
       }
       if (status.getRole() != Role.LEADER && status.getRole() != Role.FOLLOWER) {
         return status.getNode() + " is " + status.getRole();
       }
       if (status.getMembersList().stream().filter(member -> !member.getLearner()).count()
           != HOSTS) {
-        return status.getNode() + " knows of " + names(status.getMembersList());
+        return status.getNode() + " lists the members " + names(status.getMembersList());
       }
     }
     return "";

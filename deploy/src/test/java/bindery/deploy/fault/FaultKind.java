@@ -311,7 +311,7 @@ enum FaultKind {
       }
       node.setDamage(
           node.dataDirectory().relativize(file)
-              + (truncates ? " cut at " : " flipped at ")
+              + (truncates ? " truncated at " : " flipped at ")
               + position);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -109,7 +109,7 @@ final class FaultRun {
     Optional<String> problem = cluster.awaitHealthy();
     problem.ifPresent(
         text ->
-            report.violation("nothing is wrong any more, and the cluster is not whole: " + text));
+            report.violation("all faults are repaired, but the cluster is not healthy: " + text));
   }
 
   // Data must not be lost on two nodes at once, so the others must be healthy first.
@@ -128,16 +128,16 @@ final class FaultRun {
         report.increment("damage_borne");
       } else {
         report.increment("damage_refused");
-        report.log(node.name() + " refuses: " + node.lastError());
+        report.log(node.name() + " refuses to start: " + node.lastError());
         if (!node.lastError().contains(node.dataDirectory().toString())) {
           report.violation(
               node.name()
-                  + " does not say what is wrong with "
+                  + " does not name its data directory in the error about "
                   + node.damage()
                   + ": "
                   + node.lastError());
         }
-        if (node.lastError().contains("delete the folder store")) {
+        if (node.lastError().contains("delete the store/ subdirectory")) {
           deleteStoreAndRestart(node);
         } else {
           replace(host);
@@ -151,12 +151,15 @@ final class FaultRun {
   private void deleteStoreAndRestart(NodeProcess node) throws InterruptedException {
     node.kill();
     SystemCommands.run("rm -rf " + node.dataDirectory().resolve("store"));
-    node.setDamage("its rows were deleted");
+    node.setDamage("its store was deleted");
     node.start();
     if (recovers(node)) {
       report.increment("rows_fetched_anew");
     } else {
-      report.violation(node.name() + " does not fetch rows that are gone: " + node.lastError());
+      report.violation(
+          node.name()
+              + " did not fetch a checkpoint after its store was deleted: "
+              + node.lastError());
     }
   }
 
@@ -184,7 +187,7 @@ final class FaultRun {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    report.violation(node.name() + " neither comes back nor ends after " + node.damage());
+    report.violation(node.name() + " neither recovered nor exited after " + node.damage());
     return false;
   }
 
@@ -209,7 +212,7 @@ final class FaultRun {
         Set<ByteString> values =
             hashes.values().stream().map(HashResponse::getHash).collect(Collectors.toSet());
         if (values.size() != 1) {
-          report.violation("the nodes do not hold the same: " + hashes);
+          report.violation("the nodes have different content hashes: " + hashes);
         }
         for (int host = 1; host <= FaultCluster.HOSTS; host++) {
           for (String error : cluster.verify(host)) {

@@ -53,6 +53,6 @@ final class FaultSchedule {
         return fault;
       }
     }
-    throw new IllegalArgumentException(weightOffset + " is beyond all weights");
+    throw new IllegalArgumentException(weightOffset + " exceeds the sum of the weights");
   }
 }

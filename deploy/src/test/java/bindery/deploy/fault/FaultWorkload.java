@@ -68,7 +68,7 @@ final class FaultWorkload implements AutoCloseable {
     for (Thread thread : feeding) {
       thread.join(STOP_TIMEOUT_MILLIS);
       if (thread.isAlive()) {
-        report.violation("a feeder could not deliver its last batch to a cluster that is whole");
+        report.violation("a feeder could not deliver its last batch to a healthy cluster");
       }
     }
     readers.forEach(VersionedGroupReader::stop);
@@ -83,7 +83,7 @@ final class FaultWorkload implements AutoCloseable {
     for (VersionedGroupReader reader : readers) {
       while (!reader.queryAllLinks()) {
         if (System.nanoTime() - deadlineNanos > 0) {
-          report.violation("a node of a cluster that is whole does not answer");
+          report.violation("a node of a healthy cluster does not answer queries");
           return;
         }
         TimeUnit.MILLISECONDS.sleep(200);

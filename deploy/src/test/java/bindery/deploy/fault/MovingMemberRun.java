@@ -71,14 +71,16 @@ final class MovingMemberRun {
       configure(name);
     }
     PackagedProgram.CommandResult checked = program.run("node", "--check", "--config", file("n1"));
-    report.expect("--check ends with", 0, checked.exitCode());
+    report.expect("exit code of --check", 0, checked.exitCode());
     report.expect(
-        "--check warns", 3L, checked.err().lines().filter(MovingMemberRun::isWarning).count());
+        "warnings of --check",
+        3L,
+        checked.err().lines().filter(MovingMemberRun::isWarning).count());
 
     start("n1", 1);
-    await("n1 lives by itself", () -> httpStatus(1, "/livez") == 200);
-    report.expect("n1 is ready by itself", 503, httpStatus(1, "/readyz"));
-    await("n1's log says so", () -> log("n1").contains("event=member_unknown"));
+    await("n1 is live without its peers", () -> httpStatus(1, "/livez") == 200);
+    report.expect("/readyz status of n1 without its peers", 503, httpStatus(1, "/readyz"));
+    await("n1 logs event=member_unknown", () -> log("n1").contains("event=member_unknown"));
     hostsFile.put("n1", 1);
     hostsFile.put("n2", 2);
     hostsFile.put("n3", 3);
@@ -118,7 +120,7 @@ final class MovingMemberRun {
     kill("n2");
     binding.feedNextVersion(1);
     report.expect(
-        "the node that moved has it", binding.version(), SingleBindingProbe.queryVersion(3));
+        "version at the node that moved", binding.version(), SingleBindingProbe.queryVersion(3));
   }
 
   private void transferLeadership(String name, int viaHost) throws Exception {
@@ -126,7 +128,7 @@ final class MovingMemberRun {
       new AdminClient(servers, CALL_TIMEOUT)
           .changeMembers(ChangeMembersRequest.newBuilder().setMoveLeader(name).build());
     }
-    report.log(name + " leads");
+    report.log(name + " is the leader");
   }
 
   private static ServerList server(int host) {
@@ -143,7 +145,7 @@ final class MovingMemberRun {
   }
 
   private static boolean isWarning(String line) {
-    return line.startsWith("Warning: members: ") && line.contains("is not known yet");
+    return line.startsWith("Warning: members: ") && line.contains("cannot resolve host");
   }
 
   private void configure(String name) throws IOException {
@@ -184,7 +186,7 @@ final class MovingMemberRun {
   private void kill(String name) throws InterruptedException {
     Process process = running.remove(name);
     process.destroyForcibly();
-    report.expect(name + " is gone", true, process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
+    report.expect(name + " has exited", true, process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS));
   }
 
   private void awaitReady(int... hosts) throws Exception {
@@ -206,7 +208,8 @@ final class MovingMemberRun {
 
   private void await(String description, Callable<Boolean> condition) throws Exception {
     if (!report.await(description, TIMEOUT, condition)) {
-      throw new IllegalStateException("not within " + TIMEOUT.toSeconds() + " s: " + description);
+      throw new IllegalStateException(
+          "timed out after " + TIMEOUT.toSeconds() + " s: " + description);
     }
   }
 }

@@ -69,8 +69,8 @@ public final class NamespaceRunner {
       process.destroyForcibly();
     }
     String excerpt = output.get(OUTPUT_SECONDS_MAX, TimeUnit.SECONDS);
-    assertThat(hasExited).as("hangs: %s%n%s", text, excerpt).isTrue();
-    assertThat(process.exitValue()).as("went wrong: %s%n%s", text, excerpt).isZero();
+    assertThat(hasExited).as("timed out: %s%n%s", text, excerpt).isTrue();
+    assertThat(process.exitValue()).as("failed: %s%n%s", text, excerpt).isZero();
   }
 
   // Echoes the output. Returns only the violations and the last lines, to keep a failure message

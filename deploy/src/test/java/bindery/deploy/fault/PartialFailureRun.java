@@ -71,7 +71,7 @@ final class PartialFailureRun {
       case LEADER_ISOLATED -> isolateLeader();
       case SLOW_FOLLOWER -> slowFollower();
     }
-    report.log("the failure is over");
+    report.log("the failure is repaired");
     long term = term();
     awaitAnswers(ALL);
     hold(PROGRESS_EVERY, ALL);
@@ -184,7 +184,7 @@ final class PartialFailureRun {
   private void await(String description, Duration timeout, Callable<Boolean> condition)
       throws Exception {
     if (!report.await(description, timeout, condition)) {
-      throw new AssertionError("not within " + timeout.toSeconds() + " s: " + description);
+      throw new AssertionError("timed out after " + timeout.toSeconds() + " s: " + description);
     }
   }
 

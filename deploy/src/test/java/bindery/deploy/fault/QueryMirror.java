@@ -103,7 +103,8 @@ final class QueryMirror implements Runnable, ChangeReceiver, AutoCloseable {
   public void begins(HostPort server) {
     if (isLoaded) {
       // A second bulk answer would hide whatever the active messages missed.
-      report.violation("mirror of " + query.words() + ": DataMissing, though history is kept");
+      report.violation(
+          "mirror of " + query.words() + ": got DataMissing although the history is retained");
     }
     leases.clear();
   }

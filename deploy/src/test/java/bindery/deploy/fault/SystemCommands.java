@@ -25,7 +25,7 @@ public final class SystemCommands {
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw new IllegalStateException("hangs: " + text);
+        throw new IllegalStateException("timed out: " + text);
       }
       if (process.exitValue() != 0) {
         throw new IllegalStateException(text + ": " + output.strip());

@@ -51,7 +51,7 @@ final class TwoSitesRun {
     checkMajorityProgress();
     report.expect(
         "the smaller site, linearizable", REFUSED, SingleBindingProbe.queryVersion(SMALLER));
-    report.log("cut off at version " + before + ", now " + binding.version());
+    report.log("partitioned at version " + before + ", now " + binding.version());
     heal();
   }
 
@@ -60,9 +60,12 @@ final class TwoSitesRun {
     // Its last read barrier was just before the partition.
     report.expect("the smaller site, bounded", before, SingleBindingProbe.queryVersion(SMALLER));
     checkMajorityProgress();
-    report.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
+    report.expect(
+        "the node logs event=stale_read",
+        true,
+        cluster.node(SMALLER).hasLogged("event=stale_read"));
     await(
-        "it is refused once it is too old",
+        "queries are refused after max-staleness",
         () -> SingleBindingProbe.queryVersion(SMALLER) == REFUSED);
     heal();
   }
@@ -71,10 +74,13 @@ final class TwoSitesRun {
     long before = partition("reads: bounded", "max-staleness: unlimited");
     checkMajorityProgress();
     await(
-        "no barrier for longer than any bound",
+        "the last read barrier is older than the staleness bound",
         () -> cluster.status(SMALLER).orElseThrow().getBarrierAgeMillis() > STALENESS.toMillis());
     report.expect("the smaller site, unlimited", before, SingleBindingProbe.queryVersion(SMALLER));
-    report.expect("its log says so", true, cluster.node(SMALLER).hasLogged("event=stale_read"));
+    report.expect(
+        "the node logs event=stale_read",
+        true,
+        cluster.node(SMALLER).hasLogged("event=stale_read"));
     heal();
   }
 
@@ -82,14 +88,14 @@ final class TwoSitesRun {
   private long partition(String... reads) throws Exception {
     NodeProcess smaller = cluster.node(SMALLER);
     if (!smaller.stop()) {
-      report.violation("the smaller site's node does not stop");
+      report.violation("the smaller site's node did not stop");
     }
     smaller.configure(cluster.all(), false, reads);
     smaller.start();
     cluster.awaitHealthy().ifPresent(report::violation);
     binding.feedNextVersion(LARGER);
-    await("the smaller site has it", this::hasNewest);
-    report.log("cut, " + String.join(", ", reads));
+    await("the smaller site has the latest version", this::hasNewest);
+    report.log("partitioned, " + String.join(", ", reads));
     cluster.network().isolate(SMALLER, true, true);
     return binding.version();
   }
@@ -115,13 +121,13 @@ final class TwoSitesRun {
   private void heal() throws Exception {
     cluster.network().reconnect(SMALLER);
     await(
-        "the smaller site comes to the newest",
+        "the smaller site catches up",
         () -> SingleBindingProbe.queryVersion(SMALLER) == binding.version());
   }
 
   private void await(String description, Callable<Boolean> condition) throws Exception {
     if (!report.await(description, TIMEOUT, condition)) {
-      report.violation("not within " + TIMEOUT.toSeconds() + " s: " + description);
+      report.violation("timed out after " + TIMEOUT.toSeconds() + " s: " + description);
     }
   }
 }

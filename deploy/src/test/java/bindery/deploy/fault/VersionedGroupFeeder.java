@@ -96,7 +96,7 @@ final class VersionedGroupFeeder implements Runnable {
           }
           if (last != sequence) {
             report.violation(
-                "feeder %d: the cluster holds sequence %d (expected %d or %d): a batch in part, or lost"
+                "feeder %d: the cluster is at sequence %d (expected %d or %d): a batch was lost or partly applied"
                     .formatted(feeder, last, sequence, through));
             sequence = last;
           }

@@ -176,7 +176,7 @@ final class VersionedGroupReader implements Runnable {
       int client = duid.getShort(8);
       long version = GroupEncoding.version(data);
       if (duid.get(5) != feeder || !queried.contains(group)) {
-        errors.add(data.client() + " was not asked for");
+        errors.add(data.client() + " does not match the query");
         continue;
       }
       String address =
@@ -188,11 +188,11 @@ final class VersionedGroupReader implements Runnable {
         errors.add(data.client() + " at version " + version + " holds " + data.leases().keySet());
       }
       if (!seen.add(data.client()) || !seen.add(address)) {
-        errors.add(data.client() + " or its address is there twice");
+        errors.add(data.client() + " or its address appears twice");
       }
       Long before = answeredVersions.put(group, version);
       if (before != null && before != version) {
-        errors.add("group " + group + " is there at versions " + before + " and " + version);
+        errors.add("group " + group + " appears at versions " + before + " and " + version);
       }
       clients.merge(group, 1, Integer::sum);
     }

@@ -1,13 +1,14 @@
 /**
- * Faults put into a cluster of real processes on hosts of its own, and the history that shows
- * whether a promise was broken.
+ * Injects faults into a cluster of real processes on simulated hosts, and checks that every answer
+ * keeps the documented guarantees.
  *
- * <p>{@link bindery.deploy.fault.FaultRun} is the program: it makes a {@link
- * bindery.deploy.fault.Network} and a {@link bindery.deploy.fault.Cluster}, has {@link
- * bindery.deploy.fault.GroupFeeder}s write and {@link bindery.deploy.fault.GroupReader}s ask, puts
- * in what a {@link bindery.deploy.fault.Schedule} says, and has {@link
- * bindery.deploy.fault.History} judge every answer. It runs as root in namespaces of its own, which
- * {@link bindery.deploy.fault.FaultIT} makes.
+ * <p>{@link bindery.deploy.fault.FaultRun} is the main program. It creates a {@link
+ * bindery.deploy.fault.SimulatedNetwork} and a {@link bindery.deploy.fault.FaultCluster}, writes
+ * with {@link bindery.deploy.fault.VersionedGroupFeeder}, queries with {@link
+ * bindery.deploy.fault.VersionedGroupReader}, and injects the faults of a {@link
+ * bindery.deploy.fault.FaultSchedule}. {@link bindery.deploy.fault.ConsistencyChecker} checks each
+ * answer. The program runs as root in private namespaces, which {@link
+ * bindery.deploy.fault.NamespaceRunner} creates.
  *
  * <p>{@link bindery.deploy.fault.PartialFailureRun} uses the same parts. It holds one fault for a
  * longer time and also checks which nodes remain available.

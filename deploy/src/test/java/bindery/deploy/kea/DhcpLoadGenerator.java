@@ -209,7 +209,7 @@ final class DhcpLoadGenerator implements AutoCloseable {
     for (Thread thread : threads) {
       thread.join(TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS));
       if (thread.isAlive()) {
-        throw new AssertionError(thread.getName() + " does not end");
+        throw new AssertionError(thread.getName() + " did not stop");
       }
     }
     throwIfFailed();

@@ -21,7 +21,7 @@ final class IdleLeaseMonitor implements AutoCloseable {
 
   private final KeaTestbed testbed;
   private final Map<String, KeaLeaseSnapshot.Lease> leases;
-  private final Thread thread = new Thread(this::poll, "keepers");
+  private final Thread thread = new Thread(this::poll, "idle-lease-monitor");
   private volatile boolean isStopping;
   private volatile @Nullable String failure;
   private volatile int lastAnsweredAttempt;
@@ -71,7 +71,7 @@ final class IdleLeaseMonitor implements AutoCloseable {
         if (!missing.isEmpty()) {
           List<String> examples = new ArrayList<>(missing).subList(0, Math.min(5, missing.size()));
           failure =
-              "%s at %s tells nothing of %d leases that are held, of %d: %s"
+              "%s at %s omits %d of %d active leases: %s"
                   .formatted(
                       node.leasequeryAddress(),
                       java.time.Instant.now(),
@@ -94,7 +94,7 @@ final class IdleLeaseMonitor implements AutoCloseable {
       throw new AssertionError(missing);
     }
     if (lastAnsweredAttempt == 0) {
-      throw new AssertionError("no node answered, asked " + lastFailedAttempt + " times");
+      throw new AssertionError("no node answered in " + lastFailedAttempt + " attempts");
     }
   }
 

@@ -55,7 +55,8 @@ final class KeaHaRun {
                     + " "
                     + killer.summary());
             if (killer.throughputRatio() < MIN_THROUGHPUT_RATIO) {
-              throw new AssertionError("too few served with a node down: " + killer.summary());
+              throw new AssertionError(
+                  "too few clients were served while a node was down: " + killer.summary());
             }
           }
         });

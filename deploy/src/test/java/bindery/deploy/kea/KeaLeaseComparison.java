@@ -101,11 +101,11 @@ final class KeaLeaseComparison {
       for (Map.Entry<String, ParsedClientData.Lifetimes> lease : binding.leases().entrySet()) {
         KeaLeaseSnapshot.Lease expected = keaLeases.leases().get(lease.getKey());
         if (!seen.add(lease.getKey())) {
-          differences.add("twice: " + lease.getKey() + " of " + binding.client());
+          differences.add("duplicate: " + lease.getKey() + " of " + binding.client());
         } else if (keaLeases.isPartial() && isNewer(lease.getValue(), expected, queryTime)) {
           newest = Math.max(newest, queryTime - binding.cltAge());
         } else if (expected == null || !mayBeReturned(expected)) {
-          differences.add("extra: " + lease + " of " + binding.client() + ", to Kea " + expected);
+          differences.add("extra: " + lease + " of " + binding.client() + ", Kea has " + expected);
         } else {
           if (!expected.isDisputed()) {
             compareLease(link, binding, lease, expected, queryTime);
@@ -114,7 +114,7 @@ final class KeaLeaseComparison {
         }
       }
       if (binding.cltAge() > now() - newest + TOLERANCE_SECONDS) {
-        differences.add("age: " + binding + ", to Kea it was heard at " + newest);
+        differences.add("age: " + binding + ", Kea's last transaction time is " + newest);
       }
     }
   }
@@ -126,12 +126,13 @@ final class KeaLeaseComparison {
       KeaLeaseSnapshot.Lease expected,
       long queryTime) {
     if (!binding.client().equals(expected.client()) || !link.equals(expected.link())) {
-      differences.add("holder: " + lease + " of " + binding.client() + ", to Kea " + expected);
+      differences.add(
+          "wrong client: " + lease + " of " + binding.client() + ", Kea has " + expected);
     }
     long clockSkew = expected.clockSkew();
     if (!isNear(lease.getValue().valid(), expected.validUntil(), clockSkew, queryTime)
         || !isNear(lease.getValue().preferred(), expected.preferredUntil(), clockSkew, queryTime)) {
-      differences.add("lifetimes: " + lease + " at " + queryTime + ", to Kea " + expected);
+      differences.add("lifetimes: " + lease + " at " + queryTime + ", Kea has " + expected);
     }
   }
 
@@ -240,7 +241,7 @@ final class KeaLeaseComparison {
         differences.add("missing by " + query + ": " + entry.getKey() + ", " + lease);
       }
       if (!isExpected && !keaLeases.isPartial() && actual.contains(entry.getKey())) {
-        differences.add("extra by " + query + ": " + entry.getKey() + ", to Kea " + lease);
+        differences.add("extra by " + query + ": " + entry.getKey() + ", Kea has " + lease);
       }
     }
   }

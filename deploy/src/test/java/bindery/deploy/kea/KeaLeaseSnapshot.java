@@ -129,7 +129,7 @@ final class KeaLeaseSnapshot {
       JsonNode response = kea.command("lease6-get-all");
       int result = response.get("result").asInt();
       if (result != 0 && result != RESULT_EMPTY) {
-        throw new IOException("Kea does not tell its leases: " + response);
+        throw new IOException("Kea refused lease6-get-all: " + response);
       }
       lastResponses.put(kea, response);
       for (JsonNode lease : leaseArray(response)) {

@@ -53,7 +53,7 @@ final class KeaPairRun {
       pair.awaitGapsReported();
       log(
           faults.get(i)
-              + ": over after "
+              + ": finished after "
               + (System.nanoTime() - startNanos) / 1_000_000_000
               + " s");
     }
@@ -68,7 +68,7 @@ final class KeaPairRun {
       try (DhcpLoadGenerator load = pair.startLoad(active, MAX_PER_SECOND, loadSeed)) {
         load.awaitExchanges(HEALTHY_EXCHANGES);
         fault.inject(pair, load);
-        log(fault + " has struck");
+        log(fault + " is injected");
         concurrentFault.inject(pair);
         if (fault.servesClients()) {
           load.awaitExchanges(FAULTY_EXCHANGES);
@@ -82,7 +82,7 @@ final class KeaPairRun {
       if (fault.isVerifiedWhileActive()) {
         pair.testbed().awaitNodesMatchKea();
         pair.awaitGapsReported();
-        log(fault + ": every node knows while it lasts");
+        log(fault + ": every node has the expected leases during the fault");
         try (DhcpLoadGenerator load = pair.startLoad(active, MAX_PER_SECOND, loadSeed)) {
           load.awaitExchanges(HEALTHY_EXCHANGES);
           repair(fault, load);
@@ -96,7 +96,7 @@ final class KeaPairRun {
       throws IOException, InterruptedException {
     fault.repair(pair);
     pair.awaitNormalStates();
-    log(fault + " is mended");
+    log(fault + " is repaired");
     load.awaitExchanges(HEALTHY_EXCHANGES);
     load.stop();
   }

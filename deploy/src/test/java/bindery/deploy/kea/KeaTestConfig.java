@@ -193,7 +193,7 @@ final class KeaTestConfig {
           .map(architecture -> architecture.resolve("kea/hooks"))
           .filter(Files::isDirectory)
           .findFirst()
-          .orElseThrow(() -> new IOException("no hooks of Kea's in /usr/lib/*/kea/hooks"));
+          .orElseThrow(() -> new IOException("no Kea hook libraries in /usr/lib/*/kea/hooks"));
     }
   }
 }

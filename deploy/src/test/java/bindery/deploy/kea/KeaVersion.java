@@ -44,7 +44,7 @@ enum KeaVersion {
         return version;
       }
     }
-    throw new IOException("this machine's own Kea is not that of bookworm, trixie or sid");
+    throw new IOException("the installed Kea is not from Debian bookworm, trixie or sid");
   }
 
   /** Returns the chroot directory. */
@@ -66,7 +66,8 @@ enum KeaVersion {
           .filter(Files::isDirectory)
           .findFirst()
           .map(hooks -> Path.of("/").resolve(root.relativize(hooks)))
-          .orElseThrow(() -> new IOException("no hooks of Kea's in " + root + "/usr/lib/*/kea"));
+          .orElseThrow(
+              () -> new IOException("no Kea hook libraries in " + root + "/usr/lib/*/kea"));
     }
   }
 

@@ -97,7 +97,7 @@ final class NodeLeaseQueries {
           node.leasequeryAddress()
               + ": status "
               + answer.status()
-              + ", at the end "
+              + ", final status "
               + answer.finalStatus());
     }
     return answer.clientData();

@@ -72,7 +72,7 @@ public final class RestartableProcess implements AutoCloseable {
   /** Fails with the end of the log if the process is not running. */
   public void requireAlive() {
     if (!isAlive()) {
-      throw new IllegalStateException(name + " has ended" + logTail());
+      throw new IllegalStateException(name + " has exited" + logTail());
     }
   }
 
@@ -96,7 +96,7 @@ public final class RestartableProcess implements AutoCloseable {
     process.destroy();
     if (!awaitExit(process)) {
       kill();
-      throw new IllegalStateException(name + " does not end when it is told to" + logTail());
+      throw new IllegalStateException(name + " did not exit after SIGTERM" + logTail());
     }
     return process.exitValue();
   }

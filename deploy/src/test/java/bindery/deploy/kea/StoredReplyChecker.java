@@ -59,11 +59,11 @@ final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker {
     if (!isGapOpen && !Files.exists(gapFile)) {
       throw new AssertionError(
           HexFormat.of().formatHex(client.duid())
-              + " was answered, and of what it was told "
+              + " got a reply, but of the leases in it "
               + missing
               + " is missing, "
               + extra
-              + " is still there; found: "
+              + " is still stored; found: "
               + found);
     }
   }
@@ -74,7 +74,7 @@ final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker {
 
   private Set<String> queryLeases(SimulatedDhcpClient client) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(QUERY_TIMEOUT_SECONDS);
-    IOException lastError = new IOException("no node runs");
+    IOException lastError = new IOException("no node is running");
     while (System.nanoTime() < deadline) {
       List<KeaTestbedNode> running = testbed.runningNodes();
       KeaTestbedNode node = running.get(Math.floorMod(nextNode.getAndIncrement(), running.size()));

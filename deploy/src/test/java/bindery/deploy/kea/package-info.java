@@ -1,12 +1,13 @@
 /**
- * A real Kea, the relays and clients that it serves, and a cluster that is fed by it: whatever dies
- * meanwhile, every node must tell what Kea itself says of its leases in the end.
+ * Tests a cluster that is fed by a real Kea server with simulated relays and clients. Whichever
+ * processes are killed, every node must eventually return the leases that Kea itself reports.
  *
- * <p>A {@link bindery.deploy.kea.Site} holds them all in namespaces of its own: {@link
- * bindery.deploy.kea.Kea}, three {@link bindery.deploy.kea.Node}s and whatever feeds them. {@link
- * bindery.deploy.kea.Load} is a crowd of {@link bindery.deploy.kea.Client}s, {@link
- * bindery.deploy.kea.Turmoil} kills and starts again, and {@link bindery.deploy.kea.Comparison}
- * judges. Nothing here uses Bindery's own code.
+ * <p>{@link bindery.deploy.kea.KeaTestbed} runs a {@link bindery.deploy.kea.KeaProcess}, three
+ * {@link bindery.deploy.kea.KeaTestbedNode}s and their feeders in private namespaces. {@link
+ * bindery.deploy.kea.DhcpLoadGenerator} drives the {@link bindery.deploy.kea.SimulatedDhcpClient}s,
+ * {@link bindery.deploy.kea.RandomProcessKiller} kills and restarts processes, and {@link
+ * bindery.deploy.kea.KeaLeaseComparison} compares the nodes' answers with Kea's leases. The tests
+ * do not use Bindery's own code.
  */
 @NullMarked
 package bindery.deploy.kea;

@@ -86,7 +86,7 @@ final class RelayKindsRun {
     awaitLog(service, "event=routes_complete");
     assertThat(relay.routes()).containsExactly(first, second);
     assertThat(service.log()).contains("event=prefixes_without_route", "3fff:2:300::/56 (");
-    assertThat(page("/readyz")).startsWith("200 ready\n1 delegated prefixes have no route");
+    assertThat(page("/readyz")).startsWith("200 ready\n1 delegated prefix has no route");
     assertThat(page("/metrics")).contains("\nbindery_routes_left_out 1.0\n");
 
     relay.ip(port("port3", 23, link + "/64") + "link delete port1\nlink delete port2\n");
@@ -145,7 +145,7 @@ final class RelayKindsRun {
 
     assertThat(relay.dryRun(""))
         .contains("route add 3fff:4:100::/56 via 2001:db8:44::10 dev four proto 154 ")
-        .contains("1 delegated prefixes have no route: 3fff:4:200::/56 (no next hop")
+        .contains("no route for 1 of the delegated prefixes: 3fff:4:200::/56 (no next hop")
         .doesNotContain("route add 3fff:4:200::/56");
     relay.ip("link delete four\n");
   }

@@ -45,7 +45,7 @@ final class RoutesRun {
 
     site.node(1).kill(); // the first server that the relay queries
     RestartableProcess routeService = site.startRouteService();
-    until("the host behind the prefix is reached", site::isClientReachable);
+    until("the host behind the prefix is reachable", site::isClientReachable);
     assertThat(site.routes())
         .hasSize(3)
         .anyMatch(line -> line.startsWith("3fff:0:100::/56 via fe80::1 dev eth1 proto 154 "))
@@ -57,21 +57,21 @@ final class RoutesRun {
     assertThat(site.routes()).isEmpty();
     SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
     RestartableProcess restarted = site.startRouteService();
-    until("it is reached after a reboot of the relay", site::isClientReachable);
+    until("the host is reachable after a reboot of the relay", site::isClientReachable);
 
     feed(
         "{\"op\":\"end\",\"client\":\"000300010002\",\"prefix\":\"3fff:0:200::/56\",\"cltt\":%d}"
             .formatted(now + 1));
     until(
-        "the route of the lease that ended is gone",
+        "the route of the ended lease is removed",
         () -> site.routes().stream().noneMatch(line -> line.startsWith("3fff:0:200::/56")));
     SystemCommands.run("ip -n relay link set eth1 down");
     SystemCommands.run("ip -n relay link set eth1 up");
     SystemCommands.run("ip -n relay address replace fe80::ffff/64 dev eth1 nodad");
     SystemCommands.run("ip -n relay address replace 2001:db8:a::1/64 dev eth1 nodad");
-    until("it is reached after the interface was down", site::isClientReachable);
+    until("the host is reachable after the interface was down", site::isClientReachable);
 
-    assertThat(restarted.stop()).as("exit code of a service that was told to end").isZero();
+    assertThat(restarted.stop()).as("exit code after SIGTERM").isZero();
     assertThat(site.routes()).anyMatch(line -> line.startsWith("3fff:0:100::/56 via fe80::1 "));
   }
 

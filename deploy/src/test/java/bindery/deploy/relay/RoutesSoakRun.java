@@ -74,7 +74,7 @@ final class RoutesSoakRun {
         .pollInterval(Duration.ofMillis(100))
         .untilAsserted(() -> assertThat(routes()).isEqualTo(expectedRoutes()));
     System.out.printf(
-        "round %d: %s; %d routes right after %.1f s%n",
+        "round %d: %s; %d routes correct after %.1f s%n",
         number, fault, holders.size(), (System.nanoTime() - startNanos) / 1e9);
   }
 
@@ -138,7 +138,7 @@ final class RoutesSoakRun {
         site.bootRelay();
       }
       routeService = site.startRouteService();
-      descriptions.add(choice == 1 ? "the relay rebooted" : "the keeper killed");
+      descriptions.add(choice == 1 ? "the relay rebooted" : "bindery-routes killed");
     }
     return descriptions.isEmpty() ? "nothing" : String.join(", ", descriptions);
   }
@@ -156,7 +156,7 @@ final class RoutesSoakRun {
     Map<String, String> routes = new TreeMap<>();
     for (String line : site.routes()) {
       String[] words = line.split(" ", -1);
-      assertThat(routes.put(words[0], words[2])).as("a second route: %s", line).isNull();
+      assertThat(routes.put(words[0], words[2])).as("duplicate route: %s", line).isNull();
     }
     return routes;
   }

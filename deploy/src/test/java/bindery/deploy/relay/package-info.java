@@ -1,7 +1,7 @@
 /**
- * A Linux relay with its routes, as real packets see them: {@link bindery.deploy.relay.RelaySite}
- * has a host outside, the relay and a client behind it, each with a network of its own, and three
- * nodes.
+ * Tests the kernel routes of a Linux relay with real packets. {@link
+ * bindery.deploy.relay.RelayTestNetwork} runs three nodes, and puts an outside host, the relay and
+ * a client behind it in separate network namespaces.
  */
 @NullMarked
 package bindery.deploy.relay;
