@@ -1,20 +1,20 @@
-# What the scripts of this folder share: sourced by them, from the top of the checkout.
+# Functions shared by the scripts in this directory. Source this file from the root of the checkout.
 
-# A build is over before Java's second compiler pays: without it, it takes half the processor time.
+# A build is too short to benefit from Java's optimizing JIT compiler. Disabling it halves the CPU time.
 export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1}
 
-# need_program COMMAND PACKAGE: the command is there afterwards, installed by Debian's package if it was not and may be.
+# need_program COMMAND PACKAGE: installs the Debian package if the command is missing.
 need_program() {
   command -v "$1" >/dev/null || need_package "$2" "$1"
 }
 
-# update_packages: fetches apt's lists, once in a run.
+# update_packages: updates apt's package lists, at most once per run.
 are_packages_updated=
 update_packages() {
   [ -n "$are_packages_updated" ] || { apt-get update && are_packages_updated=yes; }
 }
 
-# need_package PACKAGE [WHAT]: installs Debian's package, since WHAT is missing.
+# need_package PACKAGE [WHAT]: installs a Debian package, or exits with an error that names WHAT as missing.
 need_package() {
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
     echo "Error: ${2:-$1} is missing (expected: apt-get install $1, as root, on Debian)" >&2
@@ -27,13 +27,13 @@ need_package() {
       >"$said" 2>&1; then
     tail -5 "$said" >&2
     rm -f "$said"
-    echo "Error: $1 could not be installed (the lines above say why)" >&2
+    echo "Error: cannot install $1 (see the output above)" >&2
     exit 1
   fi
   rm -f "$said"
 }
 
-# need_jdk: a JDK of version 17 or later is there afterwards.
+# need_jdk: installs a JDK if there is none, and checks that its version is 17 or later.
 need_jdk() {
   need_program javac default-jdk-headless
   local version
@@ -44,10 +44,10 @@ need_jdk() {
   fi
 }
 
-# need_faults: what tests need that put faults into hosts of their own.
+# need_faults: checks for root and installs the tools that the fault injection tests need.
 need_faults() {
   if [ "$(id -u)" != 0 ]; then
-    echo "Error: not root (expected root: some tests make network namespaces and mounts of their own, which are gone when they end)" >&2
+    echo "Error: not running as root (expected root: some tests create temporary network namespaces and mounts)" >&2
     exit 1
   fi
   need_program ip iproute2
@@ -56,34 +56,34 @@ need_faults() {
   need_program faketime faketime
 }
 
-# need_machines: what tests need that install the package on machines of their own, each with a systemd.
+# need_machines: installs what the tests need to install the Debian package in containers that run systemd.
 need_machines() {
   local package
-  # What it depends on, since no machine of a test reaches a mirror; installed, not only on the path.
+  # The containers cannot reach a mirror, so the package's dependencies must be installed here, not only on the PATH.
   for package in adduser default-jre-headless systemd; do
     dpkg-query -W -f '${Status}\n' "$package" 2>/dev/null | grep -q '^install ok' || need_package "$package"
   done
 }
 
-# need_guest_kernel: a Linux kernel with VRF, VLAN and MPLS that runs as a process, and modprobe for its modules.
+# need_guest_kernel: installs User-Mode Linux, which has VRF, VLAN and MPLS support, and modprobe for its modules.
 need_guest_kernel() {
   need_program linux.uml user-mode-linux
   need_program modprobe kmod
 }
 
-# need_python_grpc: Debian's own Python can be a gRPC client, and protoc makes its messages.
+# need_python_grpc: installs gRPC for Debian's Python, and protoc to generate the message classes.
 need_python_grpc() {
   need_program /usr/bin/python3 python3
   need_program protoc protobuf-compiler
   /usr/bin/python3 -c 'import grpc, google.protobuf' 2>/dev/null && return
   need_package python3-grpcio
   if ! /usr/bin/python3 -c 'import grpc, google.protobuf'; then
-    echo "Error: /usr/bin/python3 finds no grpc (expected: apt-get install python3-grpcio)" >&2
+    echo "Error: /usr/bin/python3 cannot import grpc (expected: apt-get install python3-grpcio)" >&2
     exit 1
   fi
 }
 
-# need_kea: the DHCPv6 server that tests run beside Bindery, with the hooks that come with it.
+# need_kea: installs the Kea DHCPv6 server and its hook libraries.
 need_kea() {
   need_program kea-dhcp6 kea-dhcp6-server
 }
@@ -95,7 +95,7 @@ need_dhcpd() {
   mkdir -p "$root"
   if ! { update_packages && (cd "$root" && apt-get download isc-dhcp-server && dpkg-deb -x isc-dhcp-server_*.deb .); } >"$root.log" 2>&1; then
     tail -5 "$root.log" >&2
-    echo "Error: no ISC dhcpd (the lines above say why; expected: Debian's isc-dhcp-server, or $root/usr/sbin/dhcpd)" >&2
+    echo "Error: cannot unpack ISC dhcpd (see the output above; expected: Debian's isc-dhcp-server, or $root/usr/sbin/dhcpd)" >&2
     exit 1
   fi
 }
@@ -115,7 +115,7 @@ need_kea_of() {
     else
       tail -5 "$root.log" >&2
       rm -rf "$root.new"
-      echo "Error: cannot unpack the Kea of Debian $1 (the lines above say why; expected: a Debian mirror that has $1, root, and" \
+      echo "Error: cannot unpack the Kea of Debian $1 (see the output above; expected: a Debian mirror that has $1, root, and" \
         "the package debian-archive-keyring; or a directory $root with /usr/sbin/kea-dhcp6 and its libraries)" >&2
       exit 1
     fi
@@ -130,8 +130,8 @@ need_keas() {
   need_kea_of sid
 }
 
-# unpack_of SUITE FOLDER PACKAGE...: unpacks packages of one of Debian's suites with all that they depend on, and runs none
-# of their scripts. Takes them where apt takes this machine's own, else from Debian itself.
+# unpack_of SUITE DIRECTORY PACKAGE...: unpacks packages of a Debian suite with their dependencies, without running their
+# maintainer scripts. Uses this machine's Debian mirror if it has one, and deb.debian.org otherwise.
 unpack_of() {
   local suite=$1 folder=$2 mirror place deb
   shift 2
