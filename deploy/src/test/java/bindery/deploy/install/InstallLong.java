@@ -6,12 +6,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests installing and upgrading the Debian package by following docs/install.md and
- * docs/operate.md.
+ * Tests installing and upgrading from the Debian package and from the tar, by following
+ * docs/install.md, docs/kea.md and docs/operate.md.
  */
 final class InstallLong {
-  private static final Path PAGE = Path.of("..", "docs", "install.md");
-  private static final Path OPERATE = Path.of("..", "docs", "operate.md");
+  private static final Path DOCS = Path.of("..", "docs");
   private static final long MINUTES_MAX = 15;
 
   @Test
@@ -21,8 +20,7 @@ final class InstallLong {
         InstallRun.class,
         MINUTES_MAX,
         directory.toString(),
-        PAGE.toRealPath().toString(),
-        OPERATE.toRealPath().toString(),
+        DOCS.toRealPath().toString(),
         System.getProperty("bindery.debs"));
   }
 }

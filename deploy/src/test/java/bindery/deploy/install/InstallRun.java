@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.DocCommands;
+import bindery.deploy.PackageInstaller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands of docs/install.md on simulated machines, then tests the services through
- * crashes, upgrade and purge: {@code InstallRun DIR PAGE OPERATE PACKAGES}. Exits with 1 if a check
- * fails.
+ * Runs the commands of docs/install.md and docs/kea.md on simulated machines, then tests the
+ * services through crashes, upgrade and purge: {@code InstallRun DIR DOCS PACKAGES}. Exits with 1
+ * if a check fails.
+ *
+ * <p>The machines n3 and kea1 are installed from the tar, the others from the Debian package.
  */
 final class InstallRun {
   private static final String PREFIX = "3fff:0:100::/56";
+  // In its own directory, so that the guide's glob does not match it.
   private static final String NEXT =
-      "/root/bindery_" + UpgradePackageBuilder.VERSION + "_amd64.deb";
+      "/root/next/bindery_" + UpgradePackageBuilder.VERSION + "_amd64.deb";
   private static final String ROUTES = "/root/bindery-routes.deb";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -43,6 +47,7 @@ final class InstallRun {
     ADDRESSES.put("n1", "10.0.0.1");
     ADDRESSES.put("n2", "10.0.0.2");
     ADDRESSES.put("n3", "10.0.0.3");
+    ADDRESSES.put("kea1", "10.0.0.5");
     ADDRESSES.put("admin", "10.0.0.9");
   }
 
@@ -52,14 +57,18 @@ final class InstallRun {
 
   public static void main(String[] arguments) throws Exception {
     InstallRun run = new InstallRun();
-    run.boot(Path.of(arguments[0]), Path.of(arguments[3]));
-    List<String> outputs = run.runGuide(DocCommands.read(Path.of(arguments[1])));
-    String last = outputs.get(outputs.size() - 1);
+    Path docs = Path.of(arguments[1]);
+    run.boot(Path.of(arguments[0]), Path.of(arguments[2]));
+    List<DocCommands.Step> guide = DocCommands.read(docs.resolve("install.md"));
+    String output = String.join("", run.runGuide(guide));
     // answered on both ports, 547 and 5473
-    assertThat(last.split(PREFIX, -1)).as(last).hasSize(3);
-    run.checkSystemdService(DocCommands.read(Path.of(arguments[2])));
+    assertThat(output.split(PREFIX, -1)).as(output).hasSize(3);
+    run.checkKeaGuide(docs.resolve("kea.md"));
+    run.feedTestBinding();
+    run.checkSystemdService(DocCommands.read(docs.resolve("operate.md")));
     run.checkReinstall();
-    run.checkRollingUpgrade();
+    run.checkRollingUpgrade(
+        guide.stream().filter(step -> step.target().equals("upgrade")).findFirst().orElseThrow());
     run.checkRelayPackage();
     run.checkKeaFeeders();
     run.checkPurge();
@@ -70,8 +79,11 @@ final class InstallRun {
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
     ADDRESSES.forEach((name, address) -> hosts.append(address + " " + name + "\n"));
     SystemdContainer.prepareNetwork();
-    // Uses the file name from the guide, whatever this host's architecture.
-    Map<String, Path> bindMounts = new HashMap<>(Map.of("/root/bindery_0.1.0_amd64.deb", deb));
+    Map<String, Path> bindMounts = new HashMap<>();
+    // The guide names the amd64 package, whatever this host's architecture.
+    bindMounts.put("/root/" + deb.getFileName().toString().replace("_arm64", "_amd64"), deb);
+    Path tar = PackageInstaller.builtTar();
+    bindMounts.put("/root/" + tar.getFileName(), tar);
     bindMounts.put(ROUTES, find(packages, "bindery-routes_.*"));
     bindMounts.put(
         NEXT, UpgradePackageBuilder.build(deb, Files.createDirectory(directory.resolve("next"))));
@@ -116,9 +128,13 @@ final class InstallRun {
   private List<String> runGuide(List<DocCommands.Step> page) {
     List<String> outputs = new ArrayList<>();
     for (DocCommands.Step step : page) {
+      if (step.target().equals("upgrade")) {
+        continue; // runs in checkRollingUpgrade
+      }
       List<SystemdContainer> targets =
           switch (step.target()) {
-            case "all" -> List.copyOf(machines.values());
+            case "deb" -> List.of(machine("n1"), machine("n2"), machine("admin"));
+            case "tar" -> List.of(machine("n3"), machine("kea1"));
             case "nodes" -> nodes();
             default -> List.of(machine(step.target()));
           };
@@ -128,6 +144,23 @@ final class InstallRun {
       outputs.addAll(printed);
     }
     return outputs;
+  }
+
+  // Feeds the cluster from Kea, then undoes that as the guide says.
+  private void checkKeaGuide(Path page) throws IOException {
+    SystemdContainer kea = machine("kea1");
+    new KeaGuide(machine("admin"), kea).follow(page);
+    kea.runChecked(
+        "systemctl disable --now bindery-kea-ha@kea1 && systemctl stop kea-dhcp6-server");
+    admin("bindery source remove kea1 --server n1", "alice");
+    await().atMost(TIMEOUT).until(() -> query(machine("n1")).contains("0 bindings"));
+    admin("bindery link delete kea1/1 --server n1", "alice");
+  }
+
+  // The guide removes its test data, but the remaining checks need a binding to query.
+  private void feedTestBinding() {
+    admin("bindery link put a 2001:db8:a::/64 --server n1", "alice");
+    feed(PREFIX, 1_764_000_001);
   }
 
   private static String property(SystemdContainer node, String name) {
@@ -179,7 +212,7 @@ final class InstallRun {
     SystemdContainer node = machine("n1");
     String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
     String before = property(node, "MainPID");
-    node.runChecked("dpkg -i bindery_0.1.0_amd64.deb");
+    node.runChecked("dpkg -i bindery_*_amd64.deb");
     assertThat(node.runChecked("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
     assertThat(property(node, "ActiveState")).isEqualTo("active");
     assertThat(property(node, "MainPID")).isNotEqualTo(before);
@@ -189,7 +222,7 @@ final class InstallRun {
   }
 
   // Upgrades one node at a time while the cluster is fed and queried.
-  private void checkRollingUpgrade() {
+  private void checkRollingUpgrade(DocCommands.Step tarUpgrade) {
     SystemdContainer first = machine("n1");
     String options = "BINDERY_JAVA_OPTS=-Xmx600m";
     first.runChecked("echo '" + options + "' >> /etc/default/bindery && systemctl restart bindery");
@@ -198,24 +231,18 @@ final class InstallRun {
     for (SystemdContainer node : nodes()) {
       String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
       String before = property(node, "MainPID");
-      assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
-          .doesNotContain(UpgradePackageBuilder.MARK);
-
-      // Both have changed the configuration: without the option dpkg asks.
-      node.runChecked("apt-get install -y -o Dpkg::Options::=--force-confold " + NEXT);
-      assertThat(node.runChecked("dpkg-query -W -f '${Version}' bindery"))
-          .isEqualTo(UpgradePackageBuilder.VERSION);
-      assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
-          .contains(UpgradePackageBuilder.MARK);
+      if (node.name().equals("n3")) {
+        upgradeFromTar(node, tarUpgrade);
+      } else {
+        upgradePackage(node);
+      }
       assertThat(node.runChecked("cat /etc/bindery/bindery.yaml")).isEqualTo(configured);
-      assertThat(node.runChecked("cat /etc/bindery/bindery.yaml.dpkg-dist"))
-          .contains(UpgradePackageBuilder.MARK);
       assertThat(property(node, "ActiveState")).isEqualTo("active");
       assertThat(property(node, "MainPID")).isNotEqualTo(before);
       await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
 
       String added = "3fff:0:%d00::/56".formatted(2 + fedCount);
-      feed(added, 1_764_000_001 + fedCount++);
+      feed(added, 1_764_000_002 + fedCount++);
       for (SystemdContainer queried : nodes()) {
         await().atMost(TIMEOUT).until(() -> query(queried).contains(added));
       }
@@ -223,6 +250,27 @@ final class InstallRun {
     assertThat(first.runChecked("cat /etc/default/bindery")).contains(options);
     assertThat(commandLine(first)).contains("-Xmx600m");
     admin("bindery hash --server n1 --server n2 --server n3", "alice");
+  }
+
+  private static void upgradePackage(SystemdContainer node) {
+    assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
+        .doesNotContain(UpgradePackageBuilder.MARK);
+    // The package and the operator have both changed the configuration, so dpkg would prompt.
+    node.runChecked("apt-get install -y -o Dpkg::Options::=--force-confold " + NEXT);
+    assertThat(node.runChecked("dpkg-query -W -f '${Version}' bindery"))
+        .isEqualTo(UpgradePackageBuilder.VERSION);
+    assertThat(node.runChecked("cat /usr/lib/bindery/bin/bindery"))
+        .contains(UpgradePackageBuilder.MARK);
+    assertThat(node.runChecked("cat /etc/bindery/bindery.yaml.dpkg-dist"))
+        .contains(UpgradePackageBuilder.MARK);
+  }
+
+  // A jar of the previous version must not stay on the class path.
+  private static void upgradeFromTar(SystemdContainer node, DocCommands.Step upgrade) {
+    assertThat(node.runChecked("readlink /usr/bin/bindery")).startsWith("/opt/bindery/");
+    node.runChecked("touch /opt/bindery/lib/previous.jar");
+    node.runChecked(upgrade.commands());
+    node.runChecked("test ! -e /opt/bindery/lib/previous.jar");
   }
 
   private static String commandLine(SystemdContainer node) {

@@ -2,6 +2,7 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.DocCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Runs the configuration and commands of docs/kea.md, exactly as written, against a real Kea.
+ * Runs the Kea configuration of docs/kea.md and its commands for {@code bindery dev}, exactly as
+ * written, against a real Kea.
  *
  * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a node then differs from Kea.
  */
@@ -27,7 +29,11 @@ final class KeaDocRun {
   public static void main(String[] arguments) throws Exception {
     String document = Files.readString(Path.of(arguments[1]));
     String config = KeaTestConfig.build(codeBlocks(document, "json").get(0));
-    List<String> commands = codeBlocks(document, "sh");
+    List<String> commands =
+        DocCommands.read(Path.of(arguments[1])).stream()
+            .filter(step -> step.target().equals("dev"))
+            .map(DocCommands.Step::commands)
+            .toList();
     KeaTestbed.run(
         Path.of(arguments[0]),
         config,

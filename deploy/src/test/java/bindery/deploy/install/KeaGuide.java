@@ -1,0 +1,79 @@
+package bindery.deploy.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.DocCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Follows the single-server steps of docs/kea.md on a machine that runs Debian's Kea. */
+final class KeaGuide {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Pattern JSON_BLOCK = Pattern.compile("(?ms)^```json\\n(.*?)^```$");
+
+  // Starts a Kea without hooks that has the one lease shown in the guide.
+  private static final String KEA_SETUP =
+      """
+      install -d -m 0750 -o _kea -g _kea /var/lib/kea
+      cat > /etc/kea/kea-dhcp6.conf <<END
+      { "Dhcp6": {
+        "interfaces-config": { "interfaces": [] },
+        "server-id": { "type": "EN", "enterprise-id": 32473, "identifier": "0A0B0C", "persist": false },
+        "lease-database": { "type": "memfile", "name": "/var/lib/kea/kea-leases6.csv" },
+        "subnet6": [ { "id": 1, "subnet": "2001:db8:a::/64",
+          "pd-pools": [ { "prefix": "3fff:0:c00::", "prefix-len": 48, "delegated-len": 56 } ] } ] } }
+      END
+      cat > /var/lib/kea/kea-leases6.csv <<END
+      address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source
+      3fff:0:c00::,00:03:00:01:02:00:5e:20:00:2b,86400,$(($(date +%s) + 86000)),1,43200,2,1,56,0,0,,,0,,,
+      END
+      chown _kea:_kea /var/lib/kea/kea-leases6.csv
+      systemctl start kea-dhcp6-server
+      """;
+
+  private final SystemdContainer kea;
+  private final Map<String, SystemdContainer> targets;
+
+  /** Uses two machines on which the steps of docs/install.md have been run. */
+  KeaGuide(SystemdContainer admin, SystemdContainer kea) {
+    this.kea = kea;
+    this.targets = Map.of("admin", admin, "kea", kea);
+  }
+
+  /** Runs the blocks for these two machines in order, and checks their output. */
+  void follow(Path page) throws IOException {
+    kea.runChecked(KEA_SETUP);
+    for (DocCommands.Step step : DocCommands.read(page)) {
+      SystemdContainer machine = targets.get(step.target());
+      if (machine == null) {
+        continue;
+      }
+      if (step.commands().startsWith("kea-dhcp6 -t")) {
+        addToKeaConfig(page);
+      }
+      if (step.expectedOutput().isEmpty()) {
+        machine.runChecked(step.commands());
+      } else {
+        // Blocks with output change nothing, so they can be repeated until the feeder has caught
+        // up.
+        await()
+            .atMost(TIMEOUT)
+            .pollInterval(Duration.ofSeconds(1))
+            .untilAsserted(() -> step.assertOutput(machine.runChecked(step.commands())));
+      }
+    }
+  }
+
+  private void addToKeaConfig(Path page) throws IOException {
+    Matcher lines = JSON_BLOCK.matcher(Files.readString(page));
+    assertThat(lines.find()).as("a JSON block in " + page).isTrue();
+    kea.runChecked(
+        "sed -i '1r /dev/stdin' /etc/kea/kea-dhcp6.conf <<'END'\n" + lines.group(1) + "END");
+  }
+}
