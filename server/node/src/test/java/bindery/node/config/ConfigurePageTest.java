@@ -10,15 +10,20 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the table in docs/configure.md matches the declared options. Regenerate it with
- * {@code mvn test -pl server -am -Dtest=ConfigurePageTest -Dpages.write=true
+ * {@code mvn test -pl server/node -am -Dtest=ConfigurePageTest -Dpages.write=true
  * -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 final class ConfigurePageTest {
   private static final Path PAGE = Checkout.file("docs", "configure.md");
-  private static final String BEGIN = "| option | value | default | what it is |\n";
+  private static final String BEGIN = "| option | value | default | description |\n";
 
   private static String cell(String text) {
     return text.replace("|", "\\|");
+  }
+
+  // Omits the type's general example, because the next column has a value for this option.
+  private static String syntax(Setting<?> setting) {
+    return setting.type().expected().replaceAll(",? such as .*?(?=, or |$)", "");
   }
 
   private static String table() {
@@ -31,10 +36,7 @@ final class ConfigurePageTest {
       table.append(
           "| `%s` | %s | %s | %s |\n"
               .formatted(
-                  setting.key(),
-                  cell(setting.type().expected()),
-                  cell(defaultCell),
-                  cell(setting.help())));
+                  setting.key(), cell(syntax(setting)), cell(defaultCell), cell(setting.help())));
     }
     return table.toString();
   }
@@ -45,11 +47,13 @@ final class ConfigurePageTest {
     int begin = page.indexOf(BEGIN);
     int end = page.indexOf("\n\n", begin) + 1;
     assertThat(begin).as("docs/configure.md has no line " + BEGIN).isNotNegative();
-    assertThat(end).as("docs/configure.md ends with its table").isPositive();
+    assertThat(end).as("docs/configure.md needs a blank line after its table").isPositive();
     String expected = page.substring(0, begin) + table() + page.substring(end);
     if (Boolean.getBoolean("pages.write")) {
       Files.writeString(PAGE, expected);
     }
-    assertThat(page).as("docs/configure.md; write it anew as this test says").isEqualTo(expected);
+    assertThat(page)
+        .as("docs/configure.md is out of date; regenerate it with -Dpages.write=true")
+        .isEqualTo(expected);
   }
 }
