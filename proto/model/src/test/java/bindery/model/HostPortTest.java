@@ -52,7 +52,7 @@ final class HostPortTest {
       assertThatThrownBy(() -> HostPort.parse(text, 547))
           .as(text)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("not a host and port: \"" + text + "\"")
+          .hasMessageContaining("invalid address \"" + text + "\"")
           .hasMessageContaining("expected HOST, HOST:PORT or [IPV6]:PORT");
     }
   }
@@ -80,7 +80,8 @@ final class HostPortTest {
   @Test
   void parse_addressAndPortWithoutBrackets_suggestsBrackets() {
     assertThatThrownBy(() -> HostPort.parse("::1:5471"))
-        .hasMessageContaining("write [::1]:5471, or [::1:5471] if all of it is the address");
+        .hasMessageContaining(
+            "write [::1]:5471, or [::1:5471] if the last group is part of the address");
     assertThatThrownBy(() -> HostPort.parse("2001:db8::7:15471", 5_470))
         .hasMessageContaining("write [2001:db8::7]:15471 (expected");
   }
@@ -88,8 +89,9 @@ final class HostPortTest {
   @Test
   void parse_underscore_throwsWithAdvice() {
     assertThatThrownBy(() -> HostPort.parse("my_node:16201"))
-        .hasMessageContaining("\"my_node\" is no host: host names have no underscore")
-        .hasMessageContaining("give it a second name, or write its address");
+        .hasMessageContaining(
+            "\"my_node\" is not a valid host: underscores are not allowed in host names")
+        .hasMessageContaining("use a DNS alias without one, or the IP address");
   }
 
   @Test

@@ -20,7 +20,7 @@ final class LineLimitTest {
     nanos += Duration.ofMinutes(1).toNanos();
 
     assertThat(limit.admits()).isTrue();
-    assertThat(limit.countedOnly()).isEqualTo(" (2 more since were counted only)");
+    assertThat(limit.countedOnly()).isEqualTo(" (2 similar messages suppressed)");
     assertThat(limit.countedOnly()).isEmpty();
   }
 }

@@ -28,8 +28,8 @@ final class QuantityTest {
   void parse_invalidDuration_throwsWithTextAndExamples(String text) {
     assertThatThrownBy(() -> Quantity.DURATION.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("not a duration: \"" + text + "\"")
-        .hasMessageContaining("expected for example 500ms, 30s, 5m, 24h or 7d");
+        .hasMessageContaining("\"" + text + "\" is not valid: ")
+        .hasMessageContaining("expected a duration such as 500ms, 30s, 5m, 24h or 7d");
   }
 
   @Test

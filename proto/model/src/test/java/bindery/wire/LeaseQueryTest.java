@@ -24,7 +24,7 @@ final class LeaseQueryTest {
     for (int xid : new int[] {-1, 0x100_0000}) {
       assertThatThrownBy(() -> LeaseQuery.of(xid, REQUESTOR, new QueryKey.ByRelayId(RELAY)))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("transaction-id of " + xid);
+          .hasMessageContaining("invalid transaction-id " + xid);
     }
     assertThatThrownBy(() -> LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.UNSPECIFIED))
         .isInstanceOf(IllegalArgumentException.class)
@@ -35,14 +35,14 @@ final class LeaseQueryTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> QUERY.changedWithin(OptionalLong.of(-1), OptionalLong.empty()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("start-time of -1");
+        .hasMessageContaining("start-time -1 is out of range");
     assertThatThrownBy(
             () -> QUERY.changedWithin(OptionalLong.empty(), OptionalLong.of(0x1_0000_0000L)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("end-time of 4294967296");
+        .hasMessageContaining("end-time 4294967296 is out of range");
     assertThatThrownBy(() -> QUERY.changedWithin(OptionalLong.of(2), OptionalLong.of(1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("start-time of 2 after the end-time of 1");
+        .hasMessageContaining("start-time 2 is later than end-time 1");
   }
 
   @Test

@@ -27,7 +27,7 @@ public final class QueryDecoderFuzz {
       byte[] reply = new byte[Frame.HEADER_SIZE];
       check(
           path.wrap(reply).length == path.overhead() + reply.length,
-          "another size than was said beforehand");
+          "the size differs from the predicted size");
     } catch (MalformedMessageException e) {
       check(!String.valueOf(e.getMessage()).isEmpty(), "malformed without a reason");
     }

@@ -27,7 +27,11 @@ final class QueryDecoderTest {
   void decode_shorterThanAHeader_isDiscarded() {
     for (int size = 0; size < 4; size++) {
       assertDiscarded(options().octets(new byte[size]))
-          .isEqualTo("a message of " + size + " octets (expected at least 4)");
+          .isEqualTo(
+              "message too short: "
+                  + size
+                  + (size == 1 ? " octet" : " octets")
+                  + " (expected at least 4)");
     }
   }
 
@@ -35,13 +39,18 @@ final class QueryDecoderTest {
   @DisplayName("V-04 no CLIENTID, foreign SERVERID, no LQ_QUERY")
   void decode_missingClientIdOrQueryOrForeignServerId_isDiscarded() {
     assertDiscarded(message(14, XID).lqQuery(4, LINK, options()))
-        .isEqualTo("a LEASEQUERY(14) without CLIENTID (expected one)");
+        .isEqualTo("LEASEQUERY(14) has no CLIENTID option (expected one)");
     assertDiscarded(query(4, LINK, options()).serverId(RELAY))
-        .isEqualTo("a LEASEQUERY(14) for SERVERID " + RELAY + " (expected " + SERVER + " or none)");
+        .isEqualTo(
+            "LEASEQUERY(14) is addressed to another server, SERVERID "
+                + RELAY
+                + " (expected "
+                + SERVER
+                + " or none)");
     assertDiscarded(query(4, LINK, options()).serverId(SERVER).serverId(RELAY))
         .contains("SERVERID");
     assertDiscarded(message(14, XID).clientId(REQUESTOR))
-        .isEqualTo("a LEASEQUERY without LQ_QUERY (expected one)");
+        .isEqualTo("LEASEQUERY has no LQ_QUERY option (expected one)");
   }
 
   @Test
@@ -74,7 +83,7 @@ final class QueryDecoderTest {
   void decode_optionPastTheEnd_isDiscarded() {
     assertDiscarded(query(4, LINK, options()).uint16(65_000).uint16(3).uint16(0))
         .isEqualTo(
-            "a message that cannot be read: at octet 43: 2 left (expected 3 octets of option-data)");
+            "malformed message: at octet 43: found 2 octets (expected 3 octets of option-data)");
     assertDiscarded(query(4, LINK, options()).uint16(65_000).uint8(0))
         .contains("expected 2 octets of option-len");
   }
@@ -86,7 +95,7 @@ final class QueryDecoderTest {
       assertMalformed(
               message(14, XID).clientId(REQUESTOR).option(OptionCode.LQ_QUERY, new byte[size]))
           .contains("expected at least 17 octets of LQ_QUERY")
-          .contains(size + " octets");
+          .contains("found " + size + (size == 1 ? " octet " : " octets "));
     }
   }
 
@@ -94,7 +103,7 @@ final class QueryDecoderTest {
   @DisplayName("V-07 query-options do not parse")
   void decode_queryOptionPastLqQuery_isMalformed() {
     assertMalformed(query(3, "::", options().uint16(OptionCode.RELAY_ID).uint16(10).uint8(1)))
-        .isEqualTo("at octet 43: 1 left (expected 10 octets of option-data)");
+        .isEqualTo("at octet 43: found 1 octet (expected 10 octets of option-data)");
   }
 
   @Test
@@ -108,7 +117,7 @@ final class QueryDecoderTest {
                   .isEqualTo(
                       new Status(
                           StatusCode.UNKNOWN_QUERY_TYPE,
-                          "query-type " + type + " in LQ_QUERY (expected 1..5)"));
+                          "unknown query-type " + type + " in LQ_QUERY (expected 1..5)"));
               assertThat(refused.closes()).isFalse();
             });
   }
@@ -125,10 +134,10 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("V-10 required option present but bad")
+  @DisplayName("V-10 required option present but invalid")
   void decode_badRequiredOption_isMalformed() {
     assertMalformed(query(1, "::", options().option(5, new byte[23])))
-        .isEqualTo("at octet 43: 23 octets (expected at least 24 octets of IAADDR)");
+        .isEqualTo("at octet 43: found 23 octets (expected at least 24 octets of IAADDR)");
     assertMalformed(query(2, "::", options().option(1, new byte[2])))
         .contains("3..130 octets of CLIENTID in LQ_QUERY");
     assertMalformed(query(3, "::", options().option(53, new byte[131])))
@@ -144,7 +153,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("V-10 the smallest and largest values that are still good")
+  @DisplayName("V-10 the smallest and largest valid values")
   void decode_keysOfBoundarySizes_areQueries() {
     assertQuery(query(1, "::", options().option(5, new byte[24])));
     assertQuery(query(2, "::", options().option(1, new byte[130])));
@@ -158,7 +167,8 @@ final class QueryDecoderTest {
   void decode_byLinkWithoutLink_isMalformed() {
     assertMalformed(query(4, "::", options()))
         .isEqualTo(
-            "QUERY_BY_LINK_ADDRESS(4) with link-address :: (expected an address of the link)");
+            "QUERY_BY_LINK_ADDRESS(4) cannot use link-address ::"
+                + " (expected an address on the link)");
   }
 
   @Test
@@ -189,7 +199,7 @@ final class QueryDecoderTest {
   @DisplayName("V-17 two CLIENTID at top level")
   void decode_twoRequestors_isDiscarded() {
     assertDiscarded(query(4, LINK, options()).clientId(REQUESTOR))
-        .isEqualTo("a LEASEQUERY(14) with two CLIENTID options (expected one)");
+        .isEqualTo("LEASEQUERY(14) has two CLIENTID options (expected one)");
   }
 
   @Test
@@ -200,13 +210,13 @@ final class QueryDecoderTest {
         .forEach(
             type ->
                 assertDiscarded(message(type, XID).clientId(REQUESTOR).lqQuery(4, LINK, options()))
-                    .startsWith("a message of type ")
+                    .startsWith("unexpected message type ")
                     .contains("(" + type + ")")
                     .endsWith("(expected LEASEQUERY(14))"));
   }
 
   @Test
-  @DisplayName("V-19 ACTIVELEASEQUERY, with and without saying who asks")
+  @DisplayName("V-19 ACTIVELEASEQUERY, with and without CLIENTID")
   void decode_activeLeasequery_isNotSupported() {
     Incoming.Refused refused =
         refused(message(22, XID).clientId(REQUESTOR).option(102, "00000001"));
@@ -214,7 +224,7 @@ final class QueryDecoderTest {
     assertThat(refused.transactionId()).isEqualTo(XID);
     assertThat(refused.status().code()).isEqualTo(StatusCode.NOT_SUPPORTED);
     assertThat(refused.closes()).isTrue();
-    assertDiscarded(message(22, XID)).contains("without CLIENTID");
+    assertDiscarded(message(22, XID)).contains("has no CLIENTID option");
   }
 
   @Test
@@ -240,7 +250,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("V-27, S-74: a window inside LQ_QUERY is one too, and stands once")
+  @DisplayName("V-27, S-74: a time window inside LQ_QUERY also counts, and may appear only once")
   void decode_windowInsideLqQuery_isAccepted() {
     LeaseQuery window =
         assertQuery(query(4, LINK, options().option(101, "00000001")).option(102, "00000002"));
@@ -253,7 +263,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("V-08, V-09, V-19: what is refused is told with the type that was sent")
+  @DisplayName("V-08, V-09, V-19: a refusal reports the query type that was sent")
   void decode_refused_keepsItsType() {
     assertThat(refused(query(3, "::", options())).queryType()).isEqualTo(3);
     assertThat(refused(query(77, "::", options())).queryType()).isEqualTo(77);
@@ -279,7 +289,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("V-28 the global VPN is the one we hold")
+  @DisplayName("V-28 the global VPN is accepted")
   void decode_globalVpn_isAQuery() {
     LeaseQuery query = assertQuery(query(4, LINK, options()).option(68, "ff"));
 
@@ -287,7 +297,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("T-12 base-time asked in either ORO")
+  @DisplayName("T-12 base-time requested in either ORO")
   void decode_baseTimeInEitherOptionRequest_isHonoured() {
     LeaseQuery inside = assertQuery(query(4, LINK, options().option(6, "0064002f0027")));
     LeaseQuery beside = assertQuery(query(4, LINK, options()).option(6, "00640027"));
@@ -325,7 +335,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("S-72 a refused query that asks for the time")
+  @DisplayName("S-72 a refused query that requests base-time")
   void decode_refusedQuery_keepsBaseTimeRequest() {
     MessageBuilder inside = options().option(OptionCode.OPTION_REQUEST, "00170064");
 
@@ -342,7 +352,7 @@ final class QueryDecoderTest {
   }
 
   @Test
-  @DisplayName("S-52 options asked for beyond the first 1,024 are passed over, what is ours is not")
+  @DisplayName("S-52 requested options beyond the first 1,024 are ignored, except leasequery's own")
   void decode_hugeOptionRequest_keepsFirst1024Codes() {
     MessageBuilder codes = options();
     IntStream.range(1_000, 31_000).forEach(codes::uint16);

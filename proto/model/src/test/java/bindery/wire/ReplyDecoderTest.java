@@ -37,7 +37,7 @@ final class ReplyDecoderTest {
   }
 
   @Test
-  @DisplayName("R-08 REPLY without CLIENTID, or with another's")
+  @DisplayName("R-08 REPLY without CLIENTID, or with another requestor's CLIENTID")
   void decode_replyForAnotherRequestor_isDiscarded() throws MalformedMessageException {
     assertThat(reason(message(15, XID).serverId(SERVER)))
         .isEqualTo("LEASEQUERY-REPLY(15) with CLIENTID none (expected " + REQUESTOR + ")");
@@ -73,13 +73,14 @@ final class ReplyDecoderTest {
   }
 
   @Test
-  @DisplayName("S-47 LQ_CLIENT_LINK does not pass for 'nothing found'")
+  @DisplayName("S-47 LQ_CLIENT_LINK is not treated as an empty answer")
   void decode_clientLinkInsteadOfData_reportsError() throws MalformedMessageException {
     ServerMessage.Reply reply =
         (ServerMessage.Reply) decode(reply().option(48, options().address("2001:db8::1")));
 
     assertThat(reply.fault())
-        .contains("LQ_CLIENT_LINK in place of CLIENT_DATA (expected none over TCP)");
+        .contains(
+            "the reply has LQ_CLIENT_LINK instead of CLIENT_DATA, which is not allowed over TCP");
   }
 
   @Test
@@ -91,7 +92,7 @@ final class ReplyDecoderTest {
   }
 
   @Test
-  @DisplayName("T-02 Kea says Success in every REPLY")
+  @DisplayName("T-02 Kea sends status Success in every REPLY")
   void decode_explicitSuccess_isSuccess() throws MalformedMessageException {
     ServerMessage.Reply reply = (ServerMessage.Reply) decode(reply().option(13, "00006f6b"));
 
@@ -114,11 +115,11 @@ final class ReplyDecoderTest {
     assertThat(done.baseTime()).hasValue(0xf000_0001L);
     assertThatThrownBy(() -> decode(message(16, XID).option(100, "0001")))
         .isInstanceOf(MalformedMessageException.class)
-        .hasMessage("at octet 8: 2 octets (expected 4 octets of LQ_BASE_TIME)");
+        .hasMessage("at octet 8: found 2 octets (expected 4 octets of LQ_BASE_TIME)");
   }
 
   @Test
-  @DisplayName("Kea sends a full preferred lifetime beside a shorter valid one")
+  @DisplayName("Kea sends a full preferred lifetime with a shorter valid one")
   void decode_preferredAboveValid_isPreserved() throws MalformedMessageException {
     LeaseOption lease = onlyLease(options().iaAddress("2001:db8::1", 3_000, 20));
 
@@ -238,7 +239,8 @@ final class ReplyDecoderTest {
   }
 
   @Test
-  @DisplayName("Kea's RELAY_MSG is too short for a chain: the leases beside it must not be lost")
+  @DisplayName(
+      "Kea's RELAY_MSG is too short for a chain: the leases in the same message must not be lost")
   void decode_brokenRelayChain_keepsTheLeases() throws MalformedMessageException {
     byte[] head = options().uint8(12).uint8(1).address("::").address("::").build();
     byte[] chain = options().octets(head).uint16(9).uint16(30).octets(head).build();
@@ -272,7 +274,7 @@ final class ReplyDecoderTest {
         .hasMessageContaining("at most 32 relays");
     assertThatThrownBy(solicit::hops)
         .isInstanceOf(MalformedMessageException.class)
-        .hasMessage("at octet 0: unknown(1) (expected RELAY-FORW(12))");
+        .hasMessage("at octet 0: found unknown(1) (expected RELAY-FORW(12))");
   }
 
   @Test
@@ -282,10 +284,10 @@ final class ReplyDecoderTest {
 
     assertThatThrownBy(() -> ReplyDecoder.decode(withTrailingData, 3, 3, REQUESTOR))
         .isInstanceOf(MalformedMessageException.class)
-        .hasMessage("at octet 1: 2 left (expected 3 octets of transaction-id)");
+        .hasMessage("at octet 1: found 2 octets (expected 3 octets of transaction-id)");
     assertThatThrownBy(() -> ReplyDecoder.decode(withTrailingData, 3, 6, REQUESTOR))
         .isInstanceOf(MalformedMessageException.class)
-        .hasMessage("at octet 6: 0 left (expected 2 octets of option-len)");
+        .hasMessage("at octet 6: found 0 octets (expected 2 octets of option-len)");
   }
 
   private static MessageBuilder reply() {

@@ -22,7 +22,7 @@ final class ReplyEncoderTest {
   }
 
   @Test
-  @DisplayName("3.5 room for client-options")
+  @DisplayName("3.5 space available for client-options")
   void capacity_excludesHeaderOptions() {
     assertThat(ReplyEncoder.DATA_ROOM_MAX).isEqualTo(65_527);
     assertThat(encoder(OptionalLong.empty()).dataRoom()).isEqualTo(65_527);
@@ -140,12 +140,12 @@ final class ReplyEncoderTest {
     for (int xid : new int[] {-1, 0x100_0000}) {
       assertThatThrownBy(() -> new ReplyEncoder(SERVER, REQUESTOR, xid, OptionalLong.empty()))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("transaction-id of " + xid);
+          .hasMessageContaining("invalid transaction-id " + xid);
     }
     for (long time : new long[] {-1, 0x1_0000_0000L}) {
       assertThatThrownBy(() -> encoder(OptionalLong.of(time)))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("base-time of " + time);
+          .hasMessageContaining("invalid base-time " + time);
     }
   }
 

@@ -94,7 +94,7 @@ final class LeasequeryClientTest {
   }
 
   @Test
-  @DisplayName("R-11 REPLY without CLIENT_DATA, with and without the word Success")
+  @DisplayName("R-11 REPLY without CLIENT_DATA, with and without status Success")
   void ask_emptyReply_isNothingFound() throws Exception {
     for (MessageBuilder reply :
         List.of(reply(QUERY), reply(QUERY).option(13, "0000"), reply(QUERY).option(13, "00006f"))) {
@@ -110,7 +110,7 @@ final class LeasequeryClientTest {
   }
 
   @Test
-  @DisplayName("R-10 an error status refuses; the connection goes on")
+  @DisplayName("R-10 an error status refuses the query; the connection stays open")
   void ask_refusedThenAnswered_keepsTheConnection() throws Exception {
     try (ScriptedLeasequeryServer server =
             ScriptedLeasequeryServer.start(
@@ -146,13 +146,13 @@ final class LeasequeryClientTest {
             new QueryResult(
                 Outcome.INCOMPLETE,
                 new Status(StatusCode.QUERY_TERMINATED, "bye"),
-                "broken off: QueryTerminated(11): bye",
+                "the server ended the answer early with status QueryTerminated(11): bye",
                 OptionalLong.of(5),
                 1));
   }
 
   @Test
-  @DisplayName("R-18, S-81 several queries, answers mixed")
+  @DisplayName("R-18, S-81 several queries, answers interleaved")
   void ask_interleavedAnswers_givesEachItsResult() throws Exception {
     try (ScriptedLeasequeryServer server =
             ScriptedLeasequeryServer.start(
@@ -210,7 +210,7 @@ final class LeasequeryClientTest {
   }
 
   @Test
-  @DisplayName("R-19 half-close behind the last query")
+  @DisplayName("R-19 half-close after the last query")
   void ask_withHalfClose_closesTheSendingEnd() throws Exception {
     try (ScriptedLeasequeryServer server =
             ScriptedLeasequeryServer.start(
@@ -225,7 +225,7 @@ final class LeasequeryClientTest {
       assertThat(client.ask(QUERY, this::collect).outcome()).isEqualTo(Outcome.COMPLETE);
       QueryResult late = client.ask(query(1), this::collect);
       assertThat(late.outcome()).isEqualTo(Outcome.INCOMPLETE);
-      assertThat(late.reason()).contains("not sent").contains("sending end was closed");
+      assertThat(late.reason()).contains("not sent").contains("connection was half-closed");
     }
   }
 
@@ -288,7 +288,7 @@ final class LeasequeryClientTest {
           .hasMessage("full");
       server.await();
       assertThat(client.ask(query(1), this::collect).reason())
-          .isEqualTo("not sent: the receiver failed");
+          .isEqualTo("the query was not sent: the answer receiver threw an exception");
     }
   }
 
@@ -299,7 +299,8 @@ final class LeasequeryClientTest {
         LeasequeryClient client = connect(server)) {
       assertThatThrownBy(() -> client.ask(List.of(QUERY, QUERY), this::collect))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("two queries with transaction-id " + QUERY.transactionId());
+          .hasMessageContaining(
+              "two queries have the same transaction-id " + QUERY.transactionId());
     }
   }
 

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class MisbehavingServerTest {
-  private static final String WRONG_PORT_HINT =
-      " (perhaps its port is not that of bulk leasequery)";
+  private static final String WRONG_PORT_HINT = " (check that this is the bulk leasequery port)";
   private static final int XID = 0xfedcba;
   private static final LeaseQuery QUERY = query(XID);
   private static final ClientOptions SHORT_TIMEOUT =
@@ -87,7 +86,8 @@ final class MisbehavingServerTest {
           ask(ClientOptions.DEFAULTS, reply, data(QUERY, "2001:db8::2"), done(QUERY));
 
       assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-      assertThat(result.reason()).startsWith("a message could not be used: LEASEQUERY-REPLY(15)");
+      assertThat(result.reason())
+          .startsWith("the answer contained an invalid message: LEASEQUERY-REPLY(15)");
       assertThat(addresses).isEmpty();
     }
   }
@@ -100,11 +100,11 @@ final class MisbehavingServerTest {
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
         .contains("within 300 ms")
-        .contains("before that, LEASEQUERY-REPLY(15) with SERVERID none");
+        .contains("earlier error: LEASEQUERY-REPLY(15) with SERVERID none");
   }
 
   @Test
-  @DisplayName("R-08 messages with a transaction-id that was not asked")
+  @DisplayName("R-08 messages with a transaction-id that no query has")
   void ask_strayMessages_areIgnored() throws Exception {
     LeaseQuery other = query(XID - 0x10000);
     QueryResult result =
@@ -129,7 +129,7 @@ final class MisbehavingServerTest {
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
-        .endsWith("sent 1001 messages that answer no query" + WRONG_PORT_HINT);
+        .endsWith("sent 1001 messages that match no outstanding query" + WRONG_PORT_HINT);
   }
 
   @Test
@@ -140,12 +140,14 @@ final class MisbehavingServerTest {
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
-        .endsWith("sent a LEASEQUERY-DONE(16) with transaction-id 186, not outstanding");
+        .endsWith(
+            "sent a LEASEQUERY-DONE(16) with transaction-id 186,"
+                + " which matches no outstanding query");
     assertThat(addresses).containsExactly("2001:db8::1");
   }
 
   @Test
-  @DisplayName("S-43 DONE after an empty REPLY is for no outstanding query")
+  @DisplayName("S-43 DONE after an empty REPLY matches no outstanding query")
   void ask_doneAfterEmptyReply_doesNotCompleteNextQuery() throws Exception {
     try (ScriptedLeasequeryServer server =
             ScriptedLeasequeryServer.start(
@@ -178,7 +180,8 @@ final class MisbehavingServerTest {
               done(QUERY));
 
       assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-      assertThat(result.reason()).startsWith("a message could not be used: LEASEQUERY-DATA(17) wi");
+      assertThat(result.reason())
+          .startsWith("the answer contained an invalid message: LEASEQUERY-DATA(17) wi");
       assertThat(addresses).containsExactly("2001:db8::1", "2001:db8::2");
     }
   }
@@ -198,7 +201,7 @@ final class MisbehavingServerTest {
   }
 
   @Test
-  @DisplayName("S-47 LQ_CLIENT_LINK in place of data is not 'nothing found'")
+  @DisplayName("S-47 LQ_CLIENT_LINK instead of data is not an empty answer")
   void ask_clientLinkOnly_isIncomplete() throws Exception {
     QueryResult result =
         ask(ClientOptions.DEFAULTS, reply(QUERY).option(48, options().address("2001:db8::1")));
@@ -226,9 +229,9 @@ final class MisbehavingServerTest {
 
     assertThat(List.of(dataFirst, twoReplies, doneAlone))
         .allMatch(result -> result.outcome() == Outcome.INCOMPLETE);
-    assertThat(dataFirst.reason()).contains("LEASEQUERY-DATA before a usable LEASEQUERY-REPLY");
+    assertThat(dataFirst.reason()).contains("LEASEQUERY-DATA before a valid LEASEQUERY-REPLY");
     assertThat(twoReplies.reason()).contains("a second LEASEQUERY-REPLY");
-    assertThat(doneAlone.reason()).contains("LEASEQUERY-DONE before a usable LEASEQUERY-REPLY");
+    assertThat(doneAlone.reason()).contains("LEASEQUERY-DONE before a valid LEASEQUERY-REPLY");
     assertThat(addresses).containsExactly("2001:db8::1", "2001:db8::1");
   }
 
@@ -253,13 +256,13 @@ final class MisbehavingServerTest {
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
-        .startsWith("no whole message from 127.0.0.1:")
+        .startsWith("timeout: no complete message from 127.0.0.1:")
         .endsWith(" within 300 ms");
     assertThat(result.clientDataCount()).isEqualTo(1);
   }
 
   @Test
-  @DisplayName("R-06 a server that never reads does not hold the requestor up")
+  @DisplayName("R-06 a server that never reads does not block the requestor")
   void ask_serverThatNeverReads_isIncompleteAfterTheTimeout() throws Exception {
     List<LeaseQuery> queries = new ArrayList<>();
     for (int xid = 0; xid < 2_000; xid++) {
@@ -276,7 +279,7 @@ final class MisbehavingServerTest {
   }
 
   @Test
-  @DisplayName("R-07 single octets are no progress")
+  @DisplayName("R-07 single octets do not count as progress")
   void ask_messageThatNeverEnds_isIncomplete() throws Exception {
     QueryResult result =
         ask(
@@ -295,7 +298,7 @@ final class MisbehavingServerTest {
             });
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
-    assertThat(result.reason()).startsWith("no whole message from ");
+    assertThat(result.reason()).startsWith("timeout: no complete message from ");
   }
 
   @Test
@@ -316,8 +319,9 @@ final class MisbehavingServerTest {
 
     assertThat(between.reason()).endsWith("closed the connection before the answer was complete");
     assertThat(inside.reason())
-        .endsWith("closed inside a message, behind 20 octets of it" + WRONG_PORT_HINT);
-    assertThat(before.reason()).contains("closed the connection without a word");
+        .endsWith(
+            "closed the connection in the middle of a message, after 20 bytes" + WRONG_PORT_HINT);
+    assertThat(before.reason()).contains("closed the connection without replying");
     assertThat(List.of(between, inside, before))
         .allMatch(result -> result.outcome() == Outcome.INCOMPLETE);
   }
@@ -333,7 +337,8 @@ final class MisbehavingServerTest {
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
-        .endsWith("cannot be read: at octet 8: 0 left (expected 9 octets of option-data)");
+        .startsWith("malformed message from ")
+        .endsWith(": at octet 8: found 0 octets (expected 9 octets of option-data)");
   }
 
   @Test
@@ -350,7 +355,7 @@ final class MisbehavingServerTest {
               });
       assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
       assertThat(result.reason())
-          .endsWith("a message-size of " + size + " (expected 4..65535)" + WRONG_PORT_HINT);
+          .endsWith("invalid message-size " + size + " (expected 4..65535)" + WRONG_PORT_HINT);
     }
   }
 
@@ -367,7 +372,7 @@ final class MisbehavingServerTest {
       assertThat(results)
           .extracting(QueryResult::outcome)
           .containsExactly(Outcome.NOTHING_FOUND, Outcome.INCOMPLETE, Outcome.INCOMPLETE);
-      assertThat(results.get(2).reason()).startsWith("not sent: ");
+      assertThat(results.get(2).reason()).startsWith("the query was not sent: ");
     }
   }
 }

@@ -38,7 +38,7 @@ final class RecordingAnswerReceiver implements AnswerReceiver {
 
   @Override
   public void ended(LeaseQuery query, QueryResult result, Optional<HostPort> server) {
-    assertThat(results.put(query.transactionId(), result)).as("ended twice").isNull();
+    assertThat(results.put(query.transactionId(), result)).as("the query completed twice").isNull();
     server.ifPresent(answeredBy -> servers.put(query.transactionId(), answeredBy));
   }
 

@@ -24,7 +24,7 @@ final class RequestorFailoverTest {
 
   @Test
   @DisplayName(
-      "R-10 another server is asked what one cannot answer, and none twice what it refused")
+      "R-10 a refused query goes to the next server, and never again to the one that refused it")
   void ask_firstRefuses_failsOverForThatQuery() throws Exception {
     try (ScriptedLeasequeryServer refusing =
             ScriptedLeasequeryServer.start(
@@ -46,7 +46,7 @@ final class RequestorFailoverTest {
   }
 
   @Test
-  @DisplayName("R-10, R-23 a refusal is final when nobody else can answer")
+  @DisplayName("R-10, R-23 a refusal is final when no other server can answer")
   void ask_refusedAndOthersUnreachable_failsWithoutRetry() throws Exception {
     try (ScriptedLeasequeryServer server =
         ScriptedLeasequeryServer.start(
@@ -71,7 +71,7 @@ final class RequestorFailoverTest {
   }
 
   @Test
-  @DisplayName("R-07 a server that stalls is followed by the next")
+  @DisplayName("R-07 a stalled server causes failover to the next")
   void ask_firstStalls_failsOver() throws Exception {
     try (ScriptedLeasequeryServer stalling =
             ScriptedLeasequeryServer.start(

@@ -35,7 +35,7 @@ final class RequestorTest {
   private final RecordingAnswerReceiver recorder = new RecordingAnswerReceiver();
 
   @Test
-  @DisplayName("R-09, R-16 a server that closes behind each answer is opened again for the rest")
+  @DisplayName("R-09, R-16 the requestor reconnects to a server that closes after each answer")
   void ask_serverClosesBetweenAnswers_resendsUnanswered() throws Exception {
     ScriptedLeasequeryServer.Script one = session -> answer(session, "2001:db8::1");
     try (ScriptedLeasequeryServer server =
@@ -50,7 +50,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("R-16 an answer that broke off is not written twice")
+  @DisplayName("R-16 an interrupted answer is not written twice")
   void ask_closedInsideAnswer_isIncompleteWithoutRetry() throws Exception {
     try (ScriptedLeasequeryServer server =
         ScriptedLeasequeryServer.start(
@@ -82,7 +82,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("R-20 QueryTerminated is asked again after a wait")
+  @DisplayName("R-20 a query that ends with QueryTerminated is retried after a delay")
   void ask_queryTerminated_retriesWithBackoff() throws Exception {
     List<Long> times = new ArrayList<>();
     ScriptedLeasequeryServer.Script terminated =
@@ -124,7 +124,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("R-20 a terminated query waits though others on the connection were answered")
+  @DisplayName("R-20 a terminated query waits although others on the connection were answered")
   void ask_oneOfSeveralTerminated_backsOffBeforeRetry() throws Exception {
     try (ScriptedLeasequeryServer server =
         ScriptedLeasequeryServer.start(
@@ -165,7 +165,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("T-05 one client on two links comes in two messages, both handed on")
+  @DisplayName("T-05 one client on two links comes in two messages, both delivered")
   void ask_clientOnTwoLinks_deliversBoth() throws Exception {
     try (ScriptedLeasequeryServer server =
         ScriptedLeasequeryServer.start(
@@ -182,7 +182,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("R-09, R-18 thousands of keys over one connection, each under an id of its own")
+  @DisplayName("R-09, R-18 thousands of keys over one connection, each with its own transaction-id")
   void ask_severalBatches_useOneConnection() throws Exception {
     int count = Requestor.BATCH_MAX * 2 + 5;
     Set<Integer> ids = new HashSet<>();
@@ -204,7 +204,7 @@ final class RequestorTest {
   }
 
   @Test
-  @DisplayName("R-08 messages nobody asked for are counted over all connections")
+  @DisplayName("R-08 unsolicited messages are counted over all connections")
   void ask_strayMessages_areCounted() throws Exception {
     MessageBuilder stray = reply(query(0xabcdef), "2001:db8::66");
     try (ScriptedLeasequeryServer server =
@@ -276,7 +276,7 @@ final class RequestorTest {
             FAST_RETRIES,
             ExchangeObserver.NONE)) {
       assertThatThrownBy(() -> requestor.ask(List.of(query(7), query(7)).iterator(), recorder))
-          .hasMessageContaining("two queries numbered 7");
+          .hasMessageContaining("two queries have the same transaction-id 7");
     }
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class RetryOptionsTest {
   @Test
-  @DisplayName("R-03 the waits double up to BULK_LQ_MAX_RETRY")
+  @DisplayName("R-03 the retry delay doubles up to BULK_LQ_MAX_RETRY")
   void waitAfter_moreRounds_doublesUpToMaximum() {
     RetryOptions retries = RetryOptions.DEFAULTS;
 

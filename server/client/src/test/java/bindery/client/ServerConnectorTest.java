@@ -49,7 +49,7 @@ final class ServerConnectorTest {
   }
 
   @Test
-  @DisplayName("R-03 a handshake that comes octet by octet ends with the connect time-out")
+  @DisplayName("R-03 the connect timeout ends a handshake that arrives byte by byte")
   void connect_trickledHandshake_timesOut() throws Exception {
     ClientOptions options =
         ClientOptions.DEFAULTS
@@ -117,7 +117,7 @@ final class ServerConnectorTest {
         .hasMessageContaining("localhost:" + port + " at 127.0.0.1: ");
     assertThatThrownBy(() -> connect("::1", port)).hasMessageContaining("[::1]:" + port + ": ");
     assertThatThrownBy(() -> connect("fe80::1%nosuch0", port))
-        .hasMessageContaining("no such interface");
+        .hasMessageContaining("the network interface does not exist");
   }
 
   private static Optional<LeasequeryClient> connect(String host, int port) throws IOException {

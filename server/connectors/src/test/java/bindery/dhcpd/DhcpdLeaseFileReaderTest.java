@@ -193,10 +193,11 @@ final class DhcpdLeaseFileReaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "active, eternal, 'binding state ''eternal'' (expected active, released'",
-    "06:00:00, six, '''2026/12/21 six'' (expected a date as in 2026/12/31 23:59:59)'",
-    "max-life, most-life, '''most-life'' at line 14 (expected what a lease has)'",
-    "7200, -1, '-1 (expected 0 to 4294967295)'",
+    "active, eternal, 'invalid binding state ''eternal'' (expected active, released'",
+    "06:00:00, six, 'invalid date ''2026/12/21 six'' (expected for example 2026/12/31 23:59:59)'",
+    "max-life, most-life, 'unexpected ''most-life'' at line 14 (expected binding state,"
+        + " preferred-life, max-life, ends, set or on)'",
+    "7200, -1, '-1 is out of range (expected 0 to 4294967295)'",
   })
   void next_invalidValue_isReported(String right, String wrong, String expected)
       throws IOException {
@@ -210,7 +211,7 @@ final class DhcpdLeaseFileReaderTest {
     List<FeedEntry> entries = read(HEAD + ADDRESS.replace("cltt", words + "cltt") + ADDRESS);
 
     assertThat(((Malformed) entries.get(0)).reason())
-        .isEqualTo("more than 100000 words in one declaration");
+        .isEqualTo("the declaration has more than 100000 tokens");
     assertThat(entries.get(1)).isInstanceOf(Update.class);
   }
 
@@ -219,7 +220,7 @@ final class DhcpdLeaseFileReaderTest {
     String id = "\"" + "d".repeat(2 * DhcpdTokenizer.TOKEN_BYTES_MAX) + "\"";
 
     assertThat(((Skipped) read(HEAD + withId(id)).get(0)).reason())
-        .startsWith("2001:db8:a::1: a DUID of ")
+        .startsWith("2001:db8:a::1: invalid DUID length of ")
         .contains(String.valueOf(DhcpdTokenizer.TOKEN_BYTES_MAX - 4), "expected 3..130");
   }
 
@@ -229,9 +230,10 @@ final class DhcpdLeaseFileReaderTest {
 
     assertThat(malformedReason(ADDRESS.replace("max-life", word)))
         .isEqualTo(
-            "'"
+            "unexpected '"
                 + "w".repeat(DhcpdTokenizer.TOKEN_BYTES_MAX)
-                + "' at line 14 (expected what a lease has)");
+                + "' at line 14 (expected binding state,"
+                + " preferred-life, max-life, ends, set or on)");
   }
 
   @Test
@@ -244,7 +246,7 @@ final class DhcpdLeaseFileReaderTest {
   void next_dhcpv4File_isRefusedWithCause() {
     assertThatThrownBy(() -> read("lease 192.0.2.1 {\n  ends never;\n}\n"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("leases of DHCPv4 (expected the file of DHCPv6");
+        .hasMessageContaining("contains DHCPv4 leases (expected a DHCPv6 lease file");
   }
 
   /**
@@ -306,7 +308,11 @@ final class DhcpdLeaseFileReaderTest {
     List<FeedEntry> entries = read(HEAD + withId("\"" + "\\007".repeat(4 + size) + "\"") + ADDRESS);
 
     assertThat(((Skipped) entries.get(0)).reason())
-        .isEqualTo("2001:db8:a::1: a DUID of " + size + " octets (expected 3..130)");
+        .isEqualTo(
+            "2001:db8:a::1: invalid DUID length of "
+                + size
+                + (size == 1 ? " octet" : " octets")
+                + " (expected 3..130)");
     assertThat(entries.get(1)).isInstanceOf(Update.class);
   }
 
@@ -332,14 +338,15 @@ final class DhcpdLeaseFileReaderTest {
     Path file = Files.writeString(directory.resolve("other"), text, StandardCharsets.ISO_8859_1);
 
     assertThatThrownBy(() -> DhcpdLeaseFileReader.open(file))
-        .hasMessageContaining("not a lease file of dhcpd")
+        .hasMessageContaining("not a dhcpd lease file")
         .hasMessageContaining("expected");
   }
 
   @Test
   void open_otherEncodings_areRefusedWithCause() {
     String text = HEAD + ADDRESS;
-    assertThatThrownBy(() -> read(text.replace('\n', '\r'))).hasMessageContaining("CR line ends");
+    assertThatThrownBy(() -> read(text.replace('\n', '\r')))
+        .hasMessageContaining("CR line endings");
     for (var charset :
         List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
       assertThatThrownBy(

@@ -149,7 +149,7 @@ final class DhcpdLeaseTailTest {
     Files.writeString(base, HEAD);
     assertThatThrownBy(() -> read(reopened))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("has fewer octets than were read of it");
+        .hasMessageContaining("the file was truncated after it was read");
   }
 
   @Test
@@ -166,7 +166,7 @@ final class DhcpdLeaseTailTest {
     rewrite(1, 2);
     assertThatThrownBy(() -> resume(position))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("dhcpd wrote it anew more than once");
+        .hasMessageContaining("dhcpd has rewritten the file more than once");
   }
 
   @Test
@@ -193,7 +193,7 @@ final class DhcpdLeaseTailTest {
   void next_anotherKindOfFile_isRefused() throws Exception {
     Files.writeString(base, "address,duid\n");
 
-    assertThatThrownBy(() -> read(open())).hasMessageContaining("not a lease file of dhcpd");
+    assertThatThrownBy(() -> read(open())).hasMessageContaining("not a dhcpd lease file");
   }
 
   @Test

@@ -20,7 +20,8 @@ final class FeedRetryPolicyTest {
     policy.startWaiting(0);
 
     assertThat(policy.timeoutMessage(false, 5 * SECOND)).isNull();
-    assertThat(policy.timeoutMessage(false, 5 * SECOND + 1)).isEqualTo("no session after 5000 ms");
+    assertThat(policy.timeoutMessage(false, 5 * SECOND + 1))
+        .isEqualTo("no feed session opened within 5000 ms");
     assertThat(policy.recordFailure(true, 5 * SECOND + 1)).isFalse();
   }
 
@@ -51,7 +52,7 @@ final class FeedRetryPolicyTest {
     policy.startWaiting(6 * SECOND);
     assertThat(policy.timeoutMessage(false, 6 * SECOND)).isNull();
     assertThat(policy.timeoutMessage(false, 6 * SECOND + 1))
-        .as("its own share, but no time")
+        .as("the overall deadline has passed, although this server's share has not")
         .isNotNull();
   }
 

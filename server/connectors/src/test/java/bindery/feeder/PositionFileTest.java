@@ -64,10 +64,10 @@ final class PositionFileTest {
       Files.write(file, damaged);
 
       assertThatThrownBy(positionFile::load)
-          .as("octet %d", i)
+          .as("byte %d", i)
           .isInstanceOf(UnusablePositionException.class)
           .hasMessageContaining(file.toString())
-          .hasMessageContaining("set aside as " + file + ".aside");
+          .hasMessageContaining("renamed it to " + file + ".aside");
       assertThat(file).doesNotExist();
       assertThat(Path.of(file + ".aside")).hasBinaryContent(damaged);
     }
@@ -94,7 +94,7 @@ final class PositionFileTest {
                         file, new SavedPosition.Owner("kea2", OWNER.feeder(), OWNER.file()))
                     .load())
         .isInstanceOf(UnusablePositionException.class)
-        .hasMessageContaining("of source kea1, feeder kea-csv")
+        .hasMessageContaining("belongs to source kea1, feeder kea-csv")
         .hasMessageContaining("expected source kea2");
   }
 
@@ -102,7 +102,7 @@ final class PositionFileTest {
   void load_unrelatedFile_isPreserved() throws IOException {
     Files.writeString(file, "precious\n");
 
-    assertThatThrownBy(positionFile::load).hasMessageContaining("not a position");
+    assertThatThrownBy(positionFile::load).hasMessageContaining("not a position file");
     assertThat(Path.of(file + ".aside")).hasContent("precious");
   }
 

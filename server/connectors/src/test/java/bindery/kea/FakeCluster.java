@@ -309,7 +309,7 @@ public final class FakeCluster implements AutoCloseable {
         && ack.getResultsList().stream()
             .anyMatch(itemResult -> itemResult.getOutcome() == Outcome.REJECTED)) {
       isLosingRejection = false;
-      closeStreams(Status.UNAVAILABLE.withDescription("the node has gone"));
+      closeStreams(Status.UNAVAILABLE.withDescription("the node has stopped"));
       return;
     }
     Runnable send = () -> responses.onNext(FeedResponse.newBuilder().setAck(ack).build());

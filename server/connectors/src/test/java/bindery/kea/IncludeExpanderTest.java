@@ -76,8 +76,8 @@ final class IncludeExpanderTest {
   void read_missingInclude_reportsIncludingFile() {
     assertThatThrownBy(() -> KeaConfigReader.read(top, "kea"))
         .isInstanceOf(KeaFormatException.class)
-        .hasMessageContaining(top + ":1: <?include \"sub/all.inc\"?>: no file " + directory)
-        .hasMessageContaining("expected it beside " + top);
+        .hasMessageContaining(top + ":1: <?include \"sub/all.inc\"?>: no such file " + directory)
+        .hasMessageContaining("relative paths are resolved against the directory of " + top);
   }
 
   @Test
@@ -86,7 +86,8 @@ final class IncludeExpanderTest {
 
     assertThatThrownBy(() -> KeaConfigReader.read(top, "kea"))
         .isInstanceOf(KeaFormatException.class)
-        .hasMessageContaining("all.inc:2: <?include \"../kea-dhcp6.conf\"?>: includes itself");
+        .hasMessageContaining(
+            "all.inc:2: <?include \"../kea-dhcp6.conf\"?>: the file includes itself");
   }
 
   @Test

@@ -35,7 +35,7 @@ final class JsonTextTest {
         "{\"a\":[1}      | Unexpected close marker '}': expected ']'",
         "{\"a\":1} {}    | Trailing token (of type START_OBJECT) found after value",
         "{\"a\":NaN}     | Non-standard token 'NaN'",
-        "{\"a\":1,\"a\":2} | a stands twice",
+        "{\"a\":1,\"a\":2} | duplicate key a",
         "{\"a\" 1}       | Unexpected character ('1' (code 49)): was expecting a colon to separate"
             + " field name and value",
       })

@@ -117,7 +117,7 @@ final class KeaConfigReaderTest {
     assertThat(links.problems())
         .singleElement()
         .asString()
-        .contains("shared-networks[0].name is not UTF-8", "called east/7");
+        .contains("shared-networks[0].name is not valid UTF-8", "named east/7");
   }
 
   @Test
@@ -135,7 +135,7 @@ final class KeaConfigReaderTest {
   @Test
   void read_dhcp4_isRefused() {
     assertThatThrownBy(() -> parseLinks("{ \"Dhcp4\": {} }"))
-        .hasMessageContaining("no object \"Dhcp6\"");
+        .hasMessageContaining("no top-level \"Dhcp6\" object");
   }
 
   @Test
@@ -222,11 +222,12 @@ final class KeaConfigReaderTest {
                     .contains("Dhcp6.subnet6[2].relay.ip-addresses[0]: not an IPv6 address"))
         .anySatisfy(problem -> assertThat(problem).contains("Dhcp6.subnet6[3].subnet is missing"))
         .anySatisfy(
-            problem -> assertThat(problem).contains("Dhcp6.shared-networks[0].subnet6 is no list"))
+            problem ->
+                assertThat(problem).contains("Dhcp6.shared-networks[0].subnet6 is not a list"))
         .anySatisfy(
             problem ->
                 assertThat(problem)
-                    .contains("Dhcp6.shared-networks[0]: a shared network without a name"))
+                    .contains("Dhcp6.shared-networks[0]: the shared network has no name"))
         .hasSize(7);
     assertThat(prefixesAndIds(parsed)).containsExactly("east/3 [2001:db8:3::/64] [3]");
     assertThat(parsed.links().get(0).pools()).hasSize(1);
@@ -249,13 +250,14 @@ final class KeaConfigReaderTest {
         .hasSize(2)
         .anySatisfy(
             problem ->
-                assertThat(problem).contains("Dhcp6.subnet6[1].id is 5, as Dhcp6.subnet6[0].id is"))
+                assertThat(problem)
+                    .contains("Dhcp6.subnet6[1].id is 5, the same as Dhcp6.subnet6[0].id"))
         .anySatisfy(
             problem ->
                 assertThat(problem)
                     .contains(
-                        "Dhcp6.subnet6[2].subnet is 2001:db8:a::/64, as Dhcp6.subnet6[0].subnet"
-                            + " is"));
+                        "Dhcp6.subnet6[2].subnet is 2001:db8:a::/64, the same as"
+                            + " Dhcp6.subnet6[0].subnet"));
   }
 
   @Test

@@ -41,13 +41,14 @@ final class KeaControlSocketTest {
   void checkStatus_otherResponse_throwsWithReason() throws IOException {
     try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "{ \"result\": 1 }")) {
       assertThatThrownBy(control::checkStatus)
-          .hasMessage(socket + ": answered status-get with result 1 (expected 0)");
+          .hasMessage(socket + ": Kea refused status-get with result 1 (expected result 0)");
       kea.setResponse("what?");
-      assertThatThrownBy(control::checkStatus).hasMessageContaining("answered no JSON");
+      assertThatThrownBy(control::checkStatus).hasMessageContaining("Kea's response is not JSON");
       kea.setResponse("{ \"result\":");
-      assertThatThrownBy(control::checkStatus).hasMessageContaining("answered no JSON");
+      assertThatThrownBy(control::checkStatus).hasMessageContaining("Kea's response is not JSON");
       kea.setResponse("");
-      assertThatThrownBy(control::checkStatus).hasMessageContaining("no answer within 500 ms");
+      assertThatThrownBy(control::checkStatus)
+          .hasMessageContaining("Kea did not respond within 500 ms");
     }
   }
 
@@ -63,8 +64,8 @@ final class KeaControlSocketTest {
           .isInstanceOf(KeaRefusedException.class)
           .hasMessage(
               socket
-                  + ": answered config-get with result 2, 'config-get' command not supported."
-                  + " (expected 0)");
+                  + ": Kea refused config-get with result 2, 'config-get' command not supported."
+                  + " (expected result 0)");
     }
   }
 

@@ -163,7 +163,7 @@ final class KeaLeaseFileReaderTest {
   @CsvSource({"00, 1", "00:01, 2"})
   void row_duidThatIsTooShort_isSkipped(String duid, int size) throws Exception {
     assertThat(((Skipped) read(address(cell("duid", duid))).get(0)).reason())
-        .contains("duid: a DUID of " + size + " octets");
+        .contains("invalid DUID length of " + size + (size == 1 ? " octet " : " octets "));
   }
 
   @Test
@@ -181,13 +181,13 @@ final class KeaLeaseFileReaderTest {
             "{ \"Dhcp6\": {} }",
             "no header line",
             KeaCsvRows.HEADER + "\r" + address() + "\r",
-            "CR line ends",
+            "CR line endings",
             "\037\213\010",
             "gzip",
             "\377\376a\0d\0\n\0",
             "UTF-16",
             "address,hwaddr,client_id,valid_lifetime\n",
-            "no column duid");
+            "missing columns duid");
     for (Map.Entry<String, String> cause : causes.entrySet()) {
       Files.writeString(file, cause.getKey(), StandardCharsets.ISO_8859_1);
 
@@ -262,7 +262,7 @@ final class KeaLeaseFileReaderTest {
   @CsvSource({
     "address, nonsense, address: not an IPv6 address",
     "address, 10.0.0.1, address: not an IPv6 address",
-    "duid, 00:0x, duid: not hexadecimal",
+    "duid, 00:0x, duid: invalid hexadecimal value",
     "duid, '', duid is empty",
     "valid_lifetime, 4294967296, 'valid_lifetime is \"4294967296\" (expected a number'",
     "valid_lifetime, -1, valid_lifetime is",
@@ -277,7 +277,7 @@ final class KeaLeaseFileReaderTest {
     "pool_id, -1, pool_id is",
     "user_context, [], user_context: not a JSON object",
     "user_context, {, user_context: not JSON",
-    "user_context, '{ \"ISC\": { \"relay-info\": 5 } }', the relays are no list",
+    "user_context, '{ \"ISC\": { \"relay-info\": 5 } }', the relay information is not a list",
     "user_context, '{ \"ISC\": { \"relays\": [ { \"hop\": 300 } ] } }', hop is 300",
     "user_context, '{ \"ISC\": { \"relays\": [ { \"hop\": 0 } ] } }', link is missing",
     "user_context, '{ \"ISC\": { \"relays\": [ 1 ] } }', hop is missing"
@@ -320,7 +320,8 @@ final class KeaLeaseFileReaderTest {
             new Malformed(
                 LineRange.of(directory.resolve("leases.csv").toString(), 3),
                 "one",
-                "3 columns (expected 18, as in the header, or those of another version of Kea)"));
+                "the row has 3 columns (expected 18 as in the header,"
+                    + " or the number that another Kea version writes)"));
     assertThat(rows.get(2)).isInstanceOf(Update.class);
     assertThat(rows.get(2).lines().first()).isEqualTo(5);
     assertThat(rows).hasSize(3);
@@ -331,7 +332,7 @@ final class KeaLeaseFileReaderTest {
     List<FeedEntry> rows =
         read(address(cell("hostname", "x".repeat(LineReader.LINE_BYTES_MAX))), address());
 
-    assertThat(((Malformed) rows.get(0)).reason()).contains("more than 1048576 octets");
+    assertThat(((Malformed) rows.get(0)).reason()).contains("longer than 1048576 bytes");
     assertThat(rows.get(1)).isInstanceOf(Update.class);
   }
 
@@ -380,14 +381,14 @@ final class KeaLeaseFileReaderTest {
     assertThatThrownBy(() -> KeaCsvRows.read(file))
         .isInstanceOf(KeaFormatException.class)
         .hasMessageContaining(file + ":1")
-        .hasMessageContaining("no column duid, valid_lifetime, subnet_id");
+        .hasMessageContaining("missing columns duid, valid_lifetime, subnet_id");
   }
 
   @Test
   void header_duplicateColumn_isRefused() {
     Path file = KeaCsvRows.writeText(directory.resolve("l.csv"), HEADER + ",duid\n");
 
-    assertThatThrownBy(() -> KeaCsvRows.read(file)).hasMessageContaining("duid stands twice");
+    assertThatThrownBy(() -> KeaCsvRows.read(file)).hasMessageContaining("duid appears twice");
   }
 
   @Test

@@ -192,7 +192,7 @@ final class KeaLeaseTailTest {
 
     assertThatThrownBy(tail::poll)
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("files wait to be read");
+        .hasMessageContaining("files are waiting to be read");
   }
 
   @Test
@@ -207,7 +207,7 @@ final class KeaLeaseTailTest {
 
     assertThatThrownBy(() -> read(tail))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("no look at it in between");
+        .hasMessageContaining("the last poll was too long ago");
   }
 
   @Test
@@ -234,7 +234,7 @@ final class KeaLeaseTailTest {
     advanceClock(INTERVAL);
     assertThatThrownBy(() -> read(tail))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("it left no trace");
+        .hasMessageContaining("found no output of a cleanup");
   }
 
   @Test
@@ -264,7 +264,7 @@ final class KeaLeaseTailTest {
     advanceClock(INTERVAL);
     assertThatThrownBy(() -> read(tail))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("line 2 is another than was read");
+        .hasMessageContaining("line 2 has changed since it was read");
   }
 
   @Test
@@ -350,7 +350,7 @@ final class KeaLeaseTailTest {
 
     assertThatThrownBy(() -> resume(position))
         .isInstanceOf(GapException.class)
-        .hasMessageContaining("holds another row at line 2");
+        .hasMessageContaining("line 2 has changed since it was read");
   }
 
   @Test

@@ -159,7 +159,7 @@ final class KeaLinkSyncTest {
   void poll_keaFails_retriesAfterFiveSeconds() throws Exception {
     response =
         () -> {
-          throw new IOException("kea: no answer within 20000 ms");
+          throw new IOException("kea: Kea did not respond within 20000 ms");
         };
     KeaLinkSync serverSync = syncFromKea();
     assertThat(serverSync.poll()).isTrue();
@@ -270,7 +270,7 @@ final class KeaLinkSyncTest {
       assertThat(log.lines())
           .singleElement()
           .asString()
-          .contains("event=subnets_left_out " + file + " has config-databases");
+          .contains("event=subnets_left_out " + file + " uses config-databases");
 
       response = () -> configuration(2);
       advanceClock(Duration.ofSeconds(30));

@@ -223,7 +223,7 @@ final class KeaTailerTest extends TailerTestBase {
     KeaCsvRows.writeText(kea.base, "what,ever\n");
     assertThat(start().failure())
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("no column address");
+        .hasMessageContaining("missing columns address");
     assertThat(cluster.opens()).isEmpty();
   }
 
@@ -242,7 +242,7 @@ final class KeaTailerTest extends TailerTestBase {
 
     assertThat(new RunningTailer(elsewhere).failure())
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("no folder " + directory.resolve("none"));
+        .hasMessageContainingAll("directory " + directory.resolve("none"), "does not exist");
   }
 
   @Test

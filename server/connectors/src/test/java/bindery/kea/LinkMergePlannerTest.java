@@ -61,7 +61,7 @@ final class LinkMergePlannerTest {
       long version = stored.getOrDefault(link.getName(), link).getVersion();
       stored.put(link.getName(), link.toBuilder().setVersion(version + 1).build());
     }
-    assertThat(plan(source, links).changes()).as("once is enough").isEmpty();
+    assertThat(plan(source, links).changes()).as("a second merge changes nothing").isEmpty();
   }
 
   /** Formats each link as its name, prefixes and subnets. */

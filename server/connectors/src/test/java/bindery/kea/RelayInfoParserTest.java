@@ -64,7 +64,7 @@ final class RelayInfoParserTest {
                 relays(
                     "{ \"ISC\": { \"relays\": [ { \"hop\": 0, \"link\": \"::1\", \"peer\":"
                         + " \"::2\", \"options\": \"0x00350\" } ] } }"))
-        .hasMessageContaining("relay 1: options: not hexadecimal");
+        .hasMessageContaining("relay 1: options: invalid hexadecimal value");
   }
 
   @ParameterizedTest

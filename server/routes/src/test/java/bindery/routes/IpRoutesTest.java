@@ -88,7 +88,7 @@ final class IpRoutesTest {
   @Test
   void listing_malformed_throws() {
     assertThatThrownBy(() -> read("")).hasMessageContaining("expected iproute2");
-    assertThatThrownBy(() -> read("[7]")).hasMessageContaining("no route");
+    assertThatThrownBy(() -> read("[7]")).hasMessageContaining("an entry that is not a route");
     assertThatThrownBy(() -> read(LISTING.substring(0, 300))).isInstanceOf(IOException.class);
   }
 

@@ -151,7 +151,7 @@ final class RouteCalculatorTest {
     ClientData data =
         RouteSamples.direct(
             1, lease("2001:db8:9::5", 60), lease("2001:db8:a::10", 60), lease(P, 60));
-    assertThat(result(data)).contains("not on exactly one interface");
+    assertThat(result(data)).contains("does not match the network of exactly one interface");
     host = RouteSamples.host(UP, ONE);
     assertThat(result(data)).isEqualTo("via 2001:db8:a::10 dev port1");
   }

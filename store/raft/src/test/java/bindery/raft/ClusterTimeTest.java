@@ -96,7 +96,7 @@ class ClusterTimeTest {
     long before = Instant.now().toEpochMilli();
     Result result = TestCluster.propose(cluster.get(leader), TestCluster.barrier());
     assertThat(result.getClusterTimeMillis())
-        .as("while %s leads", leader)
+        .as("while %s is the leader", leader)
         .isBetween(before - READING_ERROR, Instant.now().toEpochMilli() + SKEW + READING_ERROR);
   }
 
@@ -122,7 +122,7 @@ class ClusterTimeTest {
         cluster.makeLeader(leader);
         Result result = TestCluster.propose(cluster.get(leader), TestCluster.barrier());
         assertThat(result.getClusterTimeMillis())
-            .as("while %s leads", leader)
+            .as("while %s is the leader", leader)
             .isBetween(reached, Instant.now().toEpochMilli() + READING_ERROR);
       }
     }
@@ -156,7 +156,7 @@ class ClusterTimeTest {
               new CommandLimits(BindingStore.LEVEL_SUPPORTED))) {
         CompletableFuture<Result> result = proposer.propose(TestCluster.link("a"));
         assertThat(forward(proposer).getOutcome())
-            .as("another member's is given back, to be tried again")
+            .as("another member's proposal is returned for a retry")
             .isEqualTo(ProposeReply.Outcome.NOT_TAKEN);
         assertThat(result).isNotDone();
 

@@ -226,9 +226,11 @@ class DurabilityTest {
               .setRetryPolicy(RetryPolicies.noRetry())
               .build()) {
         assertThatThrownBy(() -> externalClient.io().send(Message.valueOf("no command")))
-            .hasStackTraceContaining("ratis.grpc.RaftClientProtocolService is not offered");
+            .hasStackTraceContaining(
+                "ratis.grpc.RaftClientProtocolService is not available on the Raft port");
         assertThatThrownBy(() -> externalClient.admin().setConfiguration(List.of()))
-            .hasStackTraceContaining("ratis.grpc.AdminProtocolService is not offered");
+            .hasStackTraceContaining(
+                "ratis.grpc.AdminProtocolService is not available on the Raft port");
       }
       assertThat(TestCluster.propose(cluster.get("n1"), TestCluster.link("b")).hasLink()).isTrue();
       assertThat(cluster.failures()).isEmpty();

@@ -96,8 +96,9 @@ class LevelUpgradeTest {
       older.add("n3");
       assertThatThrownBy(() -> cluster.start("n3"))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("is of level 2 (this program knows up to 1)")
-          .hasMessageContaining("run the program that the cluster was upgraded to");
+          .hasMessageContaining(
+              "requires cluster level 2, but this version of Bindery supports only levels up to 1")
+          .hasMessageContaining("install the version that the cluster was upgraded to");
     }
   }
 
@@ -116,8 +117,9 @@ class LevelUpgradeTest {
 
       await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n3"));
       assertThat(cluster.failures().get("n3"))
-          .contains("is of level 2 (this program knows up to 1)")
-          .contains("run the program that the cluster was upgraded to");
+          .contains(
+              "requires cluster level 2, but this version of Bindery supports only levels up to 1")
+          .contains("install the version that the cluster was upgraded to");
       assertThat(cluster.failures()).containsOnlyKeys("n3");
       assertThat(level(cluster.get("n3"))).isEqualTo(1);
     }
@@ -141,14 +143,14 @@ class LevelUpgradeTest {
     long now = TimeUnit.SECONDS.toNanos(100);
     Progress two = Progress.newBuilder().setLevelSupported(2).build();
     assertThat(LevelUpgrade.obstacle("n2", Optional.empty(), 2, now))
-        .hasValue("member n2 has not been heard of");
+        .hasValue("member n2 has not answered any peer heartbeat");
     assertThat(LevelUpgrade.obstacle("n2", replyAt(88, two), 2, now))
-        .hasValue("member n2 was last heard of 12 s ago");
+        .hasValue("member n2 last answered a peer heartbeat 12 s ago");
     assertThat(LevelUpgrade.obstacle("n2", replyAt(90, two), 2, now)).isEmpty();
     assertThat(LevelUpgrade.obstacle("n2", replyAt(99, two), 3, now))
         .hasValue("member n2 supports level 2 (expected 3 or above)");
     assertThat(LevelUpgrade.obstacle("n2", replyAt(99, Progress.getDefaultInstance()), 2, now))
-        .hasValue("member n2 tells no level (expected 2 or above)");
+        .hasValue("member n2 reports no supported level (expected 2 or above)");
   }
 
   private static Optional<PeerHeartbeats.Reply> replyAt(long second, Progress progress) {

@@ -29,7 +29,7 @@ class LostLogTest {
       DurableFiles.delete(cluster.dataDirectory(DAMAGED));
       assertThatThrownBy(() -> cluster.start(DAMAGED))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("data folder of n3");
+          .hasMessageContaining("data directory of n3");
       assertThatThrownBy(() -> cluster.start(DAMAGED)).isInstanceOf(IOException.class);
       assertThat(TestCluster.propose(cluster.get("n1"), TestCluster.link("on")).hasLink()).isTrue();
     }
@@ -45,7 +45,7 @@ class LostLogTest {
       cluster.start("n1");
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> cluster.failures().getOrDefault(DAMAGED, "").contains("folder of n3"));
+          .until(() -> cluster.failures().getOrDefault(DAMAGED, "").contains("directory of n3"));
       assertThat(cluster.get("n1").status().role()).isNotEqualTo(ReplicaStatus.Role.LEADER);
       assertThat(TestCluster.marker(cluster.dataDirectory(DAMAGED)).state())
           .isEqualTo(DirectoryMarker.State.NEW);
@@ -68,8 +68,8 @@ class LostLogTest {
       DurableFiles.delete(cluster.dataDirectory(DAMAGED).resolve("raft"));
       assertThatThrownBy(() -> cluster.start(DAMAGED))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("is gone")
-          .hasMessageContaining("data folder of n3");
+          .hasMessageContaining("is missing, so entries that this node acknowledged are lost")
+          .hasMessageContaining("data directory of n3");
     }
   }
 
@@ -97,7 +97,7 @@ class LostLogTest {
 
       assertThatThrownBy(() -> cluster.start(DAMAGED))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("has lost its end")
+          .hasMessageContaining("is truncated")
           .hasMessageContaining("bindery member replace");
     }
   }

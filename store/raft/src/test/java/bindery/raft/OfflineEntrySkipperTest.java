@@ -59,11 +59,11 @@ class OfflineEntrySkipperTest {
           .containsExactly(org.assertj.core.groups.Tuple.tuple(poison, "open-session"));
       assertThatThrownBy(() -> OfflineEntrySkipper.skip(data, "" + (poison + 1_000)))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("holds no command at " + (poison + 1_000));
+          .hasMessageContaining("has no command at index " + (poison + 1_000));
       String name = OfflineEntrySkipper.skip(data, "" + poison);
       assertThat(name).startsWith(poison + ":");
       assertThat(OfflineEntrySkipper.skip(data, name))
-          .as("by the name that another member told")
+          .as("by the name printed on another member")
           .isEqualTo(name);
       assertThatThrownBy(() -> OfflineEntrySkipper.skip(data, poison + ":1:ab"))
           .hasMessageContaining("expected INDEX, or INDEX:TERM:HASH");

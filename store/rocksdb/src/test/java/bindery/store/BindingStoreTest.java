@@ -123,7 +123,7 @@ class BindingStoreTest {
       assertThat(store.applied()).isEqualTo(AppliedIndex.NONE);
       assertThatThrownBy(() -> open("a"))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("is open already");
+          .hasMessageContaining("is already in use");
     }
   }
 
@@ -222,7 +222,7 @@ class BindingStoreTest {
       store.apply(1, 5, barrier(5_000));
       assertThatThrownBy(() -> store.install(checkpoint))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("before the applied 5");
+          .hasMessageContaining("but this node has already applied entry 5");
       assertThatThrownBy(() -> store.install(broken)).isInstanceOf(StoreException.class);
       assertThatThrownBy(() -> store.install(temp.resolve("nowhere")))
           .isInstanceOf(StoreException.class);
@@ -262,7 +262,7 @@ class BindingStoreTest {
     Files.createDirectories(temp.resolve("copy").resolve("rows-0000000001"));
     assertThatThrownBy(() -> BindingStore.readAppliedIndex(temp.resolve("copy")))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("broken off");
+        .hasMessageContaining("is an incomplete copy");
   }
 
   @Test
@@ -297,7 +297,7 @@ class BindingStoreTest {
     assertThat(store.flushed()).isEqualTo(AppliedIndex.NONE);
     assertThatThrownBy(() -> store.apply(1, 6, barrier(6_000)))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("has failed before");
+        .hasMessageContaining("accepts no writes after an earlier failure");
     assertThat(store.applied().index()).isEqualTo(5);
     store.close();
   }

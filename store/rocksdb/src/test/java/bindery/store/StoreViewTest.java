@@ -174,7 +174,7 @@ class StoreViewTest {
         BindingCursor cursor = view.scan(new BindingSelector.ByLink(List.of(1)), true, 0)) {
       assertThatThrownBy(cursor::next)
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("a file is damaged");
+          .hasMessageContaining("a file of the store is corrupt");
     }
   }
 

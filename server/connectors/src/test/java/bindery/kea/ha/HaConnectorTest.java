@@ -115,7 +115,7 @@ class HaConnectorTest {
             () ->
                 assertThat(directory.resolve("gap"))
                     .content()
-                    .contains("no acknowledgement within 300 ms"));
+                    .contains("did not acknowledge a lease update within 300 ms"));
     cluster.resumeAcks();
     fixture.awaitNoGap();
     assertThat(cluster.syncs()).isGreaterThan(syncsBefore);
@@ -197,7 +197,7 @@ class HaConnectorTest {
         .atMost(HaConnectorFixture.TIMEOUT)
         .until(() -> kea.commandCount("lease6-get-page") >= requestsBefore + 2);
     assertThat(cluster.activeLeases()).containsExactly(1);
-    assertThat(directory.resolve("gap")).content().contains("was started anew");
+    assertThat(directory.resolve("gap")).content().contains("restarted at");
     kea.failPages(false);
     fixture.awaitNoGap();
     assertThat(cluster.activeLeases()).containsExactly(1);

@@ -221,32 +221,33 @@ final class HaSecurityTest {
             "--certificate: " + missing + ": no such file (expected a PEM file)",
             "--key: "
                 + files.resolve("own.protected.key")
-                + ": the key is protected by a password, which nobody could enter here (expected"
-                + " one without, readable by this user alone; make it so by: openssl pkcs8 -topk8"
+                + ": password-protected keys are not supported (expected an unencrypted key that"
+                + " only this user can read; convert it with: openssl pkcs8 -topk8"
                 + " -nocrypt -in "
                 + files.resolve("own.protected.key")
                 + " -out NEW)",
             "--client-authority: "
                 + notPem
-                + ": no certificate in it (expected PEM: -----BEGIN CERTIFICATE----- and so on)",
-            "--kea-authority: " + directory + ": a folder (expected a PEM file)");
+                + ": contains no certificate (expected a PEM block"
+                + " that starts with -----BEGIN CERTIFICATE-----)",
+            "--kea-authority: " + directory + ": is a directory (expected a PEM file)");
     assertThat(problems(tls(own, certificates.key("stranger"), null, null)))
         .containsExactly(
             "--key: "
                 + files.resolve("stranger.key")
-                + ": not the key of the first certificate in "
+                + ": the private key does not match the first certificate in "
                 + own
-                + " (expected it)");
+                + " (expected that certificate's key)");
     assertThat(problems(tls(own, own, null, null)))
         .singleElement()
         .asString()
-        .startsWith("--key: " + own + ": no private key in it");
+        .startsWith("--key: " + own + ": contains no private key");
     assertThat(problems(tls(own, null, null, null)))
-        .containsExactly("--certificate: alone (expected --key too)");
+        .containsExactly("--certificate: cannot be used alone (expected --key too)");
     assertThat(problems(tls(null, null, own, null)))
         .singleElement()
         .asString()
-        .contains("--client-authority: without HTTPS");
+        .contains("--client-authority: requires HTTPS");
   }
 
   @Test
@@ -266,7 +267,7 @@ final class HaSecurityTest {
     assertThat(problems(tls(certificateFile("own"), damaged, null, null)))
         .singleElement()
         .asString()
-        .contains(damaged + ": a private key that is damaged");
+        .contains(damaged + ": the private key is damaged");
   }
 
   @Test
@@ -280,13 +281,15 @@ final class HaSecurityTest {
     Path empty = Files.writeString(directory.resolve("empty"), "\n");
     assertThat(problems(password("kea1", empty)))
         .containsExactly(
-            "--password-file: " + empty + ": empty (expected a file with the password of kea1)");
+            "--password-file: "
+                + empty
+                + ": the file is empty (expected a file that contains the password of user kea1)");
     assertThat(problems(password("kea1", directory.resolve("none"))))
         .singleElement()
         .asString()
         .contains("--password-file: ", "no such file");
     assertThat(problems(password("kea1", null)))
-        .containsExactly("--user: alone (expected --password-file too)");
+        .containsExactly("--user: cannot be used alone (expected --password-file too)");
     assertThat(problems(password("a:b", file))).singleElement().asString().contains("colon");
   }
 }

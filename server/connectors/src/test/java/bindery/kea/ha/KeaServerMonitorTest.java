@@ -35,18 +35,19 @@ class KeaServerMonitorTest {
               new KeaClock(InstantSource.system()));
       second.setFailing(true);
       assertThat(monitor.poll()).isTrue();
-      assertThat(log.lines()).anyMatch(line -> line.contains("it may know of leases"));
+      assertThat(log.lines())
+          .anyMatch(line -> line.contains("an unreachable Kea server may hold leases"));
       first.stop();
       second.stop();
       var unused = monitor.poll();
       assertThat(log.lines())
           .anyMatch(line -> line.contains("event=kea_silent"))
-          .noneMatch(line -> line.contains("can be asked again"));
+          .noneMatch(line -> line.contains("are reachable again"));
       second.setFailing(false);
       first.startAgain();
       second.startAgain();
       assertThat(monitor.poll()).isTrue();
-      assertThat(log.lines()).anyMatch(line -> line.contains("can be asked again"));
+      assertThat(log.lines()).anyMatch(line -> line.contains("are reachable again"));
     }
   }
 }

@@ -65,7 +65,7 @@ class UnreportedLeaseDetectorTest {
     reconcile(0, true, 0);
     reconcile(3_600, false, 1_000);
     reconcile(7_300, false, 0);
-    assertThat(unreported.hasUnreportedLeases()).as("told nothing").isTrue();
+    assertThat(unreported.hasUnreportedLeases()).as("no update was received").isTrue();
     unreported.recordReport();
     reconcile(7_400, false, 0);
     assertThat(unreported.hasUnreportedLeases()).isFalse();

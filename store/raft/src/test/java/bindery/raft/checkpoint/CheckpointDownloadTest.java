@@ -73,7 +73,7 @@ class CheckpointDownloadTest {
                         () -> false)
                     .downloadTo(directory))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("cannot fetch a at 0");
+        .hasMessageContaining("cannot fetch checkpoint file a at offset 0");
   }
 
   @Test
@@ -85,7 +85,7 @@ class CheckpointDownloadTest {
             () ->
                 new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("another SHA-256");
+        .hasMessageContaining("does not match its announced SHA-256");
   }
 
   @Test
@@ -98,7 +98,7 @@ class CheckpointDownloadTest {
             () ->
                 new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("not of the announced");
+        .hasMessageContaining("does not have the announced size");
   }
 
   @Test
@@ -111,7 +111,7 @@ class CheckpointDownloadTest {
                       .downloadTo(directory))
           .as(path)
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("outside its folder");
+          .hasMessageContaining("outside its directory");
     }
   }
 

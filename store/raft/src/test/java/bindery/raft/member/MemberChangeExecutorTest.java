@@ -150,9 +150,11 @@ class MemberChangeExecutorTest {
       String leader = cluster.leader();
       Member joining = cluster.joiningMember("n4");
       cluster.start("n4");
-      assertRefused(cluster, leader, new Replace("n33", "n4", joining.address()), "no member n33");
+      assertRefused(
+          cluster, leader, new Replace("n33", "n4", joining.address()), "unknown member n33");
       change(cluster, leader, new Add("n4", joining.address()));
-      assertRefused(cluster, leader, new Replace("n33", "n4", joining.address()), "no member n33");
+      assertRefused(
+          cluster, leader, new Replace("n33", "n4", joining.address()), "unknown member n33");
       assertThat(members(cluster, leader)).contains(new Member("n4", joining.address(), true));
 
       change(cluster, cluster.leader(), new Replace(dead, "n4", joining.address()));
@@ -230,15 +232,15 @@ class MemberChangeExecutorTest {
       String follower = cluster.follower();
       Member joining = cluster.joiningMember("n4");
 
-      assertRefused(cluster, leader, new Remove(leader), "leads", "bindery move-leader");
-      assertRefused(cluster, leader, new Remove("n9"), "no member n9", "[n1, n2, n3]");
-      assertRefused(cluster, leader, new Promote(follower), "votes already");
+      assertRefused(cluster, leader, new Remove(leader), "is the leader", "bindery move-leader");
+      assertRefused(cluster, leader, new Remove("n9"), "unknown member n9", "[n1, n2, n3]");
+      assertRefused(cluster, leader, new Promote(follower), "is already a voter");
       assertRefused(
-          cluster, leader, new Add("n4", joining.address()), "does not answer", "join: true");
-      assertRefused(cluster, leader, new Add(follower, joining.address()), "is a member already");
+          cluster, leader, new Add("n4", joining.address()), "does not respond", "join: true");
+      assertRefused(cluster, leader, new Add(follower, joining.address()), "is already a member");
       cluster.start("n4");
       assertRefused(cluster, leader, new Add("n5", joining.address()), "is n4 (expected n5)");
-      assertRefused(cluster, leader, new Replace(leader, "n4", joining.address()), "leads");
+      assertRefused(cluster, leader, new Replace(leader, "n4", joining.address()), "is the leader");
 
       cluster.stop(follower);
       String alive =
@@ -247,7 +249,7 @@ class MemberChangeExecutorTest {
               .findFirst()
               .orElseThrow();
       // Immediately: a recent heartbeat must not count as proof that it is alive.
-      assertRefused(cluster, leader, new Remove(alive), "[" + follower + "] say nothing");
+      assertRefused(cluster, leader, new Remove(alive), "no response from [" + follower + "]");
       assertThat(members(cluster, leader)).hasSize(3);
     }
   }
@@ -268,7 +270,7 @@ class MemberChangeExecutorTest {
       String follower = cluster.follower();
       cluster.crash(cluster.leader());
 
-      assertRefused(cluster, follower, new Promote("n9"), "no member n9");
+      assertRefused(cluster, follower, new Promote("n9"), "unknown member n9");
     }
   }
 

@@ -19,7 +19,7 @@ final class FatalErrorReporterTest {
 
   @Test
   void report_tooManyOpenFiles_addsAdvice() {
-    fatal.report("cannot write who the members are", new IOException(TOO_MANY_FILES));
+    fatal.report("cannot write the list of known members to disk", new IOException(TOO_MANY_FILES));
 
     assertThat(messages)
         .singleElement()

@@ -40,7 +40,7 @@ class MemberClocksTest {
   void isKnown_afterMajorityWasRead_staysTrue() {
     assertThat(clocks.isKnown()).isFalse();
     read("n4", NOON);
-    assertThat(clocks.isKnown()).as("a stranger is none of them").isFalse();
+    assertThat(clocks.isKnown()).as("a non-member does not count").isFalse();
     read("n2", NOON);
     assertThat(clocks.isKnown()).isTrue();
     advance(HOUR);
@@ -148,7 +148,7 @@ class MemberClocksTest {
     read("n2", localMillis - 50);
     advance(60_000);
     assertThat(clocks.millis()).isEqualTo(localMillis - 50);
-    assertThat(clocks.offsetMillis()).as("not judged without a majority").isZero();
+    assertThat(clocks.offsetMillis()).as("not evaluated without a majority").isZero();
     assertThat(clocks.hasRecentMajority()).isFalse();
   }
 

@@ -65,7 +65,8 @@ class ProposalStreamTest {
 
     @Override
     public void onCompleted() {
-      throw new AssertionError("half-closed, so that nothing is heard of what was sent");
+      throw new AssertionError(
+          "the stream was half-closed, so the replies to sent proposals are lost");
     }
   }
 

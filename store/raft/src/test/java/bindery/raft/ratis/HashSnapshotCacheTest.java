@@ -156,7 +156,7 @@ class HashSnapshotCacheTest {
           assertThat(content.sources()).isEqualTo(1);
           hashes.add(content.hash());
         }
-        assertThat(hashes).as("the rows went on changing").hasSize(3);
+        assertThat(hashes).as("the store kept changing").hasSize(3);
       } finally {
         stopped.set(true);
         load.get(60, TimeUnit.SECONDS);

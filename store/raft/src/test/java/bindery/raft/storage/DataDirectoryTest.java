@@ -60,7 +60,7 @@ class DataDirectoryTest {
     Files.createDirectories(tmp.resolve("store").resolve("rows-0000000001"));
     assertThatThrownBy(() -> DataDirectory.open(tmp, CLUSTER, "n1"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("no file \"member\"");
+        .hasMessageContaining("the file \"member\" that identifies its node is missing");
   }
 
   @Test
@@ -72,7 +72,7 @@ class DataDirectoryTest {
     Files.writeString(tmp.resolve("member"), "bindery-data 2\n");
     assertThatThrownBy(() -> DataDirectory.open(tmp, CLUSTER, "n1"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("newer program");
+        .hasMessageContaining("newer version");
   }
 
   @Test
@@ -140,8 +140,8 @@ class DataDirectoryTest {
     Path file = Files.createFile(temp.resolve("data"));
     assertThatThrownBy(() -> DataDirectory.open(file, "edge", "n1"))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("cannot use the data folder " + file + ": ")
-        .hasMessageContaining("expected a folder that this user may write");
+        .hasMessageStartingWith("cannot use the data directory " + file + ": ")
+        .hasMessageContaining("expected a directory that this user can write to");
   }
 
   // An undetected change of a directory id would get a healthy member rejected.
@@ -163,7 +163,7 @@ class DataDirectoryTest {
                   DataDirectory.open(data, CLUSTER, "n1").close();
                   KnownMembers.open(data);
                 })
-            .as("octet %d of %s", offset, name)
+            .as("byte %d of %s", offset, name)
             .isInstanceOf(IOException.class)
             .hasMessageContaining(name);
       }
@@ -180,6 +180,6 @@ class DataDirectoryTest {
     Files.write(data.resolve("member"), new byte[] {(byte) 0xff, (byte) 0xfe, 1});
     assertThatThrownBy(() -> DataDirectory.open(data, "edge", "n1"))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("corrupt " + data.toRealPath().resolve("member"));
+        .hasMessageContaining("corrupt file " + data.toRealPath().resolve("member"));
   }
 }

@@ -75,7 +75,7 @@ class QuorumLossRecoveryTest {
       before = identity(cluster.get("n1"));
       copy(cluster.dataDirectory("n1"), killed); // as after a crash: no final flush
       assertThat(BindingStore.readAppliedIndex(killed.resolve("store")).index())
-          .as("the rows on disk")
+          .as("the store on disk")
           .isLessThan(cluster.get("n1").store().applied().index());
     }
     Map<String, String> original = contents(killed);
@@ -149,7 +149,7 @@ class QuorumLossRecoveryTest {
     }
     QuorumLossRecovery.RecoveryResult result =
         QuorumLossRecovery.recover(killed, OTHERS, target(directory.resolve("made")));
-    assertThat(result.warnings()).singleElement().asString().contains("the log is damaged");
+    assertThat(result.warnings()).singleElement().asString().contains("the Raft log is damaged");
     try (BindingStore store =
             BindingStore.open(directory.resolve("made").resolve("store"), StoreOptions.DEFAULT);
         StoreView view = store.view()) {
@@ -188,7 +188,7 @@ class QuorumLossRecoveryTest {
           cluster.dataDirectory("n1"),
           OTHERS,
           directory,
-          "n2 is named lost, but somebody answers at");
+          "n2 is listed as lost, but its Raft address");
       cluster.stop("n2");
       int port = HostPort.parse(cluster.members().get(2).address()).port();
       try (ServerSocket third = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
@@ -197,7 +197,7 @@ class QuorumLossRecoveryTest {
             cluster.dataDirectory("n1"),
             OTHERS,
             directory,
-            "n3 is named lost, but somebody answers at");
+            "n3 is listed as lost, but its Raft address");
       }
     }
   }
@@ -208,10 +208,15 @@ class QuorumLossRecoveryTest {
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
       data = cluster.dataDirectory("n1");
     }
-    assertRefused(data, Set.of("n2"), directory, "can still elect a leader");
+    assertRefused(data, Set.of("n2"), directory, "remains and can elect a leader");
     assertRefused(data, Set.of(), directory, "bindery member replace");
-    assertRefused(data, Set.of("n2", "n9"), directory, "n9 is named lost and was no member");
-    assertRefused(data, Set.of("n1", "n2"), directory, "n1 is named lost, but its data folder");
+    assertRefused(
+        data, Set.of("n2", "n9"), directory, "n9 is listed as lost, but was not a member");
+    assertRefused(
+        data,
+        Set.of("n1", "n2"),
+        directory,
+        "n1 is listed as lost, but the recovery reads its data directory");
     assertThatThrownBy(
             () ->
                 QuorumLossRecovery.recover(
@@ -220,7 +225,7 @@ class QuorumLossRecoveryTest {
                     new QuorumLossRecovery.Target(
                         directory.resolve("made"), Optional.empty(), "n2")))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("n2 was a member's name");
+        .hasMessageContaining("n2 was the name of a member");
   }
 
   @Test
@@ -234,7 +239,7 @@ class QuorumLossRecoveryTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("is not empty");
     assertThat(targetDirectory.resolve("member")).hasContent("mine");
-    assertRefused(directory.resolve("none"), OTHERS, directory.resolve("x"), "is no folder");
+    assertRefused(directory.resolve("none"), OTHERS, directory.resolve("x"), "is not a directory");
     assertRefused(targetDirectory, OTHERS, directory.resolve("x"), "corrupt");
   }
 

@@ -92,7 +92,7 @@ class SnapshotFileTest {
               file, cluster.dataDirectory("n1"), Optional.of(TestCluster.NAME), "n1");
       assertThatThrownBy(() -> cluster.start("n1"))
           .isInstanceOf(IOException.class)
-          .hasMessageContainingAll("only member", "given: 3 members", "bindery member add");
+          .hasMessageContainingAll("only member", "configured: 3 members", "bindery member add");
     }
   }
 
@@ -104,11 +104,11 @@ class SnapshotFileTest {
       Files.write(file, Arrays.copyOf(intact, size));
       assertThatThrownBy(() -> SnapshotRestore.verifySnapshot(file))
           .as("%d of %d", size, intact.length)
-          .hasMessageContainingAll(file.toString(), "take another one");
+          .hasMessageContainingAll(file.toString(), "use another snapshot");
     }
     Files.write(file, Arrays.copyOf(intact, intact.length + 2));
     assertThatThrownBy(() -> SnapshotRestore.verifySnapshot(file))
-        .hasMessageContaining("take another one");
+        .hasMessageContaining("use another snapshot");
   }
 
   @Test
@@ -177,9 +177,9 @@ class SnapshotFileTest {
       for (byte[] bytes : List.of(corrupted, Arrays.copyOf(intact, position))) {
         Files.write(file, bytes);
         assertThatThrownBy(() -> SnapshotFile.unpack(file, target))
-            .as("octet %d of %d", position, intact.length)
+            .as("byte %d of %d", position, intact.length)
             .isInstanceOf(IOException.class)
-            .hasMessageContaining("seal");
+            .hasMessageContaining("SHA-256 checksum");
         assertThat(target).doesNotExist();
       }
     }

@@ -134,7 +134,7 @@ class TornTailRepairTest {
       Path file = file(bytes);
       assertThatThrownBy(() -> TornTailRepair.truncate(file, ENTRY_MAX))
           .hasMessageContainingAll(
-              file.toString(), "damaged at octet " + starts.get(entry), "acknowledged");
+              file.toString(), "damaged at byte " + starts.get(entry), "acknowledged");
       assertThat(file).hasBinaryContent(bytes);
     }
   }

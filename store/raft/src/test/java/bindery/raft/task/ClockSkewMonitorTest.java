@@ -18,10 +18,10 @@ class ClockSkewMonitorTest {
   void shouldLog_clockSkewed_isTrueOncePerChange() {
     assertThat(monitor.shouldLog(2_000)).isTrue();
     assertThat(monitor.shouldLog(2_010)).isFalse();
-    assertThat(monitor.shouldLog(1_990)).as("at the edge").isFalse();
+    assertThat(monitor.shouldLog(1_990)).as("at the limit").isFalse();
     assertThat(monitor.shouldLog(2_000)).isFalse();
-    assertThat(monitor.shouldLog(3_000)).as("farther").isTrue();
-    assertThat(monitor.shouldLog(-3_600_000)).as("to the other side").isTrue();
+    assertThat(monitor.shouldLog(3_000)).as("beyond the limit").isTrue();
+    assertThat(monitor.shouldLog(-3_600_000)).as("in the other direction").isTrue();
     assertThat(monitor.shouldLog(-3_600_000)).isFalse();
   }
 

@@ -103,7 +103,7 @@ class DiskMonitorTest {
       writeDuration = Duration.ofMillis(3);
       monitor.probeWrite();
       assertThat(monitor.problem().orElseThrow().text())
-          .contains("took 3.2 s", "expected within 2.0 s");
+          .contains("took 3.2 s", "expected at most 2.0 s");
       assertThat(monitor.isUnhealthy()).isTrue();
       nanos.addAndGet(Duration.ofSeconds(59).toNanos());
       assertThat(kind(monitor)).contains(Kind.SLOW);
@@ -145,18 +145,18 @@ class DiskMonitorTest {
   void problem_freeSpaceBelowMinimum_isLow() {
     try (DiskMonitor monitor = monitor(disk, 1_000);
         DiskMonitor unbounded = monitor(disk, 0)) {
-      assertThat(monitor.problem()).as("before the first try").isEmpty();
+      assertThat(monitor.problem()).as("before the first test write").isEmpty();
       monitor.probeWrite();
       assertThat(monitor.problem()).isEmpty();
       usable = 999;
       monitor.probeWrite();
       assertThat(kind(monitor)).contains(Kind.LOW);
       assertThat(monitor.problem().orElseThrow().text())
-          .contains("raft.free-space-min", "make room");
+          .contains("raft.free-space-min", "free disk space");
       writeDuration = Duration.ofSeconds(3);
       monitor.probeWrite();
       assertThat(kind(monitor))
-          .as("what ends the node comes before what was slow")
+          .as("a fatal problem takes precedence over a slow write")
           .contains(Kind.LOW);
       writeDuration = Duration.ZERO;
       usable = 0;

@@ -127,7 +127,7 @@ public class JobDriverTest {
         found.add(cursor.linkId());
       }
     }
-    assertThat(count).as("each binding once, however far the job is").isEqualTo(CLIENTS);
+    assertThat(count).as("each binding appears once at every stage of the job").isEqualTo(CLIENTS);
     return found;
   }
 

@@ -51,7 +51,8 @@ class LeaderDiskTest {
       CompletableFuture<Void> stall = new CompletableFuture<>();
       probe.stalled = stall;
       awaitOtherLeader(cluster);
-      assertThat(cluster.get("n1").status().disk().problem()).contains("on this node's disk");
+      assertThat(cluster.get("n1").status().disk().problem())
+          .contains("a test write to this node's disk");
       TestCluster.propose(cluster.get("n1"), TestCluster.link("after"));
 
       // Once the leader knows that n1 is unfit, the third node is the best successor.
@@ -111,8 +112,8 @@ class LeaderDiskTest {
         disk.fillUntilFree(FREE_MIN / 2);
         awaitOtherLeader(cluster);
         assertThat(cluster.get("n1").status().disk().problem())
-            .contains("MiB are free", "expected 32.0 MiB");
-        assertThat(cluster.failures()).as("it goes on as a follower").isEmpty();
+            .contains("MiB free", "expected at least 32.0 MiB");
+        assertThat(cluster.failures()).as("the node keeps running as a follower").isEmpty();
 
         disk.fillUntilFree(0);
         String leader = cluster.leader();
@@ -124,7 +125,7 @@ class LeaderDiskTest {
                   assertThat(cluster.failures()).containsOnlyKeys("n1");
                 });
         assertThat(cluster.failures().get("n1"))
-            .containsAnyOf("log cannot be written", "cannot", "octets are free");
+            .containsAnyOf("cannot write the Raft log", "cannot", "bytes free");
         long after =
             TestCluster.propose(cluster.get(leader), TestCluster.link("after")).getRevision();
         cluster.stop("n1");

@@ -89,7 +89,7 @@ class ReplicationStallDetectorTest {
     replies.put("n2", reply(now, COMMITTED, false));
     replies.put("n3", reply(now, applied, catchingUp));
     Set<String> stalled = detector.findStalled(OTHERS, COMMITTED, now);
-    assertThat(stalled).as("those that stand still").isSubsetOf("n3");
+    assertThat(stalled).as("the stalled members").isSubsetOf("n3");
     return !stalled.isEmpty();
   }
 

@@ -237,10 +237,10 @@ public final class ApplyFixture implements AutoCloseable {
         return steps;
       }
       if (++steps > STEPS_MAX) {
-        throw new AssertionError("a job without an end: " + next.get());
+        throw new AssertionError("the job did not finish: " + next.get());
       }
       if (!step(next.get().getId(), next.get().getCursor()).getStep().getTaken()) {
-        throw new AssertionError("not taken: " + next.get());
+        throw new AssertionError("not accepted: " + next.get());
       }
     }
   }

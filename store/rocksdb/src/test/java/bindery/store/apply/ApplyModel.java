@@ -149,7 +149,7 @@ final class ApplyModel {
 
     Duid requireClient() {
       if (client == null) {
-        throw new IllegalStateException("an exchange of nobody");
+        throw new IllegalStateException("the exchange has no client");
       }
       return client;
     }

@@ -150,7 +150,7 @@ public class ApplyModelTest {
     try (StoreView view = store.view()) {
       Result expected = machine.apply(index, command, key -> isHeld(view, key));
       assertThat(ApplyModelMachine.normalize(result, isPurge))
-          .as("the answer to %s", action)
+          .as("the result of %s", action)
           .isEqualTo(expected);
     }
     return last;
@@ -196,7 +196,8 @@ public class ApplyModelTest {
     BindingRecord actual =
         ApplyFixture.binding(view, key)
             .orElseThrow(
-                () -> new AssertionError("no binding of " + key + " beside jobs " + view.jobs()));
+                () ->
+                    new AssertionError("no binding of " + key + "; running jobs: " + view.jobs()));
     assertThat(
             new Attributes(
                 actual.cltt(),
@@ -205,7 +206,7 @@ public class ApplyModelTest {
                 actual.options(),
                 actual.relayIds(),
                 actual.remoteIds()))
-        .as("what is the own of %s", key)
+        .as("the attributes of %s", key)
         .isEqualTo(attributes);
     Map<LeaseKey, ModelLease> leases = model.leasesOf(key);
     assertThat(actual.leases().keySet()).isEqualTo(leases.keySet());

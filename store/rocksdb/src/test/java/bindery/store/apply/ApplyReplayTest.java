@@ -123,7 +123,7 @@ public class ApplyReplayTest {
         disrupt(events.get(index % events.size()), index);
         for (int at = (int) store.applied().index() + 1; at <= index; at++) {
           assertThat(store.apply(1, at, log.get(at)).toByteString())
-              .as("the answer to entry %d", at)
+              .as("the result of entry %d", at)
               .isEqualTo(expected.get(at).toByteString());
         }
       }

@@ -146,7 +146,7 @@ class BindingAttributeRulesTest {
   }
 
   @Test
-  @DisplayName("3.6: any exchange moves the CLT")
+  @DisplayName("3.6: any exchange updates the CLT")
   void seen_relayed_replacesDataAndIds() {
     feed.send(relayed(11).seen(LEASE));
     assertNew(11);

@@ -67,7 +67,7 @@ final class ChangeListenerTest implements ChangeListener {
 
   @Override
   public void onReplaced(long revision) {
-    throw new AssertionError("no copy was installed");
+    throw new AssertionError("no checkpoint was installed");
   }
 
   @Test
@@ -91,7 +91,7 @@ final class ChangeListenerTest implements ChangeListener {
             new ChangeListener() {
               @Override
               public void onApplied(long revision, long timeMillis, List<BindingChange> changes) {
-                throw new IllegalStateException("a fault of who follows");
+                throw new IllegalStateException("simulated subscriber failure");
               }
 
               @Override

@@ -88,7 +88,7 @@ class EntryLimitRulesTest {
     assertRejected(
         feed.send(ids(11, 1).put(address(2))),
         RejectReason.TOO_LARGE,
-        "octets in all rows, once for each relay-ID (expected at most 2000");
+        "bytes in the store, including one copy per relay-ID (expected at most 2000");
 
     assertThat(store.binding(0, ALICE).orElseThrow().leases()).isEqualTo(before.leases());
     assertThat(feed.send(ids(12, 1))).as("a renewal").isEqualTo(ItemResult.getDefaultInstance());
@@ -112,7 +112,7 @@ class EntryLimitRulesTest {
     assertRejected(
         feed.send(six),
         RejectReason.TOO_LARGE,
-        "the clients that hold its leases have further bindings");
+        "the exchange touches too much data: the bindings that hold its leases use");
     assertThat(feed.send(two).getOutcome()).isEqualTo(ItemResult.Outcome.STALE);
     assertThat(store.holder("2001:db8::1")).hasValue(ALICE);
   }
@@ -176,7 +176,8 @@ class EntryLimitRulesTest {
     Refusal refusal = store.open("kea4", "a", 1).getRefusal();
 
     assertThat(refusal.getCode()).isEqualTo(Refusal.Code.TOO_MANY_ROWS);
-    assertThat(refusal.getMessage()).startsWith("3 sources are held (expected fewer;");
+    assertThat(refusal.getMessage())
+        .startsWith("cannot add a source: the cluster has reached the limit of 3 sources;");
     assertThat(store.open("kea1", "b", 1).hasRefusal()).isFalse();
     store.apply(
         Command.newBuilder()
@@ -191,7 +192,9 @@ class EntryLimitRulesTest {
       store.open("kea", feeder, 1);
     }
     assertThat(store.open("kea", "d", 1).getRefusal().getMessage())
-        .startsWith("source kea has 3 feeders that were heard within the hour");
+        .startsWith(
+            "cannot add a feeder: source kea has reached the limit of 3 feeders"
+                + " active in the last hour");
 
     store.setNow(ApplyFixture.NOW + HOUR - 1);
     store.open("kea", "a", 1);
@@ -273,7 +276,8 @@ class EntryLimitRulesTest {
     assertThat(refused.getRefusal().getCode()).isEqualTo(Refusal.Code.TOO_MANY_ROWS);
     assertThat(refused.getRefusal().getMessage())
         .contains(
-            "all links would have 7 prefixes, pools, aliases and subnets (expected at most 6");
+            "all links together would have 7 prefixes, pools, aliases and subnets"
+                + " (expected at most 6");
     assertThat(
             store
                 .putLink(ApplyFixture.link("edge-1", "2001:db8:4::/64", "2001:db8:5::/64"))

@@ -60,7 +60,7 @@ class FeederInterleavingRulesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @DisplayName("3.8: a release, and a page of that second that still has the lease")
+  @DisplayName("3.8: a release, and a lease page read in the same second that still has the lease")
   void releaseAndPageCopyOfTheSameSecond_isReleased(boolean inOrder) {
     one.send(ExchangeBuilder.of(ALICE, 50).put(LEASE));
     sendBoth(
@@ -73,7 +73,7 @@ class FeederInterleavingRulesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @DisplayName("3.8: a release, and a grant to another client in that second")
+  @DisplayName("3.8: a release, and a grant to another client in the same second")
   void grantToOtherClientInSecondOfRelease_wins(boolean inOrder) {
     one.send(ExchangeBuilder.of(ALICE, 50).put(LEASE));
     sendBoth(
@@ -107,7 +107,7 @@ class FeederInterleavingRulesTest {
   }
 
   @Test
-  @DisplayName("3.7: a client that goes to another relay and then renews its prefix alone")
+  @DisplayName("3.7: a client moves to another relay and then renews only its prefix")
   void movedClientRenewsOnlyItsPrefix_hasOneBindingPerRelay() {
     one.send(
         ExchangeBuilder.of(ALICE, 10)

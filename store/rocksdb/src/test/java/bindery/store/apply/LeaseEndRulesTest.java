@@ -182,7 +182,7 @@ class LeaseEndRulesTest {
   }
 
   @Test
-  @DisplayName("3.6: the CLT is not moved by an expiry")
+  @DisplayName("3.6: an expiry does not update the CLT")
   void expiry_oneOfTwo_keepsBindingClt() {
     feed.send(alice(10).put(LEASE).put(OTHER).relayed("x").options("held"));
     feed.send(alice(20).end(LEASE, EndReason.EXPIRED).options("later"));
@@ -201,7 +201,7 @@ class LeaseEndRulesTest {
   }
 
   @Test
-  @DisplayName("3.6: a release is an exchange and moves the CLT")
+  @DisplayName("3.6: a release is an exchange and updates the CLT")
   void release_oneOfTwo_advancesBindingClt() {
     feed.send(alice(10).put(LEASE).put(OTHER));
     feed.send(alice(20).end(LEASE, EndReason.RELEASED));
@@ -209,7 +209,7 @@ class LeaseEndRulesTest {
   }
 
   @Test
-  @DisplayName("S-74: a change moves the last change to cluster time")
+  @DisplayName("S-74: a change sets the last-change time to the cluster time")
   void end_oneOfTwo_isAChangeAtClusterTime() {
     feed.send(alice(10).put(LEASE).put(OTHER));
     store.setNow(ApplyFixture.NOW + 70);

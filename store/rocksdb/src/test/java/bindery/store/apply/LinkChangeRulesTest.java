@@ -89,7 +89,7 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  @DisplayName("3.7.2: containment, and the union of all links around")
+  @DisplayName("3.7.2: containment, and the union of all enclosing links")
   void topology_overlappingPrefixes_allMatch() {
     int wide = store.addLink("wide", "2001:db8::/32");
     int narrow = store.addLink("narrow", "2001:db8:1::/64");

@@ -105,7 +105,7 @@ class LinkResolutionRulesTest {
   }
 
   @Test
-  @DisplayName("Servers number their subnets anew, and relays keep their addresses")
+  @DisplayName("Servers renumber their subnets, and relays keep their addresses")
   void put_subnetConflictsWithLinkAddress_linkAddressWins() {
     feed.send(alice(10).subnet(18).linkAddress("2001:db8:1::9").put(NOWHERE));
     assertOn(one, NOWHERE);
@@ -163,7 +163,7 @@ class LinkResolutionRulesTest {
   }
 
   @Test
-  @DisplayName("3.7.4: an alias means its link")
+  @DisplayName("3.7.4: an alias resolves to its link")
   void put_linkAddressIsAnAlias_isOnItsLink() {
     feed.send(alice(10).linkAddress("fe80::2").put(NOWHERE));
     assertOn(two, NOWHERE);
@@ -232,7 +232,7 @@ class LinkResolutionRulesTest {
   }
 
   @Test
-  @DisplayName("S-64: what is on no known link is still found by client")
+  @DisplayName("S-64: a binding on no known link is still found by client")
   void put_nothingMatches_isOnNoLinkAndStillFound() {
     feed.send(alice(10).put(NOWHERE).relayed("x").relay(StoreSamples.RELAY));
     assertOn(NO_LINK, NOWHERE);
@@ -244,7 +244,7 @@ class LinkResolutionRulesTest {
   }
 
   @Test
-  @DisplayName("S-63: an address inside a delegated prefix is its client's")
+  @DisplayName("S-63: an address inside a delegated prefix belongs to the prefix's client")
   void put_delegatedPrefix_answersForAddressesInside() {
     feed.send(alice(10).put(DELEGATED));
     assertThat(store.holder("2001:db8:f000::1234")).contains(ALICE);

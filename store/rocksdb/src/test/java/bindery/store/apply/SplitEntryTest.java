@@ -134,7 +134,7 @@ class SplitEntryTest {
         assertThat(content(database)).as("after %s writes", writesMax).isEqualTo(expected);
         database.release();
       }
-      assertThat(writes).as("writes that ended it").isGreaterThan(3);
+      assertThat(writes).as("writes that completed the entry").isGreaterThan(3);
     }
   }
 

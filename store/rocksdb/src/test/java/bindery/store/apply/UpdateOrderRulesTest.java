@@ -71,7 +71,7 @@ class UpdateOrderRulesTest {
   }
 
   @Test
-  @DisplayName("3.6: an infinite lifetime never ends")
+  @DisplayName("3.6: an infinite lifetime never expires")
   void put_infiniteLifetime_neverEnds() {
     assertThat(feed.send(alice(10).put(LEASE, -1, -1))).isEqualTo(ACCEPTED);
     LeaseRecord stored = store.lease(link, ALICE, LEASE);
@@ -231,7 +231,7 @@ class UpdateOrderRulesTest {
   // Clients.
 
   @Test
-  @DisplayName("S-63: an address has one holder, whatever the clients say")
+  @DisplayName("S-63: an address has one holder, even if several clients claim it")
   void put_newerOfAnotherClient_endsTheOldOwnersLeaseInTheSameWrite() {
     feed.send(alice(10).put(LEASE).put(OTHER));
     assertThat(feed.send(bob(11).put(LEASE))).isEqualTo(ACCEPTED);
@@ -266,7 +266,7 @@ class UpdateOrderRulesTest {
   // Seen.
 
   @Test
-  @DisplayName("3.6: an exchange that grants nothing moves the CLT and no lifetime")
+  @DisplayName("3.6: an exchange that grants nothing updates the CLT but no lifetime")
   void seen_ownLease_advancesOnlyClt() {
     feed.send(alice(10).put(LEASE, 300, 600));
     assertThat(feed.send(alice(20).seen(LEASE))).isEqualTo(ACCEPTED);

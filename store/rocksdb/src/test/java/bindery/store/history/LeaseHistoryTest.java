@@ -374,7 +374,13 @@ final class LeaseHistoryTest {
 
     StoreVerifier.Report report = cluster.verify();
 
-    assertThat(report.errors()).singleElement().asString().contains("history", "index row");
+    assertThat(report.errors())
+        .singleElement()
+        .asString()
+        .contains(
+            row == 0
+                ? "the history index has 1 row without a history record"
+                : "missing from the history index");
     assertThat(report.contentHash().equals(hash)).isEqualTo(row == 1);
   }
 

@@ -85,7 +85,7 @@ class BindingCodecTest {
     try {
       assertThat(BindingCodec.decode(binding.key(), altered).key()).isEqualTo(binding.key());
     } catch (StoreException e) {
-      assertThat(e).hasMessageMatching("(?s).*(orrupt|newer program).*");
+      assertThat(e).hasMessageMatching("(?s).*(orrupt|newer version).*");
     }
   }
 
@@ -130,7 +130,7 @@ class BindingCodecTest {
     assertThatThrownBy(() -> BindingCodec.decode(new BindingKey(7, StoreSamples.CLIENT), row))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("format 2")
-        .hasMessageContaining("newer program");
+        .hasMessageContaining("newer version");
   }
 
   @Example
@@ -154,7 +154,7 @@ class BindingCodecTest {
     BindingKey key = binding.key();
     assertThatThrownBy(() -> BindingCodec.decode(key, row))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("subnet id 17 of no source");
+        .hasMessageContaining("subnet id 17 without a source");
     row[row.length - 9] = 4;
     assertThat(BindingCodec.decode(key, row).leases().values())
         .singleElement()

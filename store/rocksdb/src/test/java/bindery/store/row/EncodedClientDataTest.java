@@ -243,7 +243,7 @@ class EncodedClientDataTest {
                   + lease);
       assertThatThrownBy(() -> clientData.hasMoreLeases(1))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("leases that fill " + size + " octets");
+          .hasMessageContaining("lease options that fill " + size + " bytes");
     }
   }
 

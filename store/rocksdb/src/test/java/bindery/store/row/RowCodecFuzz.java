@@ -42,10 +42,10 @@ public final class RowCodecFuzz {
     // From here on nothing may fail, because the encoder wrote the row.
     byte[] written = BindingCodec.encode(binding, row[0]);
     BindingRecord again = BindingCodec.decode(binding.key(), written);
-    check(content(again).equals(content(binding)), "another binding when it is read again");
+    check(content(again).equals(content(binding)), "the binding differs after a round trip");
     check(
         Arrays.equals(BindingCodec.encode(again, row[0]), written),
-        "other octets for the same binding");
+        "the same binding has two encodings");
     checkCopiedLeases(binding, written);
   }
 
@@ -86,7 +86,7 @@ public final class RowCodecFuzz {
         }
       }
       check(offset == end, end + " octets copied, " + offset + " octets of live leases");
-      check(!clientData.hasMoreLeases(now), "more leases than all");
+      check(!clientData.hasMoreLeases(now), "leases remain after all were copied");
     }
   }
 
@@ -100,7 +100,7 @@ public final class RowCodecFuzz {
     }
     check(
         LeaseOwnerRow.decode(lease.encode(true)).equals(lease),
-        "another lease when it is read again");
+        "the lease differs after a round trip");
     check(LeaseOwnerRow.isOwned(row) == (lease.owner() != null), "owned or not: " + lease);
   }
 
@@ -120,10 +120,12 @@ public final class RowCodecFuzz {
           check(end >= head && end <= head + (4 << 10), "copied up to " + end);
         }
       }
-      check(clientData.copyOptions(page, 0) == clientData.optionsSize(), "another size of options");
+      check(
+          clientData.copyOptions(page, 0) == clientData.optionsSize(),
+          "the size of the options differs");
       check(
           clientData.copyRelayData(page, 0) == clientData.relayDataSize(),
-          "another size of relay data");
+          "the size of the relay data differs");
     } catch (StoreException e) {
       checkMessage(e);
     }
@@ -132,8 +134,8 @@ public final class RowCodecFuzz {
   private static void checkMessage(StoreException e) {
     String message = String.valueOf(e.getMessage());
     check(
-        message.contains("corrupt") || message.contains("newer program"),
-        "a fault without a name: " + message);
+        message.contains("corrupt") || message.contains("newer version"),
+        "the error does not name its cause: " + message);
   }
 
   private static void check(boolean condition, String message) {

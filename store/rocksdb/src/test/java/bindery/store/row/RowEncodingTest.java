@@ -93,7 +93,7 @@ class RowEncodingTest {
         .hasMessageContaining("corrupt meta row applied");
     assertThatThrownBy(() -> MetaRowCodec.parseApplied(new byte[] {2}))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("newer program");
+        .hasMessageContaining("newer version");
     assertThatThrownBy(() -> MetaRowCodec.parseSource(new byte[] {1, -1, -1}))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("corrupt source row");

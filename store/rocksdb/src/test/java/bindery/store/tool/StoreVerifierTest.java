@@ -100,27 +100,27 @@ class StoreVerifierTest {
     assertThat(verify(b -> b.delete(ColumnFamily.CLIENT, Keys.client(0, KEY))).errors())
         .singleElement()
         .asString()
-        .contains("no row in client");
+        .contains("missing from the client index");
     assertThat(
             verify(b -> b.delete(ColumnFamily.RELAY, Keys.relay(0, StoreSamples.RELAY, KEY)))
                 .errors())
         .singleElement()
         .asString()
-        .contains("no row in relay");
+        .contains("missing from the relay-ID index");
     assertThat(
             verify(b -> b.delete(ColumnFamily.REMOTE, Keys.remote(0, StoreSamples.REMOTE, KEY)))
                 .errors())
         .singleElement()
         .asString()
-        .contains("no row in remote");
+        .contains("missing from the remote-ID index");
     assertThat(verify(b -> b.delete(ColumnFamily.LEASE, Keys.lease(0, ADDRESS))).errors())
         .singleElement()
         .asString()
-        .contains("no row in lease for 2001:db8::1");
+        .contains("missing from the lease index for 2001:db8::1");
     assertThat(verify(b -> b.delete(ColumnFamily.EXPIRY, Keys.expiry(150, KEY))).errors())
         .singleElement()
         .asString()
-        .contains("no row in expiry at 150");
+        .contains("missing from the expiry index at time 150");
     assertThat(verify(b -> b.delete(ColumnFamily.EXPIRY, Keys.expiry(20, 0, TOMBSTONED))).errors())
         .singleElement()
         .asString()
@@ -166,7 +166,7 @@ class StoreVerifierTest {
                 .errors())
         .singleElement()
         .asString()
-        .contains("is not its stream part");
+        .contains("differs from the binding");
     assertThat(
             verify(
                     b ->
@@ -176,7 +176,7 @@ class StoreVerifierTest {
                             LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.client(1)))
                                 .encode()))
                 .errors())
-        .anyMatch(error -> error.contains("which lease says is of"));
+        .anyMatch(error -> error.contains("but the lease index assigns it to"));
     BindingRecord late = binding();
     late.setScheduledExpiry(201);
     assertThat(
@@ -187,7 +187,7 @@ class StoreVerifierTest {
                       b.put(ColumnFamily.EXPIRY, Keys.expiry(201, KEY));
                     })
                 .errors())
-        .anyMatch(error -> error.contains("but the purge looks at 201"));
+        .anyMatch(error -> error.contains("but the expiry check is scheduled later, at 201"));
   }
 
   @Test
@@ -198,12 +198,12 @@ class StoreVerifierTest {
         .anyMatch(error -> error.contains("corrupt binding row"));
     assertThat(
             verify(b -> b.delete(ColumnFamily.META, MetaKey.CARRIED_RELAY_ID.toBytes())).errors())
-        .anyMatch(error -> error.contains("with a relay-ID"));
+        .anyMatch(error -> error.contains("a binding has a relay-ID"));
     Link link = Link.newBuilder().setId(8).setName("edge").build();
     assertThat(
             verify(b -> b.put(ColumnFamily.LINK, Keys.link(7), MetaRowCodec.encodeMessage(link)))
                 .errors())
-        .anyMatch(error -> error.contains("the key is not its id 8"));
+        .anyMatch(error -> error.contains("the row key does not match the link id 8"));
     assertThat(verify(b -> b.put(ColumnFamily.SOURCE, Keys.source("x"), new byte[1])).errors())
         .anyMatch(error -> error.contains("source row"));
     assertThat(verify(b -> b.put(ColumnFamily.LEASE, new byte[3], new byte[1])).errors())
