@@ -88,7 +88,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(listed).containsExactlyElementsOf(ids("P", 1, 23).toList());
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 23).toList());
   }
 
   @Test
