@@ -1,5 +1,6 @@
 package bindery;
 
+import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,14 +21,14 @@ import org.junit.jupiter.api.Test;
  */
 final class SourceConventionsTest {
   private static final Path ROOT = Checkout.file();
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)\\)");
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]+))?\\)");
   // Split, so that this file does not match itself.
   private static final Pattern OPEN_WORK_MARKER =
       Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
 
   private static List<Path> files(String suffix) {
     List<Path> found = new ArrayList<>();
-    for (String module : List.of("proto", "store", "server", "deploy")) {
+    for (String module : List.of("proto", "store", "server", "deploy", "docs")) {
       try (Stream<Path> walk = Files.walk(ROOT.resolve(module))) {
         walk.filter(path -> path.toString().endsWith(suffix))
             .filter(path -> !path.toString().contains("/target/"))
@@ -87,18 +88,30 @@ final class SourceConventionsTest {
   @Test
   void documentationLinks_resolve() {
     List<Path> pages = new ArrayList<>(files(".md"));
-    for (String page : List.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md")) {
+    for (String page : List.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md")) {
       pages.add(ROOT.resolve(page));
     }
     List<String> dead = new ArrayList<>();
     for (Path page : pages) {
       Matcher matcher = LINK.matcher(read(page));
       while (matcher.find()) {
-        if (!Files.exists(page.resolveSibling(matcher.group(1)))) {
-          dead.add(page + " -> " + matcher.group(1));
+        Path target = matcher.group(1).isEmpty() ? page : page.resolveSibling(matcher.group(1));
+        String anchor = matcher.group(2);
+        if (!Files.exists(target) || (anchor != null && !anchors(target).contains(anchor))) {
+          dead.add(page + " -> " + matcher.group());
         }
       }
     }
     assertThat(dead).isEmpty();
+  }
+
+  /** Returns the anchors that GitHub derives from a page's headings. */
+  private static List<String> anchors(Path page) {
+    return read(page)
+        .lines()
+        .filter(line -> line.matches("#+ .*"))
+        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+        .map(heading -> heading.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-'))
+        .toList();
   }
 }
