@@ -58,30 +58,30 @@ final class ArchitectureTest {
           // server/client and server/common
           uses("client", "model wire"),
           uses("metric", "model"),
-          uses("tls", "model"),
+          uses("tls", "model base"),
           uses("http", "model"),
           uses("logging", "model"),
           uses("command", "model base"),
           uses("argument", "model base wire client tls command"),
           // server/routes
-          uses("routes", "model wire client http metric logging command argument"),
+          uses("routes", "model base wire client http metric logging command argument"),
           // server/api-client and server/connectors
           uses("apiclient", "model tls"),
           uses("feeder", "model base apiclient"),
           uses("kea", "model base metric tls http apiclient feeder"),
           uses("dhcpd", "model base apiclient feeder"),
           // server/node
-          uses("query", "model store wire"),
+          uses("query", "model base store wire"),
           uses("leasequery", "model store wire query metric tls"),
           uses("grpc", "model raft metric tls"),
-          uses("feed", "model store raft metric grpc"),
+          uses("feed", "model base store raft metric grpc"),
           uses("watch", "model store grpc"),
-          uses("admin", "model store raft metric http grpc leasequery"),
+          uses("admin", "model base store raft metric http grpc leasequery"),
           uses(
               "node",
               "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),
           // server/cli
-          uses("bench", "model store wire feed client apiclient feeder argument"),
+          uses("bench", "model base store wire feed client apiclient feeder argument"),
           uses(
               "cli",
               "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd node bench"));
@@ -128,7 +128,7 @@ final class ArchitectureTest {
                   inOneOf("bindery..")
                       .and(DescribedPredicate.not(inOneOf(packages(allowed))))
                       .and(DescribedPredicate.not(inOneOf(GENERATED))))
-              .because("it uses " + used + " alone (USES, and ARCHITECTURE.md)")
+              .because("it may use only " + used + " (see USES and ARCHITECTURE.md)")
               .check(program);
         });
   }

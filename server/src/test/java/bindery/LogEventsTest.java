@@ -51,7 +51,7 @@ final class LogEventsTest {
             .as("%s: a call without event=: %s", file, call.group())
             .isFalse();
         assertThat(TRAILING_PUNCTUATION.matcher(call.group(2)).find())
-            .as("%s: a mark behind the name of an event: %s", file, call.group())
+            .as("%s: punctuation after the event name: %s", file, call.group())
             .isFalse();
         names.forEach(name -> events.merge(name, level, LogEventsTest::higher));
         if (names.isEmpty()) {

@@ -161,10 +161,10 @@ final class AdminServiceTest {
   @Test
   void changeMembers_invalidRequest_isRejected() {
     assertThatThrownBy(() -> node.changeMembers(ChangeMembersRequest.getDefaultInstance()))
-        .hasMessageContaining("INVALID_ARGUMENT: no change");
+        .hasMessageContaining("INVALID_ARGUMENT: the request contains no membership change");
     assertThatThrownBy(
             () -> node.changeMembers(ChangeMembersRequest.newBuilder().setPromote("a b").build()))
-        .hasMessageContaining("INVALID_ARGUMENT: a member's name \"a b\"");
+        .hasMessageContaining("INVALID_ARGUMENT: invalid member name \"a b\"");
     assertThatThrownBy(
             () -> node.changeMembers(ChangeMembersRequest.newBuilder().setRemove("n1").build()))
         .hasMessageContaining("INVALID_ARGUMENT: n1 leads");
@@ -180,8 +180,8 @@ final class AdminServiceTest {
         .containsEntry("sweep-limit", "10%");
     assertThat(status.getWarningsList())
         .contains(
-            "feed.retain-ended is 24h in the cluster and 48h in this node's configuration; the"
-                + " cluster's rules. Change it with `bindery settings set`, or the configuration");
+            "feed.retain-ended is 24h in the cluster but 48h in this node's configuration; the"
+                + " cluster's value applies. Change it with `bindery settings set`, or correct the configuration");
   }
 
   @Test
@@ -225,7 +225,7 @@ final class AdminServiceTest {
         catchThrowableOfType(
             StatusRuntimeException.class, () -> hash(first.getToken(), later.getRevision()));
     assertThat(notFound.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-    assertThat(notFound.getMessage()).contains("node n1 keeps no snapshot of revision");
+    assertThat(notFound.getMessage()).contains("node n1 has no snapshot of revision");
   }
 
   @Test
@@ -315,14 +315,14 @@ final class AdminServiceTest {
     assertThat(status().getSources(1).getWarningsList())
         .containsExactly("unknown-link", "silent", "fight");
     assertThat(run("status"))
-        .contains("Warning: n1: source kea tells leases without relays: 0 of its last 51")
+        .contains("Warning: n1: source kea sends leases without relay data: it is present in 0 of the last 51")
         .contains("store-extended-info: true")
-        .contains("source kea tells leases on unknown links: 51 of its updates")
-        .contains("2001:db8::1 with subnet id 17. Queries by link do not find them: put the link")
-        .containsPattern("source kea has a clock (59|60)\\.\\ds ahead of the cluster's")
-        .contains("source old is silent: nothing was heard of it for ")
-        .contains("(expected something every 1s)")
-        .contains("sources kea and old fight over a lease: 2001:db8::1, put 2 times for another");
+        .contains("source kea sends leases on unknown links: 51 updates")
+        .contains("2001:db8::1 with subnet id 17. Queries by link do not find these leases. Define the link")
+        .containsPattern("source kea has a clock that is (59|60)\\.\\ds ahead of cluster time")
+        .contains("source old is silent: it has sent nothing for ")
+        .contains("(expected an update or heartbeat every 1s)")
+        .contains("sources kea and old conflict over 1 lease: 2001:db8::1, which one source assigned to a different client 2 times");
     assertThat(run("status", "-o", "json"))
         .contains("\"warnings\":[\"no-relays\",\"unknown-link\",\"clock\",\"fight\"]");
     assertThat(run("source", "list")).contains("no-relays,unknown-link,clock,fight  fed");
@@ -335,7 +335,7 @@ final class AdminServiceTest {
 
     assertThat(run("source", "list")).contains("gap,unreported");
     assertThat(run("status"))
-        .contains("source pair may lack something that its server told since 2027-01-15T08:00:00Z")
-        .contains("source pair has a server that grants leases without telling its feeder");
+        .contains("source pair may be missing lease updates since 2027-01-15T08:00:00Z")
+        .contains("source pair has a DHCP server that grants leases without sending updates to its feeder");
   }
 }

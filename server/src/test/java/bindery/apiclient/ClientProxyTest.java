@@ -87,7 +87,7 @@ final class ClientProxyTest {
     assertThat(failure.kind()).isEqualTo(Kind.UNREACHABLE);
     assertThat(failure)
         .hasMessageContaining("403")
-        .hasMessageContaining("by the proxy 127.0.0.1:" + proxy.getLocalPort())
+        .hasMessageContaining("configured to use the proxy 127.0.0.1:" + proxy.getLocalPort())
         .hasMessageContaining("BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts=node.invalid");
 
     System.setProperty(NON_PROXY_HOSTS_PROPERTY, "node.invalid");
@@ -107,7 +107,7 @@ final class ClientProxyTest {
                           FeedOptions.DEFAULT.withGiveUpAfter(Duration.ofSeconds(1)),
                           acked -> {})
                       .close());
-      assertThat(failure).hasMessageContaining("by the proxy 127.0.0.1:" + proxy.getLocalPort());
+      assertThat(failure).hasMessageContaining("configured to use the proxy 127.0.0.1:" + proxy.getLocalPort());
     }
   }
 
@@ -127,7 +127,7 @@ final class ClientProxyTest {
 
     assertThat(status(ServerList.forLocalNode(local, null)).getMessage()).doesNotContain("proxy");
     assertThat(proxyRequests).isEmpty();
-    assertThat(status(new ServerList(List.of(local))).getMessage()).contains("by the proxy");
+    assertThat(status(new ServerList(List.of(local))).getMessage()).contains("configured to use the proxy");
   }
 
   private static int freePort() throws IOException {

@@ -60,7 +60,7 @@ final class TlsLayerTest {
               "127.0.0.1:" + listener.getLocalPort());
 
       assertThat(run.exit()).isEqualTo(7);
-      assertThat(run.err()).contains("this host is not among its requestors");
+      assertThat(run.err()).contains("this host is not listed in the server's leasequery.requestors");
     }
   }
 

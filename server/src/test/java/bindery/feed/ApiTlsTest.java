@@ -135,9 +135,9 @@ final class ApiTlsTest {
     ApiException refused = callExpectingError(edge.node("n9", "127.0.0.1"));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(refused)
-        .hasMessageContaining("node n9 is no member of cluster edge")
-        .hasMessageContaining("expected the certificate of a member, or of an operator");
-    assertRefusalLogged("node n9 is no member");
+        .hasMessageContaining("node n9 is not a member of cluster edge")
+        .hasMessageContaining("expected the certificate of a member or an operator");
+    assertRefusalLogged("node n9 is not a member");
   }
 
   private static FeedStream open(ServerList servers, String source) throws Exception {
@@ -167,11 +167,11 @@ final class ApiTlsTest {
               catchThrowableOfType(ApiException.class, () -> feed(servers, "kea3"));
           assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(refused)
-              .hasMessageContaining("feeder kea-1 of kea1, kea2 may not feed as source kea3");
+              .hasMessageContaining("feeder kea-1 of kea1, kea2 is not allowed to feed as source kea3");
         });
     assertThat(log.applied("kea2/f1")).hasSize(1);
     assertThat(log.applied("kea3/f1")).isEmpty();
-    assertRefusalLogged("may not feed as source kea3", "from=127.0.0.1:");
+    assertRefusalLogged("is not allowed to feed as source kea3", "from=127.0.0.1:");
   }
 
   @Test
@@ -180,8 +180,8 @@ final class ApiTlsTest {
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(refused)
         .hasMessageContaining(
-            "feeder kea-1 of kea1 may not DeleteLink (expected a certificate of the role operator)");
-    assertRefusalLogged("may not DeleteLink");
+            "feeder kea-1 of kea1 is not allowed to call DeleteLink (expected a certificate with the role operator)");
+    assertRefusalLogged("is not allowed to call DeleteLink");
   }
 
   @Test
@@ -196,14 +196,14 @@ final class ApiTlsTest {
                   () -> new LinkClient(servers, TIMEOUT).put(LINK, OptionalLong.empty()));
           assertThat(put.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(put)
-              .hasMessageContaining("viewer wall may not PutLink (expected a certificate");
+              .hasMessageContaining("viewer wall is not allowed to call PutLink (expected a certificate");
           // The call is authorized, and fails only because this server has no store.
           ApiException read =
               catchThrowableOfType(
                   ApiException.class, () -> new LinkClient(servers, TIMEOUT).list());
           assertThat(read).hasMessageContaining("no barrier here");
         });
-    assertRefusalLogged("viewer wall may not PutLink");
+    assertRefusalLogged("viewer wall is not allowed to call PutLink");
   }
 
   @Test
@@ -212,8 +212,8 @@ final class ApiTlsTest {
     assertThat(unnamed.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(unnamed)
         .hasMessageContaining("CN=plain")
-        .hasMessageContaining("expected a name such as bindery:edge/operator/NAME");
-    assertRefusalLogged("names nobody in cluster edge");
+        .hasMessageContaining("expected a subject alternative name such as bindery:edge/operator/NAME");
+    assertRefusalLogged("grants no role in cluster edge");
   }
 
   @Test
@@ -223,12 +223,12 @@ final class ApiTlsTest {
         callExpectingError(new TlsFiles(bundle(), files.certificate(), files.key()));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
-        .hasMessageContaining("the node refused this certificate")
+        .hasMessageContaining("the node rejected the client certificate")
         .hasMessageContaining("CN=mallory")
         .hasMessageContaining("signed by")
         .hasMessageContaining("event=tls_refused");
     assertRefusalLogged(
-        "CN=mallory", "is signed by", "authority of other", "whose certificate is not in");
+        "CN=mallory", "is signed by", "authority of other", "which is not a trusted CA in");
   }
 
   // Both CAs, as during a CA rotation.
@@ -244,8 +244,8 @@ final class ApiTlsTest {
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("CN=n1")
-        .hasMessageContaining("whose certificate is not in " + files.ca());
-    assertRefusalLogged("the other end refused this node's certificate");
+        .hasMessageContaining("which is not a trusted CA in " + files.ca());
+    assertRefusalLogged("the client rejected this node's certificate");
   }
 
   @Test
@@ -256,7 +256,7 @@ final class ApiTlsTest {
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("CN=n1")
-        .hasMessageContaining("is for 127.0.0.1, not for localhost:" + api.address().port());
+        .hasMessageContaining("is valid for 127.0.0.1, not for the requested host localhost:" + api.address().port());
   }
 
   /** Makes a call with a client that does not validate its own certificate. */
@@ -300,7 +300,7 @@ final class ApiTlsTest {
   @Test
   void clientWithoutCertificate_isRefused() throws Exception {
     callRaw(null);
-    assertRefusalLogged("no certificate was shown", "from=127.0.0.1:");
+    assertRefusalLogged("presented no certificate", "from=127.0.0.1:");
   }
 
   @Test
@@ -308,8 +308,8 @@ final class ApiTlsTest {
     ApiException refused = callExpectingError(null);
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
-        .hasMessageContaining("closed at once (if that node speaks TLS: --ca, --cert and --key)");
-    assertRefusalLogged("what came is no TLS");
+        .hasMessageContaining("closed the connection immediately (if the node uses TLS, specify --ca, --cert and --key)");
+    assertRefusalLogged("the client connected without TLS");
   }
 
   @Test
@@ -318,7 +318,7 @@ final class ApiTlsTest {
       ApiException refused =
           callExpectingError(plain.address(), edge.client("alice", Role.OPERATOR));
       assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
-      assertThat(refused).hasMessageContaining("does not speak TLS");
+      assertThat(refused).hasMessageContaining("does not use TLS");
     }
   }
 
@@ -348,7 +348,7 @@ final class ApiTlsTest {
             ca.revoke("kea-1");
             node.reloadIfChanged();
 
-            assertRefusalLogged("CN=kea-1", "is revoked by its authority");
+            assertRefusalLogged("CN=kea-1", "is revoked by its CA");
             ApiException error =
                 catchThrowableOfType(
                     ApiException.class,
@@ -391,7 +391,7 @@ final class ApiTlsTest {
       await().until(() -> Instant.now().isAfter(expiry[0].plusSeconds(1)));
       FutureTask<FeedStream> opening = new FutureTask<>(() -> openAsService(servers, "kea1"));
       new Thread(opening, "feeder").start();
-      assertRefusalLogged("the certificate is not valid any more");
+      assertRefusalLogged("the peer's certificate is no longer valid");
 
       edge.client("kea-3", Role.FEEDER, "kea1");
       try (FeedStream stream = opening.get(2, TimeUnit.MINUTES)) {
@@ -415,7 +415,7 @@ final class ApiTlsTest {
         servers -> {
           ApiException e = catchThrowableOfType(ApiException.class, () -> open(servers, "kea1"));
           assertThat(e.kind()).isEqualTo(ApiException.Kind.REFUSED);
-          assertThat(e).hasMessageContaining("node n9 is no member");
+          assertThat(e).hasMessageContaining("node n9 is not a member");
         });
     withClient(
         api.address(),
@@ -424,7 +424,7 @@ final class ApiTlsTest {
           ApiException e =
               catchThrowableOfType(ApiException.class, () -> openAsService(servers, "kea2"));
           assertThat(e.kind()).isEqualTo(ApiException.Kind.REFUSED);
-          assertThat(e).hasMessageContaining("may not feed as source kea2");
+          assertThat(e).hasMessageContaining("is not allowed to feed as source kea2");
         });
   }
 
@@ -445,7 +445,7 @@ final class ApiTlsTest {
       before.flush();
     }
     assertThat(log.applied("kea2/f1")).hasSize(1);
-    assertThat(log.applied("kea1/f1")).as("the stream that was open goes on").hasSize(1);
+    assertThat(log.applied("kea1/f1")).as("the open stream continues").hasSize(1);
   }
 
   @Test

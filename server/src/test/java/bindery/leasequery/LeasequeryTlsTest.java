@@ -240,12 +240,12 @@ final class LeasequeryTlsTest {
   @Test
   void feederCertificate_isRefused() throws Exception {
     assertRefused(
-        edge.client("kea-1", Role.FEEDER, "kea1"), "feeder kea-1 of kea1 may not ask", "viewer");
+        edge.client("kea-1", Role.FEEDER, "kea1"), "feeder kea-1 of kea1 is not allowed to send leasequeries", "viewer");
   }
 
   @Test
   void nonMemberNodeCertificate_isRefused() throws Exception {
-    assertRefused(edge.node("n9", "127.0.0.1"), "node n9 is no member of cluster edge");
+    assertRefused(edge.node("n9", "127.0.0.1"), "node n9 is not a member of cluster edge");
   }
 
   @Test
@@ -260,7 +260,7 @@ final class LeasequeryTlsTest {
       node.reloadIfChanged();
       await().atMost(TIMEOUT).until(() -> fixture.stats().connections() == 0);
     }
-    assertRefused(clientFiles, "CN=edge-8", "is revoked by its authority");
+    assertRefused(clientFiles, "CN=edge-8", "is revoked by its CA");
     try (RawRequestor requestor = connect(edge.client("edge-7", Role.VIEWER))) {
       assertComplete(requestor.send(byLink(1)).halfClose().readAll(), 1);
     }
@@ -283,12 +283,12 @@ final class LeasequeryTlsTest {
 
   @Test
   void certificateWithoutAName_isRefused() throws Exception {
-    assertRefused(edge.unnamed("plain"), "CN=plain", "names nobody in cluster edge");
+    assertRefused(edge.unnamed("plain"), "CN=plain", "grants no role in cluster edge");
   }
 
   @Test
   void withoutACertificate_isRefused() throws Exception {
-    assertRefused(null, "no certificate was shown");
+    assertRefused(null, "presented no certificate");
   }
 
   @Test
@@ -309,7 +309,7 @@ final class LeasequeryTlsTest {
         .untilAsserted(
             () ->
                 assertThat(refusals.lines())
-                    .anySatisfy(line -> assertThat(line).contains("what came is no TLS")));
+                    .anySatisfy(line -> assertThat(line).contains("the client connected without TLS")));
   }
 
   @Test

@@ -27,7 +27,7 @@ final class DirectMemoryCheckTest {
         .contains(
             "leasequery.max-connections",
             "leasequery.output-memory",
-            "1000 connections may hold 1000 MiB",
+            "1000 connections can buffer 1000 MiB",
             "512 MiB of direct memory",
             "-XX:MaxDirectMemorySize=2000m");
     assertThat(DirectMemoryCheck.findError(2_000L << 20, limits(1_000, 1 << 20))).isEmpty();

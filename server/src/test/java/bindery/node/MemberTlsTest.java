@@ -167,8 +167,8 @@ final class MemberTlsTest {
 
     // Signed by this cluster's CA, but for another node name.
     try (Replica three = start("n3", Optional.of(peerTls(edge.node("n9", "127.0.0.1"), "n9")))) {
-      assertRefusalLogged("answers the node with the certificate of n9 (expected that of n3");
-      assertRefusalLogged("the node with the certificate of n9 calls itself n3");
+      assertRefusalLogged("presented the certificate of n9 (expected the certificate of n3");
+      assertRefusalLogged("a node with the certificate of n9 identifies itself as n3");
       assertThat(three.status().leader()).isEmpty();
     }
     try (CapturedLog heartbeatLog = CapturedLog.of("bindery.raft.peer.PeerHeartbeats");
@@ -181,7 +181,7 @@ final class MemberTlsTest {
                       .anySatisfy(
                           line ->
                               assertThat(line)
-                                  .startsWith("ERROR event=member-tls-failed n3")
+                                  .startsWith("ERROR event=member-tls-failed the TLS connection to member n3 failed")
                                   .contains("not an SSL/TLS record")));
       assertThat(three.status().leader()).isEmpty();
     }
@@ -209,7 +209,7 @@ final class MemberTlsTest {
 
     edge.revoke("n3");
 
-    assertRefusalLogged("the certificate of CN=n3", "is revoked by its authority");
+    assertRefusalLogged("the certificate of CN=n3", "is revoked by its CA");
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(lastSeenMillis(three, "n1")).isGreaterThan(3_000));
@@ -253,14 +253,14 @@ final class MemberTlsTest {
         .singleElement()
         .asString()
         .contains("tls.cert: " + edge.files("n2").certificate())
-        .contains("it names node n2 (expected node n1: bindery cert node n1 makes one)");
+        .contains("the certificate was issued to node n2 (expected node n1); create one with bindery cert node n1");
     assertThat(TlsConfig.problems(edge.client("n1", Role.OPERATOR), "edge", "n1"))
         .singleElement()
         .asString()
-        .contains("it names operator n1 (expected node n1");
+        .contains("the certificate was issued to operator n1 (expected node n1");
     assertThat(TlsConfig.problems(edge.node("n1", "127.0.0.1"), "core", "n1"))
         .singleElement()
         .asString()
-        .contains("names nobody in cluster core but bindery:edge/node/n1");
+        .contains("grants no role in cluster core; it contains bindery:edge/node/n1");
   }
 }

@@ -97,7 +97,7 @@ final class ReleasedDataTest {
     released.unpack("data.tar.gz", directory);
     String recorded = Files.readString(released.file("hash.json"));
     assertThat(BindingStore.readAppliedIndex(directory.resolve("data").resolve("store")).index())
-        .as("some of it is in the log alone")
+        .as("some data is only in the Raft log")
         .isPositive()
         .isLessThan(MAPPER.readTree(recorded).get("revision").longValue());
 
@@ -147,7 +147,7 @@ final class ReleasedDataTest {
 
     try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
       assertThat(tail(node, leases, position, () -> assertAnswered(node, appended)))
-          .anyMatch(line -> line.startsWith("goes on from line " + (rows.size() - APPENDED) + ","))
+          .anyMatch(line -> line.startsWith("resuming from line " + (rows.size() - APPENDED) + ","))
           .last(InstanceOfAssertFactories.STRING)
           .contains("rows " + APPENDED + ", accepted " + APPENDED + ",")
           .endsWith("gaps 0, resyncs 0");

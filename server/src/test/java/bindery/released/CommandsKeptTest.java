@@ -48,13 +48,17 @@ final class CommandsKeptTest {
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
   void commands_ofAReleasedVersion_areStillAccepted(Released released) throws IOException {
-    Set<String> recorded = new TreeSet<>(Files.readAllLines(released.file("commands.txt")));
+    Set<String> recorded = new TreeSet<>();
+    for (String fact : Files.readAllLines(released.file("commands.txt"))) {
+      // The help of 0.1.0 used another placeholder for a directory. Users never type it.
+      recorded.add(fact.replaceFirst(" takes FOLDER$", " takes DIR"));
+    }
     Set<String> retired =
         RetiredFeature.all().stream().map(RetiredFeature::fact).collect(Collectors.toSet());
 
     assertThat(recorded).hasSizeGreaterThan(1_000);
     assertThat(removed(recorded, CommandFacts.ofThisProgram()))
-        .as("promised by %s; what is retired on purpose stands in the file retired", released)
+        .as("supported by %s; list intentional removals in the file retired", released)
         .isSubsetOf(retired);
   }
 

@@ -151,7 +151,7 @@ final class BulkQueryRoundsTest {
         .hasSize(2)
         .last()
         .asString()
-        .startsWith("away refused: QueryTerminated");
+        .startsWith("away the server refused the query: QueryTerminated");
     assertThat(round.answered).isEmpty();
   }
 
@@ -163,7 +163,7 @@ final class BulkQueryRoundsTest {
         .hasSize(2)
         .last()
         .asString()
-        .startsWith("away refused: NotConfigured");
+        .startsWith("away the server refused the query: NotConfigured");
   }
 
   @Test

@@ -41,11 +41,11 @@ final class CertificatePrincipalTest {
     assertThatThrownBy(
             () -> CertificatePrincipal.of(certificate(edge.client("v", Role.VIEWER)), "core"))
         .isInstanceOf(NoPrincipalException.class)
-        .hasMessageContaining("names nobody in cluster core but bindery:edge/viewer/v")
-        .hasMessageContaining("expected a name such as bindery:core/operator/NAME");
+        .hasMessageContaining("grants no role in cluster core; it contains bindery:edge/viewer/v")
+        .hasMessageContaining("expected a subject alternative name such as bindery:core/operator/NAME");
     assertThatThrownBy(() -> CertificatePrincipal.of(certificate(edge.unnamed("u")), "edge"))
         .isInstanceOf(NoPrincipalException.class)
-        .hasMessageContaining("no bindery: URI at all");
+        .hasMessageContaining("it contains no bindery: URI");
   }
 
   @Test
@@ -54,10 +54,10 @@ final class CertificatePrincipalTest {
     assertThatThrownBy(
             () -> CertificatePrincipal.of(certificate(edge.client("f", Role.FEEDER)), "edge"))
         .isInstanceOf(NoPrincipalException.class)
-        .hasMessageContaining("expected sources of a feeder");
+        .hasMessageContaining("expected at least one source for a feeder");
     assertThatThrownBy(
             () -> CertificatePrincipal.of(certificate(edge.client("v", Role.VIEWER, "a")), "edge"))
         .isInstanceOf(NoPrincipalException.class)
-        .hasMessageContaining("and of nobody else");
+        .hasMessageContaining("and none for other roles");
   }
 }

@@ -55,7 +55,7 @@ final class TlsFilesTest {
         .contains("bindery cert renew");
     assertThat(tls.warnings().get(1))
         .startsWith(good.ca() + " expires on " + tls.caExpiry())
-        .contains("another authority in its place");
+        .contains("a new CA");
   }
 
   @Test
@@ -77,11 +77,11 @@ final class TlsFilesTest {
     Files.setPosixFilePermissions(prose, PosixFilePermissions.fromString("rw-------"));
     assertThat(problems(new TlsFiles(directory, missing, prose)))
         .containsExactly(
-            "--ca: " + directory + ": a folder (expected a PEM file)",
+            "--ca: " + directory + ": is a directory (expected a PEM file)",
             "--cert: " + missing + ": no such file (expected a PEM file)",
             "--key: "
                 + prose
-                + ": no private key in it (expected PEM: -----BEGIN PRIVATE KEY----- and so on)");
+                + ": contains no private key (expected a PEM block that starts with -----BEGIN PRIVATE KEY-----)");
   }
 
   @ParameterizedTest
@@ -91,7 +91,7 @@ final class TlsFilesTest {
     if (permissions.endsWith("---")) {
       assertThat(problems(good)).isEmpty();
     } else {
-      assertProblem(good, "--key: " + good.key(), "every user of this host", "chmod 600");
+      assertProblem(good, "--key: " + good.key(), "all users of this host", "chmod 600");
     }
   }
 
@@ -100,13 +100,13 @@ final class TlsFilesTest {
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
     assertProblem(
         new TlsFiles(good.ca(), good.certificate(), bob.key()),
-        bob.key() + ": not the key of the first certificate in " + good.certificate());
+        bob.key() + ": the private key does not match the first certificate in " + good.certificate());
   }
 
   @Test
   void certificate_outsideValidityPeriod_isRefused() throws Exception {
     assertProblem(edge.expired("late"), "--cert: ", "late.crt", "expired on", "bindery cert renew");
-    assertProblem(edge.notYetValid("early"), "early.crt", "is not valid before", "clock right?");
+    assertProblem(edge.notYetValid("early"), "early.crt", "is not valid before", "check this host's clock");
   }
 
   @Test
@@ -117,8 +117,8 @@ final class TlsFilesTest {
         "CN=alice",
         "is signed by",
         "authority of edge",
-        "whose certificate is not in " + other.ca(),
-        "expected one signed by",
+        "which is not a trusted CA in " + other.ca(),
+        "expected a signature by",
         "authority of other");
   }
 
@@ -129,7 +129,7 @@ final class TlsFilesTest {
     assertThat(problems)
         .singleElement()
         .asString()
-        .startsWith("tls.ca: without tls.cert and tls.key (expected all three");
+        .startsWith("tls.ca: cannot be used without tls.cert and tls.key (expected all three");
     problems.clear();
     assertThat(TlsFiles.of(null, null, null, name -> "tls." + name, problems)).isNull();
     assertThat(problems).isEmpty();
@@ -149,7 +149,7 @@ final class TlsFilesTest {
       tls.checkRevoked(ReloadingTls.open(files).certificate());
       return false;
     } catch (CertificateException e) {
-      assertThat(e).hasMessageContaining("is revoked by its authority (expected a new one");
+      assertThat(e).hasMessageContaining("is revoked by its CA (expected a new certificate");
       return true;
     }
   }
@@ -159,22 +159,22 @@ final class TlsFilesTest {
     TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
     other.revoke();
     assertProblem(
-        good.withCrl(Optional.of(other.crl())), "--crl: " + other.crl(), "of another authority");
+        good.withCrl(Optional.of(other.crl())), "--crl: " + other.crl(), "is not signed by a trusted CA");
     assertProblem(
         good.withCrl(Optional.of(good.ca())),
         "--crl: "
             + good.ca()
-            + ": no list of revoked certificates in it (expected PEM: -----BEGIN");
+            + ": contains no CRL (expected a PEM block that starts with -----BEGIN");
     assertProblem(good.withCrl(Optional.of(directory.resolve("none"))), "--crl: ", "no such file");
     Path both = directory.resolve("both.crl");
     edge.revoke("alice");
     Files.writeString(both, Files.readString(edge.crl()) + Files.readString(other.crl()));
-    assertProblem(good.withCrl(Optional.of(both)), "--crl: " + both, "of another authority");
+    assertProblem(good.withCrl(Optional.of(both)), "--crl: " + both, "is not signed by a trusted CA");
     String content = Files.readString(both);
     Path broken =
         Files.writeString(
             directory.resolve("broken.crl"), content.substring(0, content.length() - 60));
-    assertProblem(good.withCrl(Optional.of(broken)), "--crl: " + broken, "that breaks off");
+    assertProblem(good.withCrl(Optional.of(broken)), "--crl: " + broken, "contains a truncated CRL");
     Path caFile = directory.resolve("both.crt");
     Files.writeString(caFile, Files.readString(good.ca()) + Files.readString(other.ca()));
     TlsFiles withBoth = new TlsFiles(caFile, good.certificate(), good.key());
@@ -201,7 +201,7 @@ final class TlsFilesTest {
     edge.revoke("alice");
     tls.reloadIfChanged();
     assertThat(tls.warnings())
-        .anySatisfy(warning -> assertThat(warning).contains("own certificate is revoked"));
+        .anySatisfy(warning -> assertThat(warning).contains("this node's certificate is revoked"));
   }
 
   @Test
@@ -222,11 +222,11 @@ final class TlsFilesTest {
             .singleElement()
             .asString()
             .startsWith("ERROR event=tls_revocations_refused")
-            .contains("of 1 certificates, stays in force: " + edge.crl());
+            .contains("the previous CRL stays in force (revoked certificates: 1): " + edge.crl());
       }
       assertThat(isRevoked(tls, bob)).isTrue();
       assertThat(isRevoked(tls, good)).isFalse();
-      assertThat(tls.warnings().get(0)).contains("changed and cannot be used", "stays in force");
+      assertThat(tls.warnings().get(0)).contains("changed but cannot be loaded", "stays in force");
       Files.writeString(edge.crl(), list);
       tls.reloadIfChanged();
     }
@@ -257,7 +257,7 @@ final class TlsFilesTest {
     tls.reloadIfChanged();
 
     assertThat(isRevoked(tls, carol)).isTrue();
-    assertThat(tls.warnings().get(0)).contains("the list of", " is missing");
+    assertThat(tls.warnings().get(0)).contains("the CRL of", " is missing");
   }
 
   // An error in the other TLS files must not delay a revocation.
@@ -284,11 +284,11 @@ final class TlsFilesTest {
       assertThat(log.lines())
           .singleElement()
           .asString()
-          .startsWith("WARN event=tls_revocations_overdue " + edge.crl());
+          .startsWith("WARN event=tls_revocations_overdue the CRL in " + edge.crl());
     }
     assertThat(isRevoked(tls, bob)).isTrue();
     assertThat(isRevoked(tls, good)).isFalse();
-    assertThat(tls.warnings().get(0)).contains("followed by a newer list by", "stays in force");
+    assertThat(tls.warnings().get(0)).contains("was due for an update on", "stays in force");
     assertThat(tls.crlNextUpdate()).isEqualTo(nextUpdate.truncatedTo(ChronoUnit.SECONDS));
   }
 
@@ -326,13 +326,13 @@ final class TlsFilesTest {
           .singleElement()
           .asString()
           .startsWith("ERROR event=tls_files_refused")
-          .contains(good.key() + ": no private key in it");
-      assertThat(tls.warnings()).singleElement().asString().contains("stays in force");
+          .contains(good.key() + ": contains no private key");
+      assertThat(tls.warnings()).singleElement().asString().contains("still using the previous certificate");
 
       Files.write(good.key(), key);
       tls.reloadIfChanged();
       assertThat(tls.certificate()).isEqualTo(before);
-      assertThat(tls.warnings()).noneMatch(warning -> warning.contains("stays in force"));
+      assertThat(tls.warnings()).noneMatch(warning -> warning.contains("still using the previous certificate"));
     }
   }
 }

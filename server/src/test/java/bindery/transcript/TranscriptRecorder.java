@@ -55,7 +55,7 @@ final class TranscriptRecorder implements AutoCloseable {
     store = QueryStoreFixture.open(directory);
     lines.add("# " + title);
     lines.add("");
-    lines.add("held at 0 s, asked at " + QUERY_DELAY_SECONDS + " s");
+    lines.add("stored at 0 s, queried at " + QUERY_DELAY_SECONDS + " s");
   }
 
   TranscriptRecorder link(String name, String prefix) {
@@ -131,7 +131,7 @@ final class TranscriptRecorder implements AutoCloseable {
       byte[] page = new byte[ReplyEncoder.STATUS_FRAME_SIZE_MAX];
       int size =
           ReplyEncoder.writeTlsRefusal(
-              page, 0, server, tls.transactionId(), "TLS is not offered here");
+              page, 0, server, tls.transactionId(), "STARTTLS is not available on this connection");
       answer.write(page, 0, size);
     } else if (incoming instanceof Incoming.Discard discard) {
       lines.add("");
@@ -204,7 +204,7 @@ final class TranscriptRecorder implements AutoCloseable {
     } else if (incoming instanceof Incoming.Refused refused) {
       recordMessage("reply", replies.refused(refused, page).message());
     } else {
-      throw new AssertionError("no query: " + incoming);
+      throw new AssertionError("not a query: " + incoming);
     }
     return this;
   }

@@ -132,7 +132,7 @@ final class TranscriptTest {
     String key = option(5, "20010db8000a00000000000000000001" + "00".repeat(8));
     check(
         "by-address",
-        "By address: all of its client on its link",
+        "By address: all leases of its client on its link",
         s -> withSampleBindings(s).runQuery(query(1, ANY, key)));
   }
 
@@ -163,7 +163,7 @@ final class TranscriptTest {
   void byLink() throws IOException {
     check(
         "by-link-address",
-        "By link-address, with an option that clients were given",
+        "By link-address, with a requested client option",
         s -> withSampleBindings(s).runQuery(query(4, LINK_A, option(6, "0017"))));
   }
 
@@ -186,7 +186,7 @@ final class TranscriptTest {
     String since = option(101, String.format("%08x", 820_540_900L));
     check(
         "time-options",
-        "Base-time, a window that nothing changed in, and refusals that tell the time too",
+        "Base-time, a time range without changes, and refusals that also include the base-time",
         s ->
             withSampleBindings(s)
                 .runQuery(query(4, LINK_B, "") + base)
@@ -200,7 +200,7 @@ final class TranscriptTest {
   void nothingFound() throws IOException {
     check(
         "nothing-found",
-        "Nothing found: the reply alone, without a status",
+        "Nothing found: only a reply, without a status",
         s -> withSampleBindings(s).runQuery(query(2, ANY, clientId(9))));
   }
 
@@ -223,7 +223,7 @@ final class TranscriptTest {
   void notOffered() throws IOException {
     check(
         "not-offered",
-        "Not offered: active leasequery, TLS on this port",
+        "Not enabled: active leasequery, TLS on this port",
         s -> s.runQuery(message(22, REQUESTOR)).runQuery(message(23, "")));
   }
 
@@ -233,10 +233,10 @@ final class TranscriptTest {
     QueryScope byRelayOnly = new QueryScope(Set.of(3), List.of(), Set.of(), Set.of());
     check(
         "not-allowed",
-        "Not allowed: a query type that the requestor may not ask",
+        "Not allowed: a query type that the requestor may not use",
         s ->
             withSampleBindings(s)
-                .withScope(byRelayOnly, "ask by type 3 alone")
+                .withScope(byRelayOnly, "use only query type 3")
                 .runQuery(query(4, LINK_A, "")));
   }
 
@@ -245,7 +245,7 @@ final class TranscriptTest {
   void discarded() throws IOException {
     check(
         "discarded",
-        "Discarded: nobody asks, another server is asked, not a query",
+        "Discarded: no client ID, another server's ID, not a query",
         s ->
             s.runQuery(message(14, option(44, "04" + LINK_A)))
                 .runQuery(
@@ -258,7 +258,7 @@ final class TranscriptTest {
   void terminated() throws IOException {
     check(
         "terminated",
-        "Ended by the node: before the first message, and behind the first page",
+        "Terminated by the node: before the first message, and after the first page",
         s -> {
           s.link("a", "2001:db8:a::/64");
           for (int number = 1; number <= 3; number++) {
@@ -322,7 +322,7 @@ final class TranscriptTest {
     steps.put("the node stops", (store, answer) -> answer.terminate("the node is stopping"));
     check(
         "active",
-        "Each change of what is behind a relay",
+        "Active leasequery: each change of a binding behind a relay",
         s ->
             s.link("a", "2001:db8:a::/64")
                 .addBinding(relayed(1, "a").addLeases(address))
@@ -345,7 +345,7 @@ final class TranscriptTest {
   void overUdp() throws IOException {
     check(
         "over-udp",
-        "By UDP: a client on two links, on one of them, and a type that is asked by TCP alone",
+        "By UDP: a client on two links, on one of them, and a query type that requires TCP",
         s ->
             withSampleBindings(s)
                 .runUdpQuery(query(2, ANY, clientId(2)))
@@ -358,7 +358,7 @@ final class TranscriptTest {
   void ended() throws IOException {
     check(
         "ended",
-        "Leases that have ended, of a client and between clients",
+        "Expired leases: some leases of one client, and all leases of another",
         s ->
             s.link("a", "2001:db8:a::/64")
                 .addBinding(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)))

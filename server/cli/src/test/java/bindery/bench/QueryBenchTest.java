@@ -25,6 +25,6 @@ final class QueryBenchTest {
             "bench", "query", "--by", "relays", "--connections", "2", "--server", "127.0.0.1:1");
 
     assertThat(exit).isEqualTo(1);
-    assertThat(err.toString()).startsWith("Error: Connection refused").doesNotContain("fault in");
+    assertThat(err.toString()).startsWith("Error: Connection refused").doesNotContain("internal error");
   }
 }

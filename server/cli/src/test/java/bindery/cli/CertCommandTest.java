@@ -69,7 +69,7 @@ final class CertCommandTest {
     assertThat(cert("show", file("n1.crt").toString(), "--within", "30").exit()).isZero();
     CommandRun soon = cert("show", file("n1.crt").toString(), "--within", "400");
     assertThat(soon.exit()).isEqualTo(3);
-    assertThat(soon.err()).contains("expected now and for 400 days");
+    assertThat(soon.err()).contains("expected to be valid now and for the next 400 days");
   }
 
   @Test
@@ -94,7 +94,7 @@ final class CertCommandTest {
     CommandRun renewed = cert("renew", "--all", "--days", "30");
 
     assertThat(renewed.exit()).isZero();
-    assertThat(renewed.err()).contains("kea-1: until", "n1: until");
+    assertThat(renewed.err()).contains("kea-1: valid until", "n1: valid until");
     assertThat(Files.readAllBytes(file("kea-1.key"))).isNotEqualTo(key);
     assertThat(Files.readString(file("kea-1.crt"))).isNotEqualTo(before);
     assertThat(cert("show", file("kea-1.crt").toString()).out())
@@ -104,7 +104,7 @@ final class CertCommandTest {
     assertThat(cert("show", file("n1.crt").toString()).out()).contains("n1, 10.0.0.1, localhost");
     CommandRun unknown = cert("renew", "bob");
     assertThat(unknown.exit()).isEqualTo(1);
-    assertThat(unknown.err()).contains("is not there (expected one of [kea-1, n1])");
+    assertThat(unknown.err()).contains("no such certificate (expected one of [kea-1, n1])");
   }
 
   private String serialNumber(String name) {
@@ -130,7 +130,7 @@ final class CertCommandTest {
     CommandRun revoked = cert("revoke", "n3");
     assertThat(revoked.exit()).isZero();
     assertThat(revoked.lines()).containsExactly(file("ca.crl").toString());
-    assertThat(revoked.err()).contains("n3: revoked, certificates: 2", "Copy ca.crl to every node");
+    assertThat(revoked.err()).contains("n3: revoked 2 certificates", "Copy ca.crl to every node");
     cert("renew", "n3");
     String third = serialNumber("n3.crt");
     assertThat(cert("show", file("ca.crl").toString()).out())
@@ -140,21 +140,21 @@ final class CertCommandTest {
 
     Files.delete(file("n3.crt"));
     Files.delete(file("n3.old"));
-    assertThat(cert("revoke", third).err()).contains(third + ": revoked, certificates: 1");
+    assertThat(cert("revoke", third).err()).contains(third + ": revoked 1 certificate\n");
     CommandRun again = cert("revoke", third, first);
     assertThat(again.exit()).isZero();
     assertThat(again.err())
-        .contains(third + ": was revoked already", first + ": was revoked already");
+        .contains(third + ": already revoked", first + ": already revoked");
     assertThat(cert("show", file("ca.crl").toString()).out()).contains("revoked    3 certificates");
 
     CommandRun unknown = cert("revoke", "cafe");
     assertThat(unknown.exit()).isEqualTo(1);
     assertThat(unknown.err())
-        .contains("is not there (expected one of [], or a certificate's number");
+        .contains("no such certificate (expected one of [], or a serial number");
     Files.copy(file("ca.crt"), file("ca.crl"), StandardCopyOption.REPLACE_EXISTING);
     CommandRun lost = cert("revoke", first);
     assertThat(lost.exit()).isEqualTo(1);
-    assertThat(lost.err()).contains("not the list of revoked certificates of", "bring it back");
+    assertThat(lost.err()).contains("not a CRL signed by", "restore that file");
   }
 
   // The error message advises moving the files away to change a certificate's addresses.
@@ -166,7 +166,7 @@ final class CertCommandTest {
     Files.delete(file("n3.key"));
     cert("node", "n3");
 
-    assertThat(cert("revoke", "n3").err()).contains("n3: revoked, certificates: 2");
+    assertThat(cert("revoke", "n3").err()).contains("n3: revoked 2 certificates");
     assertThat(cert("show", file("ca.crl").toString()).out()).contains(first);
   }
 
@@ -176,29 +176,29 @@ final class CertCommandTest {
     String original = Files.readString(file("n1.crt"));
     CommandRun again = cert("node", "n1");
     assertThat(again.exit()).isEqualTo(1);
-    assertThat(again.err()).contains("is there already", "bindery cert renew n1");
+    assertThat(again.err()).contains("already exists", "bindery cert renew n1");
     assertThat(Files.readString(file("n1.crt"))).isEqualTo(original);
     CommandRun other = cert("ca", "--cluster", "core");
     assertThat(other.exit()).isEqualTo(1);
-    assertThat(other.err()).contains("there is an authority already, which is not replaced");
+    assertThat(other.err()).contains("a CA already exists; replacing it would invalidate its certificates");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "client bob --role feeder, without --source",
-    "client bob --role viewer --source kea1, of no feeder",
+    "client bob --role feeder, --source is missing",
+    "client bob --role viewer --source kea1, --source is valid only for feeders",
     "client bob --role node, for nodes: bindery cert node",
     "client bob --role king, expected one of",
     "client b/ob --role viewer, expected 1..64",
-    "client ca --role viewer, cannot be the name",
+    "client ca --role viewer, cannot be used as a certificate name",
     "client bob --role feeder --source k/1, --source \"k/1\"",
     "node n2 --address 10.0.0.1:5470, without a port",
     "node n2 --address 10.0.0.300, without a port",
     "node n2 --address [fd00::1], brackets",
     "node n2 --address n_1, expected a name or an address",
     "node n2 --days 0, expected 1..36500",
-    "renew, whose?",
-    "revoke ca, cannot be the name",
+    "renew, specify which certificates to renew",
+    "revoke ca, cannot be used as a certificate name",
     "revoke, NAME",
     "ca --cluster ed/ge, --cluster \"ed/ge\""
   })
@@ -213,14 +213,14 @@ final class CertCommandTest {
     CommandRun run =
         CommandRun.of("cert", "node", "n1", "--dir", directory.resolve("nowhere").toString());
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("there is no authority", "bindery cert ca --cluster NAME");
+    assertThat(run.err()).contains("no CA found", "bindery cert ca --cluster NAME");
   }
 
   @Test
   void tlsOptions_severalProblems_areReportedTogether() {
     CommandRun partial = CommandRun.of("status", "--ca", file("ca.crt").toString());
     assertThat(partial.exit()).isEqualTo(2);
-    assertThat(partial.err()).contains("--ca: without --cert and --key (expected all three");
+    assertThat(partial.err()).contains("--ca: cannot be used without --cert and --key (expected all three");
     CommandRun health = CommandRun.of("health", "--ca", file("ca.crt").toString());
     assertThat(health.exit()).isEqualTo(2);
     assertThat(health.err()).isEqualTo(partial.err().replace("status", "health"));
@@ -236,9 +236,9 @@ final class CertCommandTest {
     assertThat(missing.err())
         .contains("Error: --ca: /none/ca.crt: no such file")
         .contains("Error: --cert: /none/a.crt: no such file")
-        .contains("Error: --key: " + file("ca.crt") + ": every user of this host");
+        .contains("Error: --key: " + file("ca.crt") + ": all users of this host");
     CommandRun query = CommandRun.of("query", "link", "2001:db8::1", "--tls");
     assertThat(query.exit()).isEqualTo(2);
-    assertThat(query.err()).contains("--tls: without --ca, --cert and --key");
+    assertThat(query.err()).contains("--tls requires --ca, --cert and --key");
   }
 }

@@ -42,7 +42,7 @@ final class CommandsTest {
   void server_invalidHost_isUsageErrorInEveryCommand() {
     for (String command : List.of("status", "query link ::1", "link list")) {
       assertThat(CommandRun.of((command + " --server my_node").split(" ")).err())
-          .contains("\"my_node\" is no host: host names have no underscore");
+          .contains("\"my_node\" is not a valid host: underscores are not allowed in host names");
       CommandRun bare = CommandRun.of((command + " --server ::1:5471").split(" "));
       assertThat(bare.err()).contains("write [::1]:5471");
       assertThat(bare.exit()).isEqualTo(2);

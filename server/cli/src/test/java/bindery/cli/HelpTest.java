@@ -22,8 +22,8 @@ final class HelpTest {
   void program_help_listsEachCommandOnceByItsTask() {
     String help = root.getUsageMessage();
 
-    assertThat(help.indexOf("To try it")).isPositive().isLessThan(help.indexOf("To fill it"));
-    assertThat(help).doesNotContain("Others:");
+    assertThat(help.indexOf("Set up and run")).isPositive().isLessThan(help.indexOf("Load data"));
+    assertThat(help).doesNotContain("Other commands:");
     assertThat(root.getSubcommands().keySet())
         .allSatisfy(name -> assertThat(help).containsOnlyOnce("\n  " + name + " "));
   }

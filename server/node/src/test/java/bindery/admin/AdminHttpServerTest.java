@@ -82,7 +82,7 @@ final class AdminHttpServerTest {
             """
             \r\n\r
             [+]quorum ok: n1 leads
-            [+]disk ok: 12.0 GiB are free
+            [+]disk ok: 12.0 GiB free
             [!]clock warning: 2.5s ahead
             ready
             """);
@@ -106,7 +106,7 @@ final class AdminHttpServerTest {
         .startsWith("HTTP/1.1 200")
         .containsIgnoringCase("content-security-policy: default-src 'self'")
         .contains("<!doctype html>");
-    assertThat(get("/status.json")).startsWith("HTTP/1.1 503").endsWith("the node starts\n");
+    assertThat(get("/status.json")).startsWith("HTTP/1.1 503").endsWith("the node is starting\n");
     assertThat(get("/livez/x")).startsWith("HTTP/1.1 404");
     assertThat(send("POST /livez HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n"))
         .startsWith("HTTP/1.1 405")
@@ -122,7 +122,7 @@ final class AdminHttpServerTest {
       assertThat(send("GET " + path + " HTTP/1.1\r\nHost: evil.example:5472\r\n\r\n"))
           .as(path)
           .startsWith("HTTP/1.1 421")
-          .contains("\r\n\r\nexpected Host: an address, localhost, or a name of this host");
+          .contains("\r\n\r\nexpected a Host header with an IP address, localhost, this host's name");
     }
     assertThat(send("GET /livez HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
   }

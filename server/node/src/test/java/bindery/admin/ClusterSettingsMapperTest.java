@@ -32,8 +32,8 @@ final class ClusterSettingsMapperTest {
     Settings configured = CLUSTER.toBuilder().setRetainEndedSeconds(172_800).build();
     assertThat(ClusterSettingsMapper.mismatchWarnings(CLUSTER, configured))
         .containsExactly(
-            "feed.retain-ended is 24h in the cluster and 48h in this node's configuration; the"
-                + " cluster's rules. Change it with `bindery settings set`, or the configuration");
+            "feed.retain-ended is 24h in the cluster but 48h in this node's configuration; the"
+                + " cluster's value applies. Change it with `bindery settings set`, or correct the configuration");
     assertThat(ClusterSettingsMapper.mismatchWarnings(CLUSTER, CLUSTER)).isEmpty();
   }
 

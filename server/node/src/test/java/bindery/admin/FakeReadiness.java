@@ -11,7 +11,7 @@ public final class FakeReadiness implements Readiness {
 
   public FakeReadiness() {
     readinessChecks.add(HealthCheck.ok(CheckType.QUORUM, "n1 leads"));
-    advisoryChecks.add(HealthCheck.ok(CheckType.DISK, "12.0 GiB are free"));
+    advisoryChecks.add(HealthCheck.ok(CheckType.DISK, "12.0 GiB free"));
   }
 
   @Override

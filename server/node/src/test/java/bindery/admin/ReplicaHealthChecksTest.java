@@ -74,8 +74,8 @@ final class ReplicaHealthChecksTest {
   void readinessChecks_healthy_areOkWithDetails() {
     assertThat(ReplicaHealthChecks.readinessChecks(status()).stream().map(HealthCheck::toLine))
         .containsExactly(
-            "[+]quorum ok: n2 leads; 3 of 3 voters were heard within 10 s",
-            "[+]read-barrier ok: a majority answered the one sent 20 ms ago",
+            "[+]quorum ok: the leader is n2; 3 of 3 voters seen in the last 10 s",
+            "[+]read-barrier ok: a quorum confirmed 20 ms ago that this node's data is current",
             "[+]apply-lag ok: all committed entries are applied");
   }
 
@@ -86,14 +86,14 @@ final class ReplicaHealthChecksTest {
 
     assertThat(check(CheckType.QUORUM).verdict()).isEqualTo(Verdict.FAILED);
     assertThat(check(CheckType.QUORUM).text())
-        .contains("no leader is known; 1 of 3 voters were heard")
-        .contains("expected 2 or more");
+        .contains("no leader is known; 1 of 3 voters seen")
+        .contains("expected at least 2");
   }
 
   @Test
   void readBarrier_noneYetOrTooOld_fails() {
     barrierAge = -1;
-    assertThat(check(CheckType.READ_BARRIER).text()).endsWith("a read barrier yet");
+    assertThat(check(CheckType.READ_BARRIER).text()).startsWith("no quorum has confirmed that this node's data is current since startup;");
     barrierAge = 15_001;
     assertThat(check(CheckType.READ_BARRIER).verdict()).isEqualTo(Verdict.FAILED);
     barrierAge = 15_000;
@@ -117,7 +117,7 @@ final class ReplicaHealthChecksTest {
     assertThat(check(CheckType.APPLY_LAG).text())
         .startsWith("this node is 21.5 s (400 entries) behind");
     assertThat(check(CheckType.READ_BARRIER).text())
-        .isEqualTo("no read barrier has completed for 20000 ms, because this node is behind");
+        .isEqualTo("this node has not confirmed that its data is current for 20000 ms, because it is behind" + " in applying the log");
   }
 
   @Test
@@ -126,7 +126,7 @@ final class ReplicaHealthChecksTest {
     diskError = "12.0 MiB are free";
 
     assertThat(advisoryCheck(CheckType.CLOCK, directory.resolve("a")).toLine())
-        .startsWith("[!]clock warning: its clock is 2.5s behind");
+        .startsWith("[!]clock warning: this node's clock is 2.5s behind");
     assertThat(advisoryCheck(CheckType.DISK, directory.resolve("b")).toLine())
         .isEqualTo("[!]disk warning: 12.0 MiB are free");
     assertThat(advisoryCheck(CheckType.FEED, directory.resolve("c")).verdict())

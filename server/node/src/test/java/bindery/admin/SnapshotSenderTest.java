@@ -90,7 +90,7 @@ final class SnapshotSenderTest {
 
         assertThat(refused).isNotNull();
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(refused).hasMessageContaining("not founded yet");
+        assertThat(refused).hasMessageContaining("has not been bootstrapped yet");
       } finally {
         channel.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
         server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);

@@ -35,7 +35,7 @@ final class FeedBeforeBootstrapTest {
   void open_isUnavailable() {
     try (RawFeeder early = new RawFeeder(api.address()).open("kea1", "f1", 1)) {
       assertThat(early.awaitStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      assertThat(early.awaitStatus().getDescription()).contains("not founded yet");
+      assertThat(early.awaitStatus().getDescription()).contains("has not finished bootstrapping");
       assertThat(early.responses()).isEmpty();
     }
     log.assignIncarnation();

@@ -339,7 +339,7 @@ final class FeedStreamTest {
 
     assertFails(
         ApiException.Kind.RESTORED,
-        "feed everything again",
+        "send all leases again",
         () -> {
           putAll(stream, 11, 20);
           stream.flush();
@@ -360,7 +360,7 @@ final class FeedStreamTest {
 
     assertFails(
         ApiException.Kind.OTHER,
-        "listener",
+        "failed to process an acknowledgement",
         () -> {
           putAll(stream, 1, 1);
           stream.flush();
@@ -387,7 +387,7 @@ final class FeedStreamTest {
             () -> {
               try {
                 putAll(stream, 1, 1_000);
-                return new AssertionError("not ended");
+                return new AssertionError("the stream has not ended");
               } catch (Exception e) {
                 return e;
               }

@@ -60,10 +60,10 @@ final class FeederLinkPolicyTest {
   @Test
   void newLink_withOnlyOwnSubnets_isAllowed() {
     assertThat(violation("2001:db8:1::/64 kea1:5 kea1:6")).isEmpty();
-    assertThat(violation("2001:db8:1::/64")).contains("names no subnet of kea1");
-    assertThat(violation("2001:db8:1::/64 kea2:5")).contains("names no subnet of kea1");
+    assertThat(violation("2001:db8:1::/64")).contains("has no subnet of source kea1");
+    assertThat(violation("2001:db8:1::/64 kea2:5")).contains("has no subnet of source kea1");
     assertThat(violation("2001:db8:1::/64 kea1:5 kea2:5"))
-        .contains("names subnets of other sources");
+        .contains("has subnets of other sources");
   }
 
   @Test
@@ -71,7 +71,7 @@ final class FeederLinkPolicyTest {
     Link own = link("a", "2001:db8:1::/64 kea1:5");
     assertThat(violation("2001:db8:2::/64 kea1:7", own)).isEmpty();
     assertThat(violation("2001:db8:1::/64 kea1:5 kea2:7", own))
-        .contains("would get other subnets of other sources");
+        .contains("would gain or lose subnets of other sources");
   }
 
   @Test
@@ -79,9 +79,9 @@ final class FeederLinkPolicyTest {
     Link shared = link("a", "2001:db8:1::/64 kea2:5");
     assertThat(violation("2001:db8:1::/64 kea2:5 kea1:5", shared)).isEmpty();
     assertThat(violation("2001:db8:2::/64 kea2:5 kea1:5", shared))
-        .contains("is not its own alone, and would get other prefixes, pools or aliases");
+        .contains("is shared with other sources and would have its prefixes, pools or aliases changed");
     assertThat(violation("2001:db8:1::/64 kea1:5", shared))
-        .contains("would get other subnets of other sources");
+        .contains("would gain or lose subnets of other sources");
     // Put by an operator, without subnets of any source.
     Link forAll = link("a", "2001:db8:1::/64");
     assertThat(violation("2001:db8:2::/64 kea1:5", forAll)).isPresent();
@@ -106,7 +106,7 @@ final class FeederLinkPolicyTest {
     assertThat(violation(range + " kea1:99", THEIRS))
         .hasValueSatisfying(
             reason ->
-                assertThat(reason).startsWith("would get ").contains("overlaps", "of link b"));
+                assertThat(reason).startsWith("would gain ").contains("overlaps", "of link b"));
     Link own = link("a", "2001:db8:1::/64 kea1:99");
     assertThat(violation("2001:db8:1::/64 " + range + " kea1:99", own, THEIRS)).isPresent();
     // Shared links and links without subnets also carry other sources' leases.

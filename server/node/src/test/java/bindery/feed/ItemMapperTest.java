@@ -26,7 +26,7 @@ final class ItemMapperTest {
     MappedItem mapped = ItemMapper.map(FeedItems.item(exchange));
     assertThat(mapped.reason()).isEqualTo(reason);
     assertThat(mapped.message()).contains(expected).contains("expected");
-    assertThat(mapped.item().hasVoid()).as("takes its place in the sequence").isTrue();
+    assertThat(mapped.item().hasVoid()).as("the item uses a sequence number").isTrue();
   }
 
   private static bindery.log.v1.Exchange accepted(Exchange.Builder exchange) {
@@ -175,7 +175,7 @@ final class ItemMapperTest {
     for (int size : List.of(1, 2, 131)) {
       assertRejected(
           RejectReason.BAD_CLIENT,
-          "a client of " + size + " octets (expected a DUID of 3..130)",
+          "the client DUID is " + size + (size == 1 ? " octet" : " octets") + " long (expected 3..130)",
           FeedItems.exchange(1).setClient(ByteString.copyFrom(new byte[size])));
     }
     for (int size : List.of(3, 130)) {
@@ -228,7 +228,7 @@ final class ItemMapperTest {
     for (int size : List.of(0, 4, 15, 17)) {
       assertRejected(
           RejectReason.BAD_ADDRESS,
-          size + " octets (expected 16)",
+          size + " octets long (expected 16)",
           with(FeedItems.put("::1").setAddress(ByteString.copyFrom(new byte[size]))));
     }
   }
@@ -237,7 +237,7 @@ final class ItemMapperTest {
   void map_sameLeaseTwice_isRejected() {
     assertRejected(
         RejectReason.BAD_ADDRESS,
-        "2001:db8::1 stands twice",
+        "2001:db8::1 appears twice",
         with(FeedItems.put("2001:db8::1")).addLeases(FeedItems.put("2001:db8::1")));
     // An address and a delegated /128 with the same bits are different leases.
     accepted(with(FeedItems.put("2001:db8::1")).addLeases(prefix("2001:db8::1", 128)));
@@ -263,15 +263,15 @@ final class ItemMapperTest {
   void map_lifetimes_areChecked() {
     assertRejected(
         RejectReason.BAD_LIFETIME,
-        "preferred 7201 (expected at most valid, 7200)",
+        "the preferred lifetime is 7201 (expected at most the valid lifetime, 7200)",
         with(FeedItems.put("2001:db8::1").setPreferred(7_201)));
     assertRejected(
         RejectReason.BAD_LIFETIME,
-        "preferred 4294967295",
+        "the preferred lifetime is 4294967295",
         with(FeedItems.put("2001:db8::1").setPreferred(-1)));
     assertRejected(
         RejectReason.BAD_LIFETIME,
-        "valid 0",
+        "the valid lifetime of a PUT is 0",
         with(FeedItems.put("2001:db8::1").setPreferred(0).setValid(0)));
     accepted(with(FeedItems.put("2001:db8::1").setPreferred(-1).setValid(-1)));
     accepted(with(FeedItems.put("2001:db8::1").setPreferred(0).setValid(1)));
@@ -294,7 +294,7 @@ final class ItemMapperTest {
   void map_options_mustParseAndFit() {
     assertRejected(
         RejectReason.BAD_OPTIONS,
-        "option 39 at offset 0 of 2 octets (expected at most 1)",
+        "option 39 at offset 0 is truncated: its length field is 2 (expected at most the remaining 1 octet)",
         FeedItems.exchange(1).setOptions(FeedItems.hex("0027000261")));
     assertRejected(
         RejectReason.BAD_OPTIONS,
@@ -305,7 +305,7 @@ final class ItemMapperTest {
     assertThat(
             warned(
                     RejectReason.BAD_OPTIONS,
-                    "16389 octets (expected at most 16384)",
+                    "16389 octets long (expected at most 16384)",
                     FeedItems.exchange(1).setOptions(largest.concat(FeedItems.hex("0027000161"))))
                 .getOptions())
         .isEqualTo(FeedItems.hex("0027000161"));
@@ -315,7 +315,7 @@ final class ItemMapperTest {
         with(FeedItems.put("2001:db8::1").setOptions(FeedItems.hex("0043"))));
     assertRejected(
         RejectReason.BAD_OPTIONS,
-        "256 octets (expected at most 255)",
+        "256 octets long (expected at most 255)",
         with(
             FeedItems.put("2001:db8::1")
                 .setOptions(FeedItems.hex("004300fc").concat(ByteString.copyFrom(new byte[252])))));
@@ -341,13 +341,13 @@ final class ItemMapperTest {
       large.addLeases(
           FeedItems.put("2001:db8::" + Integer.toHexString(i)).setHostname("h".repeat(255)));
     }
-    assertRejected(RejectReason.TOO_LARGE, "octets in the log", large);
+    assertRejected(RejectReason.TOO_LARGE, "too large for the Raft log", large);
   }
 
   @Test
   void map_exchangeWithoutLeases_mustIdentifyALink() {
     Exchange.Builder nothing = FeedItems.exchange(1).clearLeases();
-    assertRejected(RejectReason.NOTHING_NAMED, "without leases", nothing);
+    assertRejected(RejectReason.NOTHING_NAMED, "has no leases", nothing);
     accepted(FeedItems.exchange(1).clearLeases().setLink("edge-1"));
     accepted(FeedItems.exchange(1).clearLeases().setSubnetId(0));
     accepted(with(FeedItems.put("2001:db8::1").setOperation(Operation.SEEN)));
@@ -365,7 +365,7 @@ final class ItemMapperTest {
     for (Operation operation : List.of(Operation.END, Operation.SEEN)) {
       assertRejected(
           RejectReason.MALFORMED_ITEM,
-          "a copy with " + operation,
+          "marked as a copy but has operation " + operation,
           with(FeedItems.put("2001:db8::1").setOperation(operation)).setCopy(true));
     }
   }
@@ -399,7 +399,7 @@ final class ItemMapperTest {
         FeedItems.exchange(1).setLink("l".repeat(129)));
     assertRejected(
         RejectReason.BAD_RELAY,
-        "without relays",
+        "relay_source is set, but relays is empty",
         FeedItems.exchange(1).setRelaySource(FeedItems.address("::1")));
     assertThat(
             warned(

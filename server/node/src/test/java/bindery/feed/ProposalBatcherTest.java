@@ -101,7 +101,7 @@ final class ProposalBatcherTest {
     for (int session = 0; session < 4; session++) {
       feed(session, 1);
     }
-    assertThat(groups(0)).as("the first goes at once").isEqualTo(1);
+    assertThat(groups(0)).as("the first is sent immediately").isEqualTo(1);
     complete(0);
     await().atMost(Duration.ofSeconds(60)).until(() -> entries.size() == 2);
     assertThat(groups(1)).isEqualTo(3);

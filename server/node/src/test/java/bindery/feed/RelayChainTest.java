@@ -233,7 +233,7 @@ final class RelayChainTest {
     for (int size : List.of(0, 2, 131)) {
       ByteString options = option(53, size).concat(OPTIONS);
       RelayChain chain =
-          warned(RejectReason.BAD_RELAY_ID, size + " octets (expected 3..130)", hop(options));
+          warned(RejectReason.BAD_RELAY_ID, size + " octets long (expected 3..130)", hop(options));
 
       assertThat(chain.relayIds()).containsExactly(FeedItems.hex("0003000102005e1000aa"));
       assertThat(chain.relayData().endsWith(options)).isTrue();
@@ -245,7 +245,7 @@ final class RelayChainTest {
     for (int size : List.of(0, 4, 1_025)) {
       ByteString options = option(37, size).concat(OPTIONS);
       RelayChain chain =
-          warned(RejectReason.BAD_REMOTE_ID, size + " octets (expected 5..1024)", hop(options));
+          warned(RejectReason.BAD_REMOTE_ID, size + " octets long (expected 5..1024)", hop(options));
 
       assertThat(chain.remoteIds()).containsExactly(FeedItems.hex("000000096d6f64656d2d3137"));
       assertThat(chain.relayData().endsWith(options)).isTrue();
@@ -325,18 +325,18 @@ final class RelayChainTest {
     RelayHop good = hop(0, "::", "fe80::1", ByteString.EMPTY);
     assertRejected(
         RejectReason.BAD_RELAY,
-        "link_address of 4 octets (expected 16)",
+        "link_address is 4 octets long (expected 16)",
         good.toBuilder().setLinkAddress(FeedItems.hex("7f000001")).build());
     assertRejected(
         RejectReason.BAD_RELAY,
-        "peer_address of 0 octets (expected 16)",
+        "peer_address is 0 octets long (expected 16)",
         good.toBuilder().clearPeerAddress().build());
     assertRejected(
         RejectReason.BAD_RELAY,
-        "hop_count 256 (expected 0..255)",
+        "hop_count 256 is out of range (expected 0..255)",
         good.toBuilder().setHopCount(256).build());
     assertThatThrownBy(() -> chain(List.of(good), FeedItems.hex("00")))
-        .hasMessageContaining("relay_source of 1 octets");
+        .hasMessageContaining("relay_source is 1 octet long");
   }
 
   @Test
@@ -370,7 +370,7 @@ final class RelayChainTest {
     assertThat(chain(List.of(hop(0, "::", "fe80::1", fits)), ByteString.EMPTY).relayData().size())
         .isEqualTo(65_535);
     assertThat(
-            warned(RejectReason.BAD_RELAY, "65536 octets (expected at most 65535)", hop(over))
+            warned(RejectReason.BAD_RELAY, "65536 octets long (expected at most 65535)", hop(over))
                 .relayData())
         .isEqualTo(relayData(hop(ByteString.EMPTY)));
     assertThat(

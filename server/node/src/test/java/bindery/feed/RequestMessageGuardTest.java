@@ -90,7 +90,7 @@ final class RequestMessageGuardTest {
 
               @Override
               public void onCompleted() {
-                failure.complete(new AssertionError("the stream ended well"));
+                failure.complete(new AssertionError("the stream ended without an error"));
               }
             });
     requests.onNext(first);
@@ -102,7 +102,7 @@ final class RequestMessageGuardTest {
   private static void assertReportsTheLimit(StatusRuntimeException failure) {
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(failure.getStatus().getDescription())
-        .contains("more than 1048576 octets", "send it in smaller parts");
+        .contains("larger than the limit of 1048576 bytes", "split it into smaller requests");
     assertThat(Status.trailersFromThrowable(failure).get(LIMIT)).isEqualTo("1048576");
   }
 

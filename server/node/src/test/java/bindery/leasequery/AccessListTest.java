@@ -38,7 +38,7 @@ final class AccessListTest {
   void constructor_samePrefixInTwoNotations_throws() {
     assertThatThrownBy(() -> new AccessList(rules("2001:db8::/32", "2001:DB8:0::1/32")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("stands twice");
+        .hasMessageContaining("is listed twice");
   }
 
   @Test

@@ -385,7 +385,7 @@ final class ActiveQueryTest {
       assertThat(all).hasSize(1);
       assertThat(all.get(0).type()).isEqualTo(REPLY);
       assertThat(all.get(0).status()).isEqualTo(11);
-      assertThat(all.get(0).statusText()).contains("no majority");
+      assertThat(all.get(0).statusText()).contains("cannot reach a quorum");
     }
   }
 

@@ -243,7 +243,7 @@ final class LargeAnswerTest {
           .pollDelay(Duration.ofMillis(700))
           .until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
 
-      assertTerminatedLate(requestor.readAll(), "longer than");
+      assertTerminatedLate(requestor.readAll(), "exceeded the time limit");
     }
     assertThat(fixture.stats().sum(LeasequeryCounter.OVER_TIME)).isOne();
   }

@@ -15,12 +15,12 @@ final class LeasequeryLimitsTest {
             () ->
                 new LeasequeryLimits(
                     10, 10, 4, 16, 0, 100, 1, second, second, second, WaitLimits.NONE))
-        .hasMessageContaining("output-memory of 100");
+        .hasMessageContaining("output-memory is 100");
     assertThatThrownBy(
             () ->
                 new LeasequeryLimits(
                     10, 0, 4, 16, 0, 1 << 20, 1, second, second, second, WaitLimits.NONE))
-        .hasMessageContaining("max-connections-per-requestor of 0");
+        .hasMessageContaining("max-connections-per-requestor is 0");
     assertThat(
             new LeasequeryLimits(
                     10, 10, 4, 16, 0, 1 << 20, 1, second, second, second, WaitLimits.NONE)

@@ -51,7 +51,7 @@ final class LeasequeryStartupTest {
       assertThat(all).hasSize(1);
       assertThat(all.get(0).type()).isEqualTo(REPLY);
       assertThat(all.get(0).status()).isEqualTo(11);
-      assertThat(all.get(0).statusText()).contains("fed");
+      assertThat(all.get(0).statusText()).contains("no bindings have been received");
       assertThat(all.get(0).data(2)).isEqualTo(QueryStoreFixture.SERVER.toString());
     }
   }

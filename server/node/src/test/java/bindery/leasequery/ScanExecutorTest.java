@@ -170,7 +170,7 @@ final class ScanExecutorTest {
 
     assertThatThrownBy(() -> scanExecutor.execute(() -> {}))
         .isInstanceOf(RejectedExecutionException.class)
-        .hasMessageContaining("1 steps wait");
+        .hasMessageContaining("read queue is full (limit 1)");
     assertThat(scanExecutor.isClosed()).isFalse();
     unblock.countDown();
     scanExecutor.close();

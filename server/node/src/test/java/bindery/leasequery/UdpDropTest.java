@@ -63,7 +63,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-01, U-04: what cannot be read, or is no query, gets nothing")
+  @DisplayName("U-01, U-04: a malformed datagram, or one that is not a query, is dropped")
   void invalidDatagram_isDropped() throws IOException {
     fixture.start();
     String withoutClientId = "0e000001" + RawRequestor.lqQuery(4, LINK_A, "");
@@ -91,7 +91,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-08: what came through a relay gets nothing unless that is wanted")
+  @DisplayName("U-08: a relayed query is dropped unless relayed queries are enabled")
   void relayedQuery_notEnabled_isDropped() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
@@ -102,7 +102,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-12: the same query sent again is answered again; while in work, once")
+  @DisplayName("U-12: a repeated query is answered again, but only once while in progress")
   void retransmission_whileInFlight_isAnsweredOnce() throws IOException {
     CompletableFuture<ReadPoint> barrier = new CompletableFuture<>();
     fixture.barrier = () -> barrier;
@@ -120,7 +120,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-15: too many within a second get nothing")
+  @DisplayName("U-15: queries above the rate limit are dropped")
   void query_overRateLimit_isDropped() throws IOException {
     fixture.udp = options(false, 256, 64, 1);
     fixture.start();
@@ -137,7 +137,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-15: more than may be in work get nothing")
+  @DisplayName("U-15: queries above the concurrency limit are dropped")
   void query_overInFlightLimit_isDropped() throws IOException {
     CompletableFuture<ReadPoint> barrier = new CompletableFuture<>();
     fixture.barrier = () -> barrier;
@@ -146,7 +146,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-15: more than one requestor may have in work get nothing, others do")
+  @DisplayName("U-15: one requestor's concurrency limit does not affect other requestors")
   void query_overRequestorLimit_isDropped() throws IOException {
     CompletableFuture<ReadPoint> barrier = new CompletableFuture<>();
     fixture.barrier = () -> barrier;
@@ -156,7 +156,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-15: a requestor's own max-queries is its share by UDP too")
+  @DisplayName("U-15: a requestor's max-queries also applies over UDP")
   void query_overRuleMaxQueries_isDropped() throws IOException {
     CompletableFuture<ReadPoint> barrier = new CompletableFuture<>();
     fixture.barrier = () -> barrier;
@@ -186,7 +186,7 @@ final class UdpDropTest {
   }
 
   @Test
-  @DisplayName("U-16: who is not listed gets nothing, who may not ask that is NotAllowed")
+  @DisplayName("U-16: an unlisted requestor gets no reply; a forbidden query gets NotAllowed")
   void restrictedRequestor_isNotAllowed() throws IOException {
     QueryScope byAddressOnly = new QueryScope(Set.of(1), List.of(), Set.of(), Set.of());
     fixture.requestors =

@@ -68,7 +68,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-01, U-03, U-10: one message without a size, back to the port it came from")
+  @DisplayName("U-01, U-03, U-10: the reply is one unframed message, sent to the source port")
   void byAddress_leased_getsOneReply() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
@@ -86,7 +86,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-03: nothing found is a reply without data and status")
+  @DisplayName("U-03: an empty result is a reply without data or status")
   void byClient_unknown_isAnEmptyReply() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
@@ -97,7 +97,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-02: the bulk types are NotAllowed, sound or not; an unknown one is unknown")
+  @DisplayName("U-02: bulk types get NotAllowed, even if malformed; others UnknownQueryType")
   void bulkType_isNotAllowed() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
@@ -116,7 +116,7 @@ final class UdpQueryTest {
 
   @Test
   @DisplayName(
-      "U-05, U-06: a client on two links is told as links, each of which leads to its data")
+      "U-05, U-06: a client on two links gets a list of links that can each be queried")
   void byClient_onTwoLinks_listsLinks() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
@@ -132,7 +132,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-05: links whose prefixes overlap: the longest is the one that is meant")
+  @DisplayName("U-05: if the prefixes of links overlap, the longest match selects the link")
   void byClient_overlappingLinks_usesLongestPrefix() throws IOException {
     store.link("wide", List.of("2001:db8::/32"), List.of());
     store.feed(exchange(2, "wide").addLeases(address("2001:db8:ffff::2", 3_600, 7_200)));
@@ -154,7 +154,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-06: an address is named only if it leads back to its link; else the link is not")
+  @DisplayName("U-06: a link is listed only with an address that maps back to it")
   void byClient_nestedLinks_listsOnlyAddressesThatResolveToTheirLink() throws IOException {
     store.link("wide", List.of("2001:db8:40::/47"), List.of());
     store.feed(exchange(5, "wide").addLeases(address("2001:db8:41:1::5", 3_600, 7_200)));
@@ -182,7 +182,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-07: a link or an address of no link")
+  @DisplayName("U-07: an unknown link, or an address outside all links, is NotConfigured")
   void unknownLink_isNotConfigured() throws IOException {
     fixture.start();
     String elsewhere = "20010db9000000000000000000000001";
@@ -220,7 +220,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-13: what does not fit goes without relay data, and then not at all")
+  @DisplayName("U-13: an oversized reply omits relay data; if still too large, it requires TCP")
   void oversizedReply_omitsRelayDataThenRequiresTcp() throws IOException {
     Exchange.Builder many = exchange(4, "a").setRelayed(true);
     for (int i = 0; i < 2_400; i++) {
@@ -248,7 +248,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-13: what IPv6 would carry and IPv4 does not goes without relay data too")
+  @DisplayName("U-13: a reply that fits in IPv6 but not in IPv4 also omits relay data")
   void replyOversizedForIpv4Only_omitsRelayData() throws IOException {
     // With 93 other bytes the reply has 65,513 bytes; IPv4 carries at most 65,507.
     store.feed(
@@ -287,7 +287,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-17: options of time mean nothing, not even malformed ones")
+  @DisplayName("U-17: time options are ignored, even if malformed")
   void timeOptions_areIgnored() throws IOException {
     fixture.start();
     String times =
@@ -301,7 +301,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName("U-14: a store that was never fed says so")
+  @DisplayName("U-14: the reply reports that the store was never fed")
   void neverFed_isUnspecFail(@TempDir Path directory) throws IOException {
     try (QueryStoreFixture unfed = QueryStoreFixture.neverFed(directory)) {
       LeasequeryFixture other = new LeasequeryFixture(unfed);

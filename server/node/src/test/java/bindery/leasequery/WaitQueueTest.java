@@ -324,7 +324,7 @@ final class WaitQueueTest {
     awaitWaiting(1);
     fixture.server().setRequestors(List.of(RequestorRule.of("127.0.0.1")));
 
-    assertTerminated(waiting, "not listed");
+    assertTerminated(waiting, "removed from the access list");
   }
 
   @Test

@@ -20,7 +20,7 @@ final class FileDescriptorBudgetTest {
   void shortage_countsEachConnectionOfARequestor() {
     int few = 10;
     assertThat(FileDescriptorBudget.findShortage(1_024, few).orElseThrow())
-        .contains("may have 1024 files open", "LimitNOFILE", "ulimit -Hn");
+        .contains("the open file limit of this process is 1024", "LimitNOFILE", "ulimit -Hn");
     assertThat(FileDescriptorBudget.findShortage(65_536, few)).isEmpty();
     assertThat(FileDescriptorBudget.findShortage(65_536, 65_536)).isPresent();
   }

@@ -104,7 +104,7 @@ final class AnswerFactoryTest {
 
     try (Answer answer = answers.start(withBaseTime(), QueryScope.ALL, POINT)) {
       assertThat(onlyMessage(answer)).contains(BASE_TIME);
-      assertThat(answer.status().text()).isEqualTo("the store failed");
+      assertThat(answer.status().text()).isEqualTo("the server cannot read its store");
     }
     assertThat(reportedFailures).hasSize(1);
   }
@@ -116,7 +116,7 @@ final class AnswerFactoryTest {
 
     try (Answer answer = answers.start(BY_LINK, QueryScope.ALL, POINT)) {
       assertThat(onlyMessage(answer)).doesNotContain(BASE_TIME);
-      assertThat(answer.status().text()).isEqualTo("the server failed");
+      assertThat(answer.status().text()).isEqualTo("internal server error");
     }
     assertThat(reportedFailures).isEmpty();
   }
@@ -149,7 +149,7 @@ final class AnswerFactoryTest {
     assertThatThrownBy(() -> answers.start(BY_LINK, QueryScope.ALL, POINT))
         .isInstanceOf(AssertionError.class);
     assertThat(pinned).hasSize(1);
-    assertThatThrownBy(pinned.get(0)::level).hasMessageContaining("a closed view");
+    assertThatThrownBy(pinned.get(0)::level).hasMessageMatching("the store view at revision \\d+ is closed");
   }
 
   @Test

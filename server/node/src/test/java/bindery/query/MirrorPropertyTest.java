@@ -97,7 +97,7 @@ final class MirrorPropertyTest {
     // A server that always answered DataMissing would pass the comparisons too.
     if (!isUpgraded) {
       assertThat(mirrors.stream().flatMap(mirror -> mirror.dataMissingReasons().stream()))
-          .allMatch(reason -> reason.contains("other links"));
+          .allMatch(reason -> reason.contains("the links that this query selects have changed"));
     }
   }
 

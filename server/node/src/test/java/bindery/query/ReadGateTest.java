@@ -71,7 +71,7 @@ final class ReadGateTest {
         .isInstanceOf(CompletionException.class)
         .cause()
         .isInstanceOf(ReadRefusedException.class)
-        .hasMessageContaining("no majority")
+        .hasMessageContaining("cannot reach a quorum")
         .hasMessageContaining("no leader");
     assertThat(gate.staleReads()).isZero();
   }
@@ -117,7 +117,7 @@ final class ReadGateTest {
     assertThat(gate.staleReads()).isEqualTo(1);
 
     nanos.incrementAndGet();
-    assertThatThrownBy(() -> pass(gate)).cause().hasMessageContaining("at most 30 s");
+    assertThatThrownBy(() -> pass(gate)).cause().hasMessageContaining("(limit 30 s)");
     assertThat(gate.staleReads()).isEqualTo(1);
   }
 
@@ -126,7 +126,7 @@ final class ReadGateTest {
     ReadGate gate = gate(ReadMode.bounded(Duration.ofSeconds(30)));
     loseQuorum();
 
-    assertThatThrownBy(() -> pass(gate)).cause().hasMessageContaining("unknown since the start");
+    assertThatThrownBy(() -> pass(gate)).cause().hasMessageContaining("is unknown, because it has had no quorum since it started");
   }
 
   @Test
@@ -172,12 +172,12 @@ final class ReadGateTest {
               throw new AssertionError("no snapshot may be read");
             },
             read -> {
-              throw new RejectedExecutionException("too much to read");
+              throw new RejectedExecutionException("its read queue is full");
             },
             nanos::get,
             nanos::get);
 
-    assertThatThrownBy(() -> pass(gate)).hasMessageContaining("too much to read");
+    assertThatThrownBy(() -> pass(gate)).hasMessageContaining("its read queue is full");
   }
 
   @Test

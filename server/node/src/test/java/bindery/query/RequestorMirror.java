@@ -138,7 +138,7 @@ final class RequestorMirror {
       return apply(reply.status(), reply.baseTime());
     }
     ServerMessage.Done done = (ServerMessage.Done) message;
-    assertThat(done.status().text()).contains("links were changed");
+    assertThat(done.status().text()).contains("the link configuration has changed");
     return apply(done.status(), done.baseTime());
   }
 

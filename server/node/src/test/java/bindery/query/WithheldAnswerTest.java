@@ -301,7 +301,7 @@ final class WithheldAnswerTest {
       Executor readExecutor =
           task -> {
             if (capacity.getAndDecrement() <= 0) {
-              throw new RejectedExecutionException("too much to read");
+              throw new RejectedExecutionException("its read queue is full");
             }
             task.run();
           };
@@ -311,7 +311,7 @@ final class WithheldAnswerTest {
       assertThat(waiter.await(Ipv6Address.parse("2001:db8:b::1"), "value").toCompletableFuture())
           .failsWithin(Duration.ofSeconds(30))
           .withThrowableThat()
-          .withMessageContaining("too much to read");
+          .withMessageContaining("its read queue is full");
     }
   }
 }

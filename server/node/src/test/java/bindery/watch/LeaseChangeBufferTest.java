@@ -92,7 +92,7 @@ final class LeaseChangeBufferTest {
     assertThatThrownBy(() -> history.positionAfter(0))
         .isInstanceOf(LeaseChangeBuffer.CompactedException.class)
         .hasMessageContaining("compacted")
-        .hasMessageContaining("expected 1 or later");
+        .hasMessageContaining("expected revision 1 or later");
     assertThat(read(1).changes())
         .extracting(LeaseChangeBuffer.Change::revision)
         .containsExactly(2L, 3L, 4L);
@@ -107,7 +107,7 @@ final class LeaseChangeBufferTest {
     history.onReplaced(49);
     assertThatThrownBy(() -> history.positionAfter(1))
         .isInstanceOf(LeaseChangeBuffer.CompactedException.class)
-        .hasMessageContaining("expected 49 or later");
+        .hasMessageContaining("expected revision 49 or later");
     assertThat(read(49).changes()).isEmpty();
 
     history.onApplied(50, 2, List.of(change(1, List.of(FIRST), List.of(LATER))));

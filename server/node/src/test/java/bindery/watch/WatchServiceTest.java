@@ -192,7 +192,7 @@ final class WatchServiceTest {
 
     assertThatThrownBy(() -> responses.forEachRemaining(response -> {}))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessageContaining("UNAVAILABLE: this node applies no changes");
+        .hasMessageContaining("UNAVAILABLE: this node is not applying changes");
   }
 
   @Test
@@ -220,7 +220,7 @@ final class WatchServiceTest {
         assertThat(response.getChangesCount()).isZero();
         assertThat(response.getRevision()).isGreaterThan(first);
       }
-      assertThat(feeding.isDone()).as("others change all the time").isFalse();
+      assertThat(feeding.isDone()).as("other bindings change constantly").isFalse();
     } finally {
       isStopping.set(true);
       others.shutdown();
@@ -243,7 +243,7 @@ final class WatchServiceTest {
 
     assertThatThrownBy(() -> responses.forEachRemaining(response -> {}))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessageContaining("ABORTED: nothing was taken");
+        .hasMessageContaining("ABORTED: the client did not read from the response stream");
   }
 
   @Test

@@ -36,7 +36,7 @@ final class ConfigurationKeptTest {
     List<String> messages = RetiredFeature.all().stream().map(RetiredFeature::message).toList();
 
     assertThat(problems(Files.readString(released.file("bindery.yaml"))))
-        .as("what is retired on purpose stands in the file retired, with its answer")
+        .as("list intentional removals in the file retired, with their error message")
         .allMatch(problem -> messages.stream().anyMatch(problem::contains));
   }
 

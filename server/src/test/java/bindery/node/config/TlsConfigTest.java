@@ -60,7 +60,7 @@ final class TlsConfigTest {
   void load_nonLoopbackListen_needsTlsOrInsecure() throws Exception {
     String nonLoopback = "data: /d\napi: { listen: \"192.0.2.1:5470\" }\n";
     assertProblem(
-        nonLoopback, "192.0.2.1:5470 is not loopback", "tls.ca, tls.cert and tls.key", "insecure");
+        nonLoopback, "192.0.2.1:5470 is not a loopback address", "tls.ca, tls.cert and tls.key", "insecure");
     assertThat(load(nonLoopback + "insecure: true").tls()).isEmpty();
     // The files are read later.
     NodeConfig secured =
@@ -97,24 +97,24 @@ final class TlsConfigTest {
   void load_incompleteSection_isRefused() {
     assertProblem(
         "tls: { ca: /none/ca, key: /none/key }",
-        "tls.ca and tls.key: without tls.cert (expected all three");
+        "tls.ca and tls.key: cannot be used without tls.cert (expected all three");
   }
 
   @Test
   void load_crlWithoutCertificates_isRefused() {
     assertProblem(
-        "tls: { crl: /none/ca.crl }", "tls.crl: without tls.ca, tls.cert and tls.key (expected");
+        "tls: { crl: /none/ca.crl }", "tls.crl: a CRL has no effect without TLS (expected tls.ca, tls.cert and tls.key");
   }
 
   @Test
   void load_tlsListenWithoutTls_isRefused() throws Exception {
     assertProblem(
         "leasequery: { listen: \"[::]:547\", tls-listen: \"[::]:5473\" }",
-        "leasequery.tls-listen: without TLS (expected tls.ca, tls.cert and tls.key");
+        "leasequery.tls-listen: TLS is not configured (expected tls.ca, tls.cert and tls.key");
     assertProblem(
         "tls: { ca: /a, cert: /b, key: /c }\n"
             + "leasequery: { listen: \"[::]:547\", tls-listen: \"[::]:547\" }",
-        "leasequery.tls-listen: port 547 is also that of leasequery.listen");
+        "leasequery.tls-listen: port 547 is already used by leasequery.listen");
   }
 
   private static String freeAddress() throws IOException {
@@ -162,19 +162,19 @@ final class TlsConfigTest {
       assertThatThrownBy(viewerClient::flush)
           .isInstanceOf(ApiException.class)
           .hasMessageContaining(
-              "viewer v may not Flush (expected a certificate of the role operator)");
+              "viewer v is not allowed to call Flush (expected a certificate with the role operator)");
       assertThat(new AdminClient(itself, Duration.ofSeconds(20)).status().getNode())
           .isEqualTo("n1");
       assertThatThrownBy(() -> new AdminClient(nonMember, Duration.ofSeconds(20)).status())
           .isInstanceOf(ApiException.class)
-          .hasMessageContaining("node n9 is no member of cluster bindery");
+          .hasMessageContaining("node n9 is not a member of cluster bindery");
       assertThatThrownBy(() -> new AdminClient(plain, Duration.ofSeconds(20)).status())
           .isInstanceOf(ApiException.class)
-          .hasMessageContaining("closed at once (if that node speaks TLS");
+          .hasMessageContaining("closed the connection immediately (if the node uses TLS");
       // Certificates that expire soon do not make the node unready.
       await().atMost(TIMEOUT).until(() -> get(config, "/readyz").statusCode() == 200);
       assertThat(get(config, "/readyz?verbose").body())
-          .contains("[!]tls warning: " + edge.crl() + " was to be followed by a newer list by ")
+          .contains("[!]tls warning: " + edge.crl() + " was due for an update on ")
           .contains("; " + own.certificate() + " expires on ")
           .contains("; " + own.ca() + " expires on ")
           .endsWith("ready\n");

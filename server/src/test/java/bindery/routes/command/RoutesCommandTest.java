@@ -74,7 +74,7 @@ final class RoutesCommandTest {
         .satisfies(
             run -> {
               assertThat(run.exit()).isEqualTo(5);
-              assertThat(run.err()).contains("refused: NotAllowed");
+              assertThat(run.err()).contains("the server refused the query: NotAllowed");
             });
     String closedAddress;
     try (StubLeasequeryServer server = StubLeasequeryServer.start(RoutesCommandTest::onePrefix)) {
@@ -88,7 +88,7 @@ final class RoutesCommandTest {
   void dryRun_noLinkOrRelay_fails() {
     CommandRun run = run("--interface", "none0", "--server", "127.0.0.1:1");
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("expected one, or --link or --relay");
+    assertThat(run.err()).contains("expected an address that is not link-local, or --link or --relay");
   }
 
   @Test

@@ -120,12 +120,12 @@ final class HashCommandTest {
 
   @Test
   void hash_snapshotReleased_exits6WithNodeMessage() {
-    second.refuseWith(Status.NOT_FOUND.withDescription("node n2 keeps no snapshot"));
+    second.refuseWith(Status.NOT_FOUND.withDescription("node n2 has no snapshot"));
 
     CommandRun run = runHash();
 
     assertThat(run.exit()).isEqualTo(6);
-    assertThat(run.err()).contains(second.address() + ": node n2 keeps no snapshot");
+    assertThat(run.err()).contains(second.address() + ": node n2 has no snapshot");
   }
 
   @Test

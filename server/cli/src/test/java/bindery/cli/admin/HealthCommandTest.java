@@ -123,7 +123,7 @@ final class HealthCommandTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.err())
-        .isEqualTo("Warning: not asked: n2 (name each member's API with --server)\n");
+        .isEqualTo("Warning: members not checked: n2 (give each member's API address with --server)\n");
   }
 
   @Test

@@ -81,7 +81,7 @@ final class LinkCommandsTest {
   void put_missingOrInvalidArguments_isUsageErrorWithExample() {
     assertThat(link("put", "a").exit()).isEqualTo(2);
     assertThat(link("put", "a").err()).contains("bindery link put access-7 2001:db8:a::/64");
-    assertThat(link("put", "a", "2001:db8::1/64").err()).contains("bits set beyond the length");
+    assertThat(link("put", "a", "2001:db8::1/64").err()).contains("bits set beyond its length");
     assertThat(link("put", "a", "2001:db8::/64", "--subnet", "7").err())
         .contains("expected SOURCE:ID");
     assertThat(link("put", "a", "2001:db8::/64", "--subnet", "kea:4294967296").err())
@@ -111,7 +111,7 @@ final class LinkCommandsTest {
         .contains(node.address() + ": no answer within 300ms; the change may or may not have been")
         .contains("(see: bindery link list)")
         .doesNotContain("CallOptions");
-    assertThat(CommandRun.of("link", "put", "--help").out()).contains("Exit code 6");
+    assertThat(CommandRun.of("link", "put", "--help").out()).contains("Exits with 6");
   }
 
   @Test
@@ -135,7 +135,7 @@ final class LinkCommandsTest {
           CommandRun.of("link", "list", "--server", "127.0.0.1:" + other.getAddress().getPort());
 
       assertThat(run.exit()).isEqualTo(7);
-      assertThat(run.err()).contains("is not the API of a node");
+      assertThat(run.err()).contains("is not a node's API");
     } finally {
       other.stop(0);
     }
@@ -203,7 +203,7 @@ final class LinkCommandsTest {
     assertThat(run.err())
         .contains("links: 1 new")
         .contains("Error: " + config + ": subnet 2001:db8:d::/640, Dhcp6.subnet6[1].subnet: ")
-        .contains("a prefix length of 640 (expected 0..128)");
+        .contains("invalid prefix length 640 (expected 0..128)");
     assertThat(row("kea/1")).contains("2001:db8:c::/64");
   }
 
@@ -212,7 +212,7 @@ final class LinkCommandsTest {
     CommandRun run = link("import-kea", directory.toString());
 
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains(directory + ": a folder");
+    assertThat(run.err()).contains(directory + ": is a directory");
   }
 
   @Test

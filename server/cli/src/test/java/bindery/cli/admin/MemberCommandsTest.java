@@ -39,12 +39,12 @@ final class MemberCommandsTest {
     MemberAddress joiningMember =
         MemberAddress.newBuilder().setName("n4").setRaftAddress("10.0.0.4:5471").build();
 
-    assertThat(run("member", "add", "n4", "10.0.0.4:5471").err()).contains("n4 is a learner");
-    assertThat(run("member", "promote", "n4").err()).contains("n4 votes");
-    assertThat(run("member", "remove", "n4").err()).contains("n4 is no member any more");
+    assertThat(run("member", "add", "n4", "10.0.0.4:5471").err()).contains("n4 is now a learner");
+    assertThat(run("member", "promote", "n4").err()).contains("n4 is now a voter");
+    assertThat(run("member", "remove", "n4").err()).contains("n4 was removed from the cluster");
     assertThat(run("member", "replace", "n3", "n4", "10.0.0.4:5471").err())
-        .contains("n4 votes in the place of n3");
-    assertThat(run("move-leader", "n2").err()).contains("n2 leads");
+        .contains("n4 has replaced n3 as a voter");
+    assertThat(run("move-leader", "n2").err()).contains("n2 is now the leader");
     assertThat(run("move-leader").exit()).isZero();
 
     assertThat(node.memberChanges)
@@ -64,7 +64,7 @@ final class MemberCommandsTest {
     node.setStatus(StatusResponse.newBuilder().setLeader("n1").build());
     node.setStatusAfterChange(StatusResponse.newBuilder().setLeader("n3").build());
 
-    assertThat(run("move-leader").err()).isEqualTo("n3 leads instead of n1\n");
+    assertThat(run("move-leader").err()).isEqualTo("n3 is now the leader instead of n1\n");
   }
 
   @Test

@@ -26,7 +26,7 @@ final class SettingsSetCommandTest {
               node.address());
 
       assertThat(run.exit()).as(run.err()).isZero();
-      assertThat(run.err()).contains("set from revision 100 on");
+      assertThat(run.err()).contains("settings changed at revision 100");
       assertThat(node.settings)
           .containsExactly(
               SetSettingsRequest.newBuilder()

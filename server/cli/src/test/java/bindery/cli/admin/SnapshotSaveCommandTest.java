@@ -48,7 +48,7 @@ final class SnapshotSaveCommandTest {
     CommandRun run = save(file);
 
     assertThat(run.exit()).as(run.err()).isZero();
-    assertThat(run.err()).contains("saved revision 77, 6 octets");
+    assertThat(run.err()).contains("saved revision 77 to " + file + " (6 bytes)");
     assertThat(file).hasContent("onetwo");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
@@ -95,7 +95,7 @@ final class SnapshotSaveCommandTest {
     CommandRun run = save(directory.resolve("saved"));
 
     assertThat(run.exit()).isNotZero();
-    assertThat(run.err()).contains("broke off");
+    assertThat(run.err()).contains("the snapshot download was interrupted");
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -116,7 +116,7 @@ final class SnapshotSaveCommandTest {
     CommandRun run = save(file);
 
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("is there already");
+    assertThat(run.err()).contains("already exists");
     assertThat(file).hasContent("mine");
   }
 }

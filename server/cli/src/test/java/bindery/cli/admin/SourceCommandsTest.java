@@ -82,7 +82,7 @@ final class SourceCommandsTest {
     CommandRun removed = source("remove", "kea2");
 
     assertThat(accepted.exit()).isZero();
-    assertThat(accepted.err()).contains("source kea1: begun; bindery status shows");
+    assertThat(accepted.err()).contains("source kea1: started; bindery status shows");
     assertThat(removed.err()).contains("source kea2: done");
     assertThat(node.sourceCalls).containsOnlyKeys("accept kea1", "remove kea2");
   }

@@ -82,7 +82,7 @@ final class StatusCommandTest {
         .contains("links 3 3")
         .contains("retain-ended 24h 24h")
         .contains("clock offset +0.000s -3600.042s")
-        .contains("source kea kea-csv@77 5s ago, never fed kea-csv@77 5s ago, never fed")
+        .contains("source kea" + " never fed, last contact 5s ago (feeder kea-csv at item 77)".repeat(2))
         .contains("members heard 1 of 1 1 of 1")
         .contains("cluster time 2025-11-24T16:00:05Z");
     assertThat(run.err()).contains("Warning: n2: clock");
@@ -126,7 +126,7 @@ final class StatusCommandTest {
     CommandRun run = runStatus();
 
     assertThat(run.exit()).isEqualTo(3);
-    assertThat(run.err()).contains("knows no leader");
+    assertThat(run.err()).contains("has no leader");
   }
 
   @Test
@@ -148,7 +148,7 @@ final class StatusCommandTest {
 
     assertThat(run.exit()).isEqualTo(3);
     assertThat(run.err())
-        .contains("member n3 was last heard of 1m ago")
+        .contains("has received no heartbeat for 1m from member n3")
         .doesNotContain("member n2")
         .doesNotContain("member n1");
     assertThat(run.out().replaceAll(" +", " ")).contains("members heard 2 of 3");
@@ -165,7 +165,7 @@ final class StatusCommandTest {
     CommandRun run = runStatus();
 
     assertThat(run.exit()).isEqualTo(3);
-    assertThat(run.err()).contains("member n2 has not been heard of yet by n1");
+    assertThat(run.err()).contains("node n1 has not yet received a heartbeat from member n2");
   }
 
   @Test
@@ -182,7 +182,7 @@ final class StatusCommandTest {
             .build());
 
     assertThat(runStatus().out().replaceAll(" +", " "))
-        .contains("source isc never")
-        .contains("jobs rehome 25%, sweeping of kea 9000 leases");
+        .contains("source isc never fed, last contact never")
+        .contains("jobs rehome 25%, sweeping of kea (9000 leases checked)");
   }
 }

@@ -41,7 +41,7 @@ final class UpgradeFinalizeCommandTest {
 
     assertThat(run.exit()).isZero();
     assertThat(run.err().strip())
-        .isEqualTo("now at level 2; ask again for the next, up to level 3");
+        .isEqualTo("now at level 2; run the command again for each further level, up to level 3");
   }
 
   @Test
@@ -57,7 +57,7 @@ final class UpgradeFinalizeCommandTest {
 
     assertThat(run.exit()).isZero();
     assertThat(run.err().strip())
-        .isEqualTo("already at level 1, the highest the program of node n1 knows");
+        .isEqualTo("already at level 1, the highest level that node n1 supports");
   }
 
   @Test

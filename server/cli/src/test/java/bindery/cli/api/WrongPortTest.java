@@ -38,7 +38,7 @@ final class WrongPortTest {
       for (String command : List.of("status", "link list", "hash", "move-leader")) {
         CommandRun run = CommandRun.of((command + " --server " + leasequery.address()).split(" "));
 
-        assertThat(run.err()).as(command).contains("this port answers leasequery", "api.listen");
+        assertThat(run.err()).as(command).contains("this is a leasequery port", "api.listen");
       }
     }
   }
@@ -60,7 +60,7 @@ final class WrongPortTest {
               leasequery.address());
 
       assertThat(run.exit()).isEqualTo(7);
-      assertThat(run.err()).contains("this port answers leasequery");
+      assertThat(run.err()).contains("this is a leasequery port");
     }
   }
 
@@ -92,10 +92,10 @@ final class WrongPortTest {
 
       assertThat(run.exit()).isEqualTo(6);
       assertThat(run.err())
-          .as("is not asked again")
-          .doesNotContain("trying again")
+          .as("the query is not retried")
+          .doesNotContain("retrying")
           .contains(
-              " is the API of a node (HTTP/2), not bulk", "leasequery.listen, usually port 547");
+              " speaks HTTP/2 (the gRPC API of a node), not bulk", "leasequery.listen, usually port 547");
     }
   }
 
@@ -104,7 +104,7 @@ final class WrongPortTest {
     byte[] http = "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     byte[] alert = {21, 3, 3, 0, 2, 2, 70};
 
-    assertThat(queryServerThatSends(http).err()).contains(" is HTTP, not bulk");
+    assertThat(queryServerThatSends(http).err()).contains(" speaks HTTP, not bulk");
     assertThat(queryServerThatSends(alert).err()).contains(" is TLS, not bulk");
   }
 
@@ -162,7 +162,7 @@ final class WrongPortTest {
 
           @Override
           public String unreachableHint(HostPort server) {
-            return " (name another)";
+            return " (try another server)";
           }
         };
     HostPort closed = HostPort.parse(FeedJsonCommandTest.closedPort());
@@ -171,15 +171,15 @@ final class WrongPortTest {
           org.assertj.core.api.Assertions.catchThrowable(
               () -> new AdminClient(servers, Duration.ofSeconds(5)).status());
 
-      assertThat(failure).isInstanceOf(ApiException.class).hasMessageEndingWith("(name another)");
+      assertThat(failure).isInstanceOf(ApiException.class).hasMessageEndingWith("(try another server)");
     }
   }
 
   @Test
   void ports_ofADevelopmentCluster_areKnown() {
-    assertThat(DevPorts.apiBeside(15_471)).isEqualTo("port 15472 here");
-    assertThat(DevPorts.apiBeside(15_494)).isEqualTo("port 15492 here");
-    assertThat(DevPorts.leasequeryBeside(15_482)).isEqualTo("port 15481 here");
+    assertThat(DevPorts.apiBeside(15_471)).isEqualTo("port 15472 of the same host");
+    assertThat(DevPorts.apiBeside(15_494)).isEqualTo("port 15492 of the same host");
+    assertThat(DevPorts.leasequeryBeside(15_482)).isEqualTo("port 15481 of the same host");
     for (int port : new int[] {15_470, 15_475, 15_561, 5_470, 547}) {
       assertThat(DevPorts.apiBeside(port)).isEqualTo("api.listen, usually port 5470");
     }

@@ -113,7 +113,7 @@ public final class FeedJsonCommandTest {
 
     assertThat(run.exit()).isEqualTo(8);
     assertThat(run.err().lines().filter(line -> line.startsWith("-:"))).hasSize(100);
-    assertThat(run.err()).contains("further rejects are counted only").contains("rejected 250");
+    assertThat(run.err()).contains("further rejected lines are counted but not shown").contains("rejected 250");
   }
 
   @Test
@@ -164,7 +164,7 @@ public final class FeedJsonCommandTest {
     assertThat(run.err().lines().filter(line -> line.startsWith("Warning")))
         .singleElement()
         .asString()
-        .contains("BINDERY_SORCE is not known", "the nearest known one is BINDERY_SOURCE");
+        .contains("unknown environment variable BINDERY_SORCE", "did you mean BINDERY_SOURCE?");
   }
 
   @Test
@@ -216,7 +216,7 @@ public final class FeedJsonCommandTest {
     assertThat(run.exit()).isEqualTo(7);
     // Shorter than the default of ten seconds per server.
     assertThat(run.err())
-        .containsPattern("no progress for 300 ms; last .*no session after \\d{3,4} ms");
+        .containsPattern("no progress for 300 ms; last .*no feed session opened within \\d{3,4} ms");
   }
 
   @Test
@@ -254,7 +254,7 @@ public final class FeedJsonCommandTest {
           CommandRun.of("feed", subcommand, directory.toString(), "--server", node.address());
 
       assertThat(run.exit()).as(subcommand).isEqualTo(1);
-      assertThat(run.err()).as(subcommand).contains(directory + ": a folder");
+      assertThat(run.err()).as(subcommand).contains(directory + ": is a directory");
     }
   }
 
@@ -266,7 +266,7 @@ public final class FeedJsonCommandTest {
     assertThat(name.err()).contains("--source").contains("expected 1..64");
     CommandRun server = CommandRun.of("feed", "json", "-", "--server", "x:99999");
     assertThat(server.exit()).isEqualTo(2);
-    assertThat(server.err()).contains("the port 1..65535");
+    assertThat(server.err()).contains("a port in 1..65535");
     assertThat(CommandRun.of("feed", "json", "-", "--timeout", "5").err()).contains("30s");
   }
 
@@ -314,9 +314,9 @@ public final class FeedJsonCommandTest {
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEPING, 9_000, 0))
         .contains("Resync finished. No lease was removed.");
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEPING, 9_000, 17))
-        .contains("Resync finished. 17 leases that it did not name are being removed.");
+        .contains("Resync finished. Removing 17 leases not found in the input.");
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEP_HELD, 9_000, 8_000))
-        .contains("8000 of 9000 leases were not in it", "bindery source accept-sweep json");
+        .contains("it would remove 8000 of 9000 leases", "bindery source accept-sweep json");
   }
 
   @Test
@@ -327,7 +327,7 @@ public final class FeedJsonCommandTest {
 
     assertThat(run.exit()).isEqualTo(8);
     assertThat(node.items.get(2).getEndSync().getIncomplete()).isTrue();
-    assertThat(run.err()).contains("nothing is let go of, since not every line could be fed");
+    assertThat(run.err()).contains("the resync removed no leases, because some lines could not be fed");
   }
 
   @Test
@@ -338,7 +338,7 @@ public final class FeedJsonCommandTest {
             Map.of(), put(1), "feed", "json", "-", "--sync", "--server", node.address());
 
     assertThat(run.exit()).isEqualTo(8);
-    assertThat(run.err()).contains("NO_SYNC_OPEN").doesNotContain("what was not named");
+    assertThat(run.err()).contains("NO_SYNC_OPEN").doesNotContain("Resync finished");
   }
 
   // The input is valid, so the message must not send the user looking for a bad line.
@@ -359,7 +359,7 @@ public final class FeedJsonCommandTest {
 
     assertThat(run.exit()).isEqualTo(7);
     assertThat(run.err())
-        .contains("the end of the resync is not acknowledged")
-        .doesNotContain("mend the input");
+        .contains("the cluster did not acknowledge the end of the resync")
+        .doesNotContain("fix the input");
   }
 }

@@ -62,7 +62,7 @@ final class FeedKeaCsvCommandTest {
 
     assertThat(run.exit()).isEqualTo(8);
     assertThat(run.err())
-        .contains(file + ":3: 1 columns (expected 18")
+        .contains(file + ":3: the row has 1 column (expected 18")
         .contains(
             "read 4 lines, accepted 1, already known 0, rejected 1, left out IA_TA 1, left out registered 1");
     assertThat(node.exchanges).hasSize(1);
@@ -75,7 +75,7 @@ final class FeedKeaCsvCommandTest {
     CommandRun run = feed(file);
 
     assertThat(run.err())
-        .contains(file + ":3: not finished, left out")
+        .contains(file + ":3: incomplete entry at the end of the file, ignored")
         .contains("left out unfinished row 1");
     assertThat(node.exchanges).hasSize(1);
   }
@@ -86,7 +86,7 @@ final class FeedKeaCsvCommandTest {
         CommandRun.of("feed", "kea-csv", file.toString(), "--position", "p", "--server", "n1");
 
     assertThat(run.exit()).isEqualTo(2);
-    assertThat(run.err()).contains("--position says how to follow (expected --follow with it)");
+    assertThat(run.err()).contains("--position requires --follow");
   }
 
   @Test
@@ -95,7 +95,7 @@ final class FeedKeaCsvCommandTest {
         CommandRun.of("feed", "kea-csv", file.toString(), "--follow", "--interval", "2s");
 
     assertThat(run.exit()).isEqualTo(2);
-    assertThat(run.err()).contains("an interval of 2000ms (expected 1ms..500ms)");
+    assertThat(run.err()).contains("invalid poll interval of 2000ms (expected 1ms..500ms)");
   }
 
   @Test
@@ -108,8 +108,8 @@ final class FeedKeaCsvCommandTest {
 
     assertThat(run.exit()).isEqualTo(5);
     assertThat(run.err())
-        .contains("no --position: every start resyncs in full")
-        .contains("held epoch 9 (another program feeds as source kea, feeder kea-csv");
+        .contains("--position is not set, so every start runs a full resync")
+        .contains("held epoch 9 (another feeder is running as source kea, feeder kea-csv");
   }
 
   @Test
@@ -120,7 +120,7 @@ final class FeedKeaCsvCommandTest {
         CommandRun.of("feed", "kea-csv", file.toString(), "--follow", "--server", node.address());
 
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains(file + ":1").contains("no column address");
+    assertThat(run.err()).contains(file + ":1").contains("missing columns address");
   }
 
   @Test
@@ -130,7 +130,7 @@ final class FeedKeaCsvCommandTest {
     CommandRun run = feed(file);
 
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains(file + ":1").contains("no column address");
+    assertThat(run.err()).contains(file + ":1").contains("missing columns address");
     assertThat(node.opens).isEmpty();
     assertThat(feed(file.resolveSibling("none.csv")).err()).contains("none.csv");
   }

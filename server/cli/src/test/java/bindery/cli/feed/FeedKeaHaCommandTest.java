@@ -32,19 +32,19 @@ final class FeedKeaHaCommandTest {
     assertUsageError(CommandRun.of("feed", "kea-ha"), "--kea");
     assertUsageError(
         CommandRun.of("feed", "kea-ha", "--kea", "127.0.0.1"),
-        "Error: --kea: \"127.0.0.1\" (expected for example http://127.0.0.1:8005/)");
+        "Error: --kea: invalid URL \"127.0.0.1\" (expected for example http://127.0.0.1:8005/)");
     assertUsageError(
         CommandRun.of("feed", "kea-ha", "--kea", "ftp://127.0.0.1/"), "expected for example");
     assertUsageError(
         CommandRun.of("feed", "kea-ha", "--kea", "127.0.0.1:8005"),
-        "Error: --kea: \"127.0.0.1:8005\" (expected for example http://127.0.0.1:8005/)");
+        "Error: --kea: invalid URL \"127.0.0.1:8005\" (expected for example http://127.0.0.1:8005/)");
   }
 
   @Test
   void listen_nonLoopbackWithoutHttps_requiresInsecureFlag() {
     assertUsageError(
         run("--listen", "0.0.0.0:8765"),
-        "Error: --listen 0.0.0.0:8765 is open to others without HTTPS (name --kea-certificate"
+        "Error: --listen 0.0.0.0:8765 is reachable from other hosts without HTTPS (specify --kea-certificate"
             + " and --kea-key, or --insecure)");
     assertUsageError(run("--listen", "nonsense"), "Error: --listen: ");
     assertUsageError(run("--listen", "no.such.host.invalid:8765"), "cannot be resolved");
@@ -54,7 +54,7 @@ final class FeedKeaHaCommandTest {
   void options_outOfRange_reportLimits() {
     assertUsageError(run("--ack-within", "9s"), "9000 ms", "at most 8 s");
     assertUsageError(run("--reconcile-every", "10ms"), "10 ms", "1 s or more");
-    assertUsageError(run("--page", "0"), "pages of 0 leases (expected 1..10000)");
+    assertUsageError(run("--page", "0"), "page is 0 leases (expected 1..10000)");
   }
 
   @Test
@@ -73,13 +73,13 @@ final class FeedKeaHaCommandTest {
             "--page", "20000");
     assertUsageError(
         run,
-        "Error: --kea-key: alone (expected --kea-certificate too)",
-        "Error: --kea-key: " + password + ": no private key in it",
+        "Error: --kea-key: cannot be used alone (expected --kea-certificate too)",
+        "Error: --kea-key: " + password + ": contains no private key",
         "Error: --password-file: " + missing + ": no such file",
-        "Error: --kea-user: \"a:b\" is no user",
+        "Error: --kea-user: invalid user name \"a:b\"",
         "Error: --listen 0.0.0.0:8765",
-        "Error: --kea: \"nowhere\"",
-        "Error: pages of 20000 leases");
+        "Error: --kea: invalid URL \"nowhere\"",
+        "Error: page is 20000 leases");
     assertThat(run.err()).doesNotContain("s3cret");
   }
 

@@ -128,7 +128,7 @@ final class JsonUpdateReaderTest {
   void next_lineTooLong_reportsErrorAndContinues() throws Exception {
     List<FeedEntry> entries = read("x".repeat(LineReader.LINE_BYTES_MAX + 1), ONE);
 
-    assertThat(((Malformed) entries.get(0)).reason()).contains("more than 1048576 octets");
+    assertThat(((Malformed) entries.get(0)).reason()).contains("longer than 1048576 bytes");
     assertThat(entries.get(1)).isInstanceOf(Update.class);
   }
 
@@ -151,7 +151,7 @@ final class JsonUpdateReaderTest {
     List<FeedEntry> entries = read(ONE.replace("00030001", "0003"), TWO);
 
     assertThat(((Skipped) entries.get(0)).reason())
-        .isEqualTo("client: a DUID of 2 octets (expected 3..130)");
+        .isEqualTo("client: invalid DUID length of 2 octets (expected 3..130)");
     assertThat(exchange(entries.get(1)).getLeasesCount()).isEqualTo(1);
   }
 
@@ -167,13 +167,13 @@ final class JsonUpdateReaderTest {
   void checkHead_otherFileType_isRejectedWithReason() {
     Map.of(
             "address,duid\n",
-            "no line is an update",
+            "no line contains an update",
             "{\n  \"Dhcp6\": {}\n}\n",
-            "no line is an update",
+            "no line contains an update",
             "[" + ONE + "]\n",
-            "an array",
+            "found a JSON array",
             ONE + "\r" + TWO + "\r",
-            "CR line ends",
+            "CR line endings",
             "\037\213\010",
             "gzip",
             "\377\376{\0",

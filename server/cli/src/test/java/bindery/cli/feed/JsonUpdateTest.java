@@ -137,28 +137,27 @@ final class JsonUpdateTest {
       delimiter = '|',
       value = {
         "nonsense                                     | not JSON",
-        "[1]                                          | not a JSON object",
+        "[1]                                          | found a JSON array (expected one JSON object per line",
         "{'op':'put'} x                               | not JSON",
         "{'op':'put','op':'end'}                      | not JSON",
-        "{'clientt':1}                                | unknown key \"clientt\" (the nearest known"
-            + " one is \"client\")",
+        "{'clientt':1}                                | unknown key \"clientt\" (did you mean \"client\"?)",
         "{'foo':1}                                    | unknown key \"foo\" (expected op, client,",
-        "{'op':1}                                     | op is 1 (expected a text)",
+        "{'op':1}                                     | op is 1 (expected a string)",
         "{}                                           | op is missing (expected put, end or seen)",
         "{'op':'put','cltt':1764000000}               | client is missing",
-        "{'op':'put','client':'xyz','cltt':1}         | client: not hexadecimal",
+        "{'op':'put','client':'xyz','cltt':1}         | client: invalid hexadecimal value",
         "{'op':'put','client':''}                     | client: empty",
-        "{'op':'put','client':'000300'}               | cltt is missing (expected a whole number",
-        "{'op':'put','client':'000300','cltt':12}     | cltt is 12 (expected a whole number",
+        "{'op':'put','client':'000300'}               | cltt is missing (expected an integer",
+        "{'op':'put','client':'000300','cltt':12}     | cltt is 12 (expected an integer",
         "{'op':'put','client':'000300','cltt':1764000000.5} | cltt is 1.7640000005E9",
         "{'op':'put','client':'000300','cltt':1764000000} | no lease (expected an address",
-        "{'op':'seen','client':'000300','cltt':1764000000} | nothing named",
+        "{'op':'seen','client':'000300','cltt':1764000000} | names no lease or link",
         "{'op':'end','client':'000300','reason':'gone'} | reason: \"gone\" (expected released",
         "{'op':'put','client':'000300','address':'::','cltt':1764000000} | address: :: (expected",
         "{'op':'put','client':'000300','address':'ff02::1'} | address: ff02::1 (expected",
         "{'op':'put','client':'000300','address':'1.2.3.4'} | address: not an IPv6 address",
-        "{'op':'put','client':'000300','prefix':'2001:db8::1/56'} | prefix: bits set beyond",
-        "{'op':'put','client':'000300','prefix':'::/0'} | prefix: a delegated prefix of length 0",
+        "{'op':'put','client':'000300','prefix':'2001:db8::1/56'} | prefix: prefix 2001:db8::1/56 has bits set beyond",
+        "{'op':'put','client':'000300','prefix':'::/0'} | prefix: invalid prefix length 0 for a delegated prefix",
         "{'op':'put','client':'000300','prefix':'2001:db8::'} | prefix: not an IPv6 prefix",
         "{'op':'put','client':'000300','prefix':'::/1','address':'::1'} | both address and prefix"
       })
@@ -172,21 +171,21 @@ final class JsonUpdateTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "'iaid':-1                          | iaid is -1 (expected a whole number of 0..4294967295)",
-        "'valid':0                          | valid is 0 (expected a whole number of 1..",
+        "'iaid':-1                          | iaid is -1 (expected an integer in 0..4294967295)",
+        "'valid':0                          | valid is 0 (expected an integer in 1..",
         "'preferred':9000                   | preferred is 9000 (expected at most valid, 7200)",
         "'granted':1                        | granted is 1",
         "'subnet_id':4294967296             | subnet_id is 4294967296",
-        "'link':7                           | link is 7 (expected a text)",
-        "'relays':{}                        | relays is no list",
+        "'link':7                           | link is 7 (expected a string)",
+        "'relays':{}                        | relays is not an array",
         "'relays':[5]                       | relays[0] is 5",
         "'relays':[{'hop':256}]             | relays[0].hop is 256",
         "'relays':[{'link':'::'}]           | relays[0].peer is missing (expected the relay's peer-address)",
-        "'relays':[{'lnk':'::'}]            | unknown key \"relays[0].lnk\" (the nearest known one"
-            + " is \"link\")",
+        "'relays':[{'lnk':'::'}]            | unknown key \"relays[0].lnk\" (did you mean"
+            + " \"link\"?)",
         "'relay_source':'x'                 | relay_source: not an IPv6 address",
-        "'options':'00270002ff'             | options: not whole options",
-        "'options':'zz'                     | options: not hexadecimal"
+        "'options':'00270002ff'             | options: malformed DHCPv6 options",
+        "'options':'zz'                     | options: invalid hexadecimal value"
       })
   void parse_badFieldInValidPut_isReported(String field, String message) {
     String key = field.substring(0, field.indexOf(':'));
@@ -206,7 +205,7 @@ final class JsonUpdateTest {
         .hasMessageContaining("not JSON");
     assertThatThrownBy(
             () -> JsonUpdate.parse("{\"\u00fc\":1}".getBytes(StandardCharsets.ISO_8859_1)))
-        .hasMessage("not JSON: octets that are no UTF-8");
+        .hasMessage("not JSON: invalid UTF-8");
   }
 
   @Test

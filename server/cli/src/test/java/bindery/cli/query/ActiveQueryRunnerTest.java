@@ -122,7 +122,7 @@ final class ActiveQueryRunnerTest {
         .contains("+ 0003000102005e000002  3fff:0:100::/56  ")
         .contains("~ 0003000102005e000002  3fff:0:100::/56  ")
         .contains("- 0003000102005e000001  2001:db8:a::1");
-    assertThat(err.toString()).contains("QueryTerminated").contains("the next server is asked");
+    assertThat(err.toString()).contains("QueryTerminated").contains("trying the next server");
     stopCommand(command, out);
   }
 
@@ -197,6 +197,6 @@ final class ActiveQueryRunnerTest {
     CommandRun run = CommandRun.of("query", "link", LINK, "--follow", "-o", "csv");
 
     assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
-    assertThat(run.err()).contains("--follow goes with one key");
+    assertThat(run.err()).contains("--follow requires a single key");
   }
 }

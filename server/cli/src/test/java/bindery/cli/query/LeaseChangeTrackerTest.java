@@ -64,6 +64,6 @@ final class LeaseChangeTrackerTest {
 
     assertThatThrownBy(() -> apply(100, FIRST, LeaseChangeTracker.LEASES_MAX, 60))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("expected a query that finds fewer");
+        .hasMessageContaining("expected a narrower query");
   }
 }

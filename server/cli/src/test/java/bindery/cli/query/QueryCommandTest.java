@@ -217,7 +217,7 @@ final class QueryCommandTest {
             .run();
 
     assertThat(run.exit()).isEqualTo(5);
-    assertThat(run.err()).contains("refused: NotConfigured(9): no such link");
+    assertThat(run.err()).contains("the server refused the query: NotConfigured(9): no such link");
   }
 
   @Test
@@ -235,7 +235,7 @@ final class QueryCommandTest {
 
     assertThat(first.exit()).isEqualTo(6);
     assertThat(first.lines()).hasSize(1);
-    assertThat(first.err()).contains("the answer is not complete").contains("1 bindings");
+    assertThat(first.err()).contains("the answer is incomplete").contains("1 binding,");
     assertThat(second.exit()).isEqualTo(6);
     assertThat(second.err()).contains("shutting down");
   }
@@ -267,7 +267,7 @@ final class QueryCommandTest {
         .contains("for example 32473:706f72742d3137");
     CommandRun anyLink = CommandRun.of("query", "link", "::", "--duid", REQUESTOR);
     assertThat(anyLink.exit()).isEqualTo(2);
-    assertThat(anyLink.err()).contains("expected an address of the link");
+    assertThat(anyLink.err()).contains("expected an address on the link");
     assertThat(
             CommandRun.of("query", "client", CLIENT, "--duid", REQUESTOR, "--options", "70000")
                 .exit())

@@ -96,7 +96,7 @@ final class QueryKeysTest {
           query(CLIENT_A + "\n" + CLIENT_B, "query", "client", "-", "--server", server.address());
 
       assertThat(run.exit()).isEqualTo(5);
-      assertThat(run.err()).contains("Error: client " + CLIENT_B + ": refused: NotAllowed(10)");
+      assertThat(run.err()).contains("Error: client " + CLIENT_B + ": the server refused the query: NotAllowed(10)");
       assertThat(run.out()).contains("ASKED FOR").contains("client " + CLIENT_A);
     }
   }
@@ -221,20 +221,20 @@ final class QueryKeysTest {
         "--all --diff | expected at most one",
         "-o routes | -o routes --interface eth1",
         "-o routes --interface a/b | expected 1..15",
-        "--interface eth1 | without -o routes",
-        "--shortest 40 | --shortest without -o routes",
+        "--interface eth1 | --interface requires -o routes",
+        "--shortest 40 | --shortest requires -o routes",
         "-o routes --interface eth1 --shortest 129 | --shortest: 129 (expected 1..128)",
-        "--options client-fqnd | the nearest is client-fqdn",
-        "--options 70000 | expected a code of 1..65535",
+        "--options client-fqnd | did you mean client-fqdn?",
+        "--options 70000 | expected a code in 1..65535",
         "--start-time yesterday | expected for example 2026-11-28T10:00:00Z",
-        "--start-time 1999-01-01T00:00:00Z | expected a time of 2000-01-01",
+        "--start-time 1999-01-01T00:00:00Z | expected a time between 2000-01-01",
         "--start-time 1s --end-time 1h | is after --end-time",
-        "--slack 1s | --slack without --diff",
+        "--slack 1s | --slack requires --diff",
         "--vss blue | expected name:TEXT",
-        "--attempts 0 | --attempts: 0 attempts (expected 1..1000)",
-        "--parallel 65 | --parallel: 65 outstanding",
+        "--attempts 0 | --attempts: invalid number of attempts: 0 (expected 1..1000)",
+        "--parallel 65 | --parallel: invalid number of outstanding queries: 65",
         "--connect-timeout 999h | --connect-timeout:",
-        "-o pcap --count | expected one of them",
+        "-o pcap --count | --count cannot be used with -o pcap",
         "-o pcap --diff --server a --server b | expected table, json or csv",
         "--server a:b:c:d | a:b:c:d"
       })

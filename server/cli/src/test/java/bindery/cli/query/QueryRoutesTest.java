@@ -161,16 +161,16 @@ final class QueryRoutesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "::/1, neither global nor unique-local unicast",
-    "fe80::/10, neither",
-    "ff00::/8, neither",
-    "::ffff:0:0/96, neither",
-    "64:ff9b::/96, neither",
+    "::/1, not a global or unique-local unicast prefix",
+    "fe80::/10, not a global or unique-local unicast prefix",
+    "ff00::/8, not a global or unique-local unicast prefix",
+    "::ffff:0:0/96, not a global or unique-local unicast prefix",
+    "64:ff9b::/96, not a global or unique-local unicast prefix",
     "2000::/3, shorter than /32",
     "2001:c00::/31, shorter than /32",
     "fc00::/7, shorter than /32",
-    "2001::/32, made of IPv4 addresses",
-    "2002:c000:204::/48, made of IPv4 addresses"
+    "2001::/32, 'a Teredo or 6to4 prefix, which is derived from an IPv4 address'",
+    "2002:c000:204::/48, 'a Teredo or 6to4 prefix, which is derived from an IPv4 address'"
   })
   void routes_invalidPrefix_isSkippedAndReported(String prefix, String reason) throws IOException {
     CommandRun run = routes(answerWith(prefix, "fe80::2"));
@@ -196,7 +196,7 @@ final class QueryRoutesTest {
 
     assertThat(run.exit()).isEqualTo(6);
     assertThat(run.lines()).hasSize(1);
-    assertThat(run.err()).contains("3fff:0:200::/56 (its next hop would be ");
+    assertThat(run.err()).contains("3fff:0:200::/56 (the client's peer-address ", " is not a valid next hop");
   }
 
   @Test

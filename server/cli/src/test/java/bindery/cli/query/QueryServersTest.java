@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests queries to several servers: failover, merged answers and comparison. */
 final class QueryServersTest {
   @Test
-  @DisplayName("Kea's habits: Success on everything, one message a lease")
+  @DisplayName("Kea's layout: a Success status in every message, one message per lease")
   void diff_keaAndBinderyMessageLayouts_areEqual() throws IOException {
     Function<LeaseQuery, List<MessageBuilder>> leaseByLease =
         query ->
@@ -141,7 +141,7 @@ final class QueryServersTest {
 
       assertThat(run.exit()).isEqualTo(6);
       assertThat(run.out()).isEmpty();
-      assertThat(run.err()).contains("not compared").contains(second.address());
+      assertThat(run.err()).contains("cannot compare the servers").contains(second.address());
     }
   }
 
@@ -180,7 +180,7 @@ final class QueryServersTest {
           .contains("2001:db8::1")
           .contains(CLIENT_B)
           .contains(second.address());
-      assertThat(run.err()).contains("of 1 leases the servers name different clients");
+      assertThat(run.err()).contains("the servers report different clients for 1 lease");
       assertThat(first.receivedQueries().get(0).baseTimeRequested()).isTrue();
       try (Stream<Path> remaining = Files.list(temporary)) {
         assertThat(remaining).isEmpty();
@@ -213,7 +213,7 @@ final class QueryServersTest {
   }
 
   @Test
-  @DisplayName("R-10 a server that has no such link takes nothing from a merged answer")
+  @DisplayName("R-10 a server without the link does not make a merged answer incomplete")
   void all_oneServerKnowsNoSuchLink_isComplete() throws IOException {
     try (StubLeasequeryServer first =
             StubLeasequeryServer.start(answerWith(binding(CLIENT_A, 5, "2001:db8::1", 100)));
@@ -325,10 +325,10 @@ final class QueryServersTest {
 
       assertThat(first.exit()).isEqualTo(6);
       assertThat(first.lines()).contains("bindings 1");
-      assertThat(first.err()).contains("1 bindings, 1 leases");
+      assertThat(first.err()).contains("1 binding, 1 lease");
       assertThat(all.exit()).isEqualTo(6);
       assertThat(all.lines()).contains("bindings 1");
-      assertThat(all.err()).contains("1 bindings, 1 leases");
+      assertThat(all.err()).contains("1 binding, 1 lease");
       assertThat(server.receivedQueries()).hasSize(4);
     }
   }
@@ -385,8 +385,8 @@ final class QueryServersTest {
       assertThat(run.exit()).isEqualTo(1);
       assertThat(run.err())
           .contains(
-              "Error: cannot keep answers in /not/there: there is no such folder (TMPDIR names"
-                  + " another folder)");
+              "Error: cannot write temporary files in /not/there: no such directory (set TMPDIR to"
+                  + " another directory)");
     }
   }
 }

@@ -67,10 +67,10 @@ final class ConfigErrorsTest {
             """);
 
     assertThat(problems)
-        .anySatisfy(p -> assertThat(p).contains("n1=my_node:16201", "have no underscore"))
-        .anySatisfy(p -> assertThat(p).contains("n2=node_2", "have no underscore"))
+        .anySatisfy(p -> assertThat(p).contains("n1=my_node:16201", "underscores are not allowed"))
+        .anySatisfy(p -> assertThat(p).contains("n2=node_2", "underscores are not allowed"))
         .anySatisfy(p -> assertThat(p).contains("n3=::1:5471", "write [::1]:5471"))
-        .anySatisfy(p -> assertThat(p).contains("api.listen", "have no underscore"))
+        .anySatisfy(p -> assertThat(p).contains("api.listen", "underscores are not allowed"))
         .anySatisfy(p -> assertThat(p).contains("http.listen", "write [::1]:5472"))
         .hasSize(5);
   }
@@ -95,10 +95,10 @@ final class ConfigErrorsTest {
     assertThat(problems)
         .allSatisfy(p -> assertThat(p).contains("bindery.yaml: "))
         .anySatisfy(
-            p -> assertThat(p).contains("members: n2=127.0.0.1: \"127.0.0.1\", without a port"))
-        .anySatisfy(p -> assertThat(p).contains("members: n 3=127.0.0.1:5473: not a name"))
+            p -> assertThat(p).contains("members: n2=127.0.0.1: \"127.0.0.1\", the port is missing"))
+        .anySatisfy(p -> assertThat(p).contains("members: n 3=127.0.0.1:5473: not a valid name"))
         .anySatisfy(p -> assertThat(p).contains("udp-listen: \"[::]:547\""))
-        .anySatisfy(p -> assertThat(p).contains("output-memory: 307200 octets for 4 queries"))
+        .anySatisfy(p -> assertThat(p).contains("output-memory: too small: 307200 bytes for 4 queries"))
         .anySatisfy(p -> assertThat(p).contains("sensitive-options: 0: too small"))
         .anySatisfy(p -> assertThat(p).contains("sensitive-options: x: not a whole number"))
         .anySatisfy(p -> assertThat(p).contains("requestors: entry 2 (relay1): not a prefix"))
@@ -119,7 +119,7 @@ final class ConfigErrorsTest {
     assertThat(problems("node: n1\nhttp:\n\n\tlisten: x\n"))
         .singleElement()
         .asString()
-        .contains("line 4 column 1: a tab");
+        .contains("line 4 column 1: tab character found");
   }
 
   @Test
@@ -145,7 +145,7 @@ final class ConfigErrorsTest {
                 .problems())
         .singleElement()
         .asString()
-        .contains("missing.yaml", "cannot be read");
+        .contains("missing.yaml", "cannot read the file");
   }
 
   @Test
@@ -161,11 +161,11 @@ final class ConfigErrorsTest {
     assertThat(problems("members: { n1: \"127.0.0.1:5470\", n2: \"127.0.0.1:5481\" }\nnode: n1\n"))
         .singleElement()
         .asString()
-        .contains("api.listen: port 5470 is also that of members");
+        .contains("api.listen: port 5470 is already used by members");
     assertThat(problems("api: { listen: \"127.0.0.1:5471\" }"))
         .singleElement()
         .asString()
-        .contains("api.listen: port 5471 is also that of raft.listen");
+        .contains("api.listen: port 5471 is already used by raft.listen");
   }
 
   @Test
@@ -173,7 +173,7 @@ final class ConfigErrorsTest {
     assertThat(problems("node: n1\n---\nnode: n2\n"))
         .singleElement()
         .asString()
-        .contains("line 3", "a second document");
+        .contains("line 3", "a second YAML document");
     assertThat(NodeConfig.load(Map.of(), Map.of(), file("---\nnode: n2\n...\n")).identity().node())
         .isEqualTo("n2");
   }
@@ -181,7 +181,7 @@ final class ConfigErrorsTest {
   @Test
   void load_nameStartsWithHyphen_reportsAllowedFirstCharacters() throws Exception {
     assertThat(problems("node: \"-n1\"\n"))
-        .anySatisfy(problem -> assertThat(problem).contains("-n1", "the first a letter or digit"));
+        .anySatisfy(problem -> assertThat(problem).contains("-n1", "starting with a letter or digit"));
   }
 
   @Test
@@ -214,7 +214,7 @@ final class ConfigErrorsTest {
                 """))
         .anySatisfy(p -> assertThat(p).contains("node: [\"a\"] (expected 1..64"))
         .anySatisfy(p -> assertThat(p).contains("cluster: {\"a\":\"b\"} (expected 1..64"))
-        .anySatisfy(p -> assertThat(p).contains("members: [\"n1\"] (expected NAME=HOST:PORT"))
+        .anySatisfy(p -> assertThat(p).contains("members: [\"n1\"] (expected comma-separated NAME=HOST:PORT"))
         .anySatisfy(p -> assertThat(p).contains("leasequery.requestors: {").contains("2001:db8::"))
         .anySatisfy(
             p -> assertThat(p).contains("raft: 7 (expected a section", "such as raft.listen"))
@@ -237,7 +237,7 @@ final class ConfigErrorsTest {
         .anySatisfy(p -> assertThat(p).contains("x: not a whole number (expected an option code"))
         .anySatisfy(p -> assertThat(p).contains("\"99999999d\", longer than 36500d"))
         .anySatisfy(p -> assertThat(p).contains("\"99999999999GiB\", too large"))
-        .anySatisfy(p -> assertThat(p).contains("not a name of a folder"))
+        .anySatisfy(p -> assertThat(p).contains("not a valid path"))
         .hasSize(6);
   }
 
@@ -245,10 +245,10 @@ final class ConfigErrorsTest {
   void load_unreadableFile_reportsTheCause() throws Exception {
     Path latin = Files.write(directory.resolve("latin.yaml"), new byte[] {'a', (byte) 0xfc});
 
-    assertThat(problemsOf(latin)).contains("latin.yaml: cannot be read: it is not UTF-8");
-    assertThat(problemsOf(directory)).contains("cannot be read: it is a folder");
+    assertThat(problemsOf(latin)).contains("latin.yaml: cannot read the file: it is not valid UTF-8");
+    assertThat(problemsOf(directory)).contains("cannot read the file: it is a directory");
     assertThat(problemsOf(directory.resolve("none.yaml")))
-        .contains("none.yaml: cannot be read: there is no such file");
+        .contains("none.yaml: cannot read the file: no such file");
   }
 
   private static String problemsOf(Path file) {
@@ -275,7 +275,7 @@ final class ConfigErrorsTest {
     for (String code : List.of("18", "37", "53")) {
       assertThat(problems)
           .anySatisfy(
-              p -> assertThat(p).contains(code + " is told inside relay data").contains("47"));
+              p -> assertThat(p).contains(code + " cannot be hidden separately, because it is returned only inside relay data").contains("47"));
     }
     assertThat(problems).noneSatisfy(p -> assertThat(p).contains("2001:db8::2"));
   }

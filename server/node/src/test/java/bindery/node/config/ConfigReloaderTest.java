@@ -88,7 +88,7 @@ final class ConfigReloaderTest {
       write("'::1', '2001:db8::5/32'", 10);
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> hasLogged("2001:db8::5/32 has bits set beyond its length"));
+          .until(() -> hasLogged("2001:db8::5/32 has bits set beyond its prefix length"));
       assertThat(applied).isEmpty();
     }
   }

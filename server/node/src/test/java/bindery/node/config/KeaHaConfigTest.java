@@ -62,8 +62,8 @@ final class KeaHaConfigTest {
         .anySatisfy(p -> assertThat(p).contains("kea-ha.liste", "kea-ha.listen"))
         .hasSize(6);
     assertThat(problems("kea-ha: { listen: \"127.0.0.1:5470\" }"))
-        .anySatisfy(p -> assertThat(p).contains("kea-ha.listen: without kea-ha.urls"))
-        .anySatisfy(p -> assertThat(p).contains("port 5470 is also that of api.listen"))
+        .anySatisfy(p -> assertThat(p).contains("kea-ha.listen: kea-ha.urls must also be set"))
+        .anySatisfy(p -> assertThat(p).contains("port 5470 is already used by api.listen"))
         .hasSize(2);
   }
 
@@ -75,9 +75,9 @@ final class KeaHaConfigTest {
     assertThat(problems(nonLoopback + " }"))
         .singleElement()
         .asString()
-        .contains("192.0.2.1:8765 is not loopback, and there is no HTTPS");
+        .contains("192.0.2.1:8765 is not a loopback address, and HTTPS is not configured");
     assertThat(load("insecure: true\n" + nonLoopback + " }").warnings())
-        .anySatisfy(w -> assertThat(w).contains("kea-ha.listen is not loopback").contains("10s"));
+        .anySatisfy(w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
     assertThat(load(nonLoopback + ", certificate: /c, key: /k }").keaHa()).isPresent();
   }
 
@@ -85,7 +85,7 @@ final class KeaHaConfigTest {
   void load_withoutListen_warns() throws Exception {
     assertThat(load("kea-ha: { source: kea1 }").warnings())
         .containsExactly(
-            "kea-ha.source is given, and kea-ha.listen is not: nothing listens for Kea");
+            "kea-ha.source has no effect because kea-ha.listen is not set; this node does not listen for Kea");
   }
 
   @Test
@@ -103,7 +103,7 @@ final class KeaHaConfigTest {
         .anySatisfy(
             p -> assertThat(p).startsWith("kea-ha.password-file: ").contains("no such file"))
         .anySatisfy(p -> assertThat(p).startsWith("kea-ha.certificate: ").contains("no such file"))
-        .anySatisfy(p -> assertThat(p).startsWith("kea-ha.key: ").contains("no private key in it"))
+        .anySatisfy(p -> assertThat(p).startsWith("kea-ha.key: ").contains("contains no private key"))
         .hasSize(3)
         .noneSatisfy(p -> assertThat(p).contains("s3cret"));
     assertThat(config.toString()).doesNotContain("s3cret");

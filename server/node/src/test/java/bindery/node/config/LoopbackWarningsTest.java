@@ -24,11 +24,11 @@ final class LoopbackWarningsTest {
     assertThat(LoopbackWarnings.of(config(REMOTE, "127.0.0.1:5470", "[::]:547")))
         .singleElement()
         .asString()
-        .contains("api.listen is on loopback", "feeders", "api.listen: \"[::]:5470\"");
+        .contains("api.listen is a loopback address", "feeders", "set api.listen to \"[::]:5470\"");
     assertThat(LoopbackWarnings.of(config(REMOTE, "[::]:5470", "127.0.0.1:547")))
         .singleElement()
         .asString()
-        .contains("leasequery.listen is on loopback", "relays");
+        .contains("leasequery.listen is a loopback address", "relays");
   }
 
   @Test

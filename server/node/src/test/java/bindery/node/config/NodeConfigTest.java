@@ -99,14 +99,14 @@ final class NodeConfigTest {
   @CsvSource({
     "feed.retain-ended, 500ms, whole seconds",
     "feed.source-silent-after, 1500ms, whole seconds",
-    "raft.election-timeout, 99ms, too small (expected a duration of 100ms to 1h",
-    "raft.snapshot-interval, 1ms, too small (expected a duration of 1s to 365d",
-    "leasequery.udp-listen, [::]:547, one address of this host",
-    "leasequery.udp-listen, [ff02::1:2]:547, one address of this host",
+    "raft.election-timeout, 99ms, too small (expected a duration from 100ms to 1h",
+    "raft.snapshot-interval, 1ms, too small (expected a duration from 1s to 365d",
+    "leasequery.udp-listen, [::]:547, a specific address of this host",
+    "leasequery.udp-listen, [ff02::1:2]:547, a specific address of this host",
     "leasequery.max-connections, 100001, too large (expected a number",
-    "leasequery.barrier-timeout, 2d, too large (expected a duration of 10ms to 1d",
+    "leasequery.barrier-timeout, 2d, too large (expected a duration from 10ms to 1d",
     "leasequery.output-memory, 198KiB, expected at least 792KiB",
-    "store.cache, 1MiB, too small (expected a size of 8MiB",
+    "store.cache, 1MiB, too small (expected a size from 8MiB",
     "leasequery.requestors, ::ffff:127.0.0.1, plain IPv4",
     "leasequery.requestors, n1.example, not a prefix"
   })
@@ -268,7 +268,7 @@ final class NodeConfigTest {
   @Test
   void sampleFile_inThePackage_matchesTheGeneratedOne() throws IOException {
     assertThat(Files.readString(Checkout.file("deploy", "etc", "bindery.yaml")))
-        .as("deploy/etc/bindery.yaml; write it anew with: bindery node --print-sample")
+        .as("deploy/etc/bindery.yaml; regenerate it with: bindery node --print-sample")
         .isEqualTo(SampleConfig.generate());
   }
 
@@ -286,7 +286,7 @@ final class NodeConfigTest {
         .singleElement()
         .asString()
         .startsWith("members: n2=no.such.host.invalid:5471: ")
-        .contains("it is looked up again");
+        .contains("the lookup is repeated");
   }
 
   @Test

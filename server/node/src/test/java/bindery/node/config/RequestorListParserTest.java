@@ -65,24 +65,24 @@ final class RequestorListParserTest {
       delimiter = '|',
       value = {
         "relay1 | not a prefix",
-        "::1,::1 | stands twice",
-        "fe80::1%eth0 | fe80::1%eth0 names an interface",
-        "fe80::1%eth0/64 | (expected fe80::1/64, which holds on every interface)",
-        "[{\"from\":\"fe80::1%1\"}] | from: fe80::1%1 names an interface",
-        "2001:db8::5/32 | 2001:db8::5/32 has bits set beyond its length (expected 2001:db8::/32, or 2001:db8::5 for that address alone)",
-        "[\"192.0.2.5/25\"] | (expected 192.0.2.0/25, or 192.0.2.5 for that address alone)",
-        "[{\"from\":\"2001:db8::5/32\"}] | from: 2001:db8::5/32 has bits set beyond its length",
-        "[{\"from\":\"::1\",\"links\":[\"edge 1\"]}] | links: name \"edge 1\" (expected",
-        "[{\"fro\":\"::1\"}] | entry 1: fro: unknown key (the nearest known one is from)",
-        "[{\"query-types\":[3]}] | from: none",
+        "::1,::1 | is listed twice",
+        "fe80::1%eth0 | fe80::1%eth0 includes an interface name",
+        "fe80::1%eth0/64 | (expected fe80::1/64, which matches on every interface)",
+        "[{\"from\":\"fe80::1%1\"}] | from: fe80::1%1 includes an interface name",
+        "2001:db8::5/32 | 2001:db8::5/32 has bits set beyond its prefix length (expected 2001:db8::/32, or 2001:db8::5 for the single address)",
+        "[\"192.0.2.5/25\"] | (expected 192.0.2.0/25, or 192.0.2.5 for the single address)",
+        "[{\"from\":\"2001:db8::5/32\"}] | from: 2001:db8::5/32 has bits set beyond its prefix length",
+        "[{\"from\":\"::1\",\"links\":[\"edge 1\"]}] | links: invalid link name \"edge 1\" (expected",
+        "[{\"fro\":\"::1\"}] | entry 1: fro: unknown key (did you mean from?)",
+        "[{\"query-types\":[3]}] | from: missing or not a string",
         "[{\"from\":\"::1\",\"query-types\":[6]}] | query-types: 6 (expected 1..5)",
-        "[{\"from\":\"::1\",\"query-types\":[]}] | leave it out for no limit",
+        "[{\"from\":\"::1\",\"query-types\":[]}] | omit the key for no restriction",
         "[{\"from\":\"::1\",\"relay-ids\":[\"zz\"]}] | relay-ids",
         "[{\"from\":\"::1\",\"max-queries\":0}] | max-queries: 0, too small",
         "[{\"from\":\"::1\",\"data-timeout\":\"soon\"}] | data-timeout",
         "[{\"from\":\"::1\",\"links\":\"a\"}] | links",
         "[7] | expected a prefix",
-        "[{\"from\" | no JSON array"
+        "[{\"from\" | not a valid JSON array"
       })
   void parse_invalidInput_reportsTheError(String text, String expected) {
     assertThatThrownBy(() -> RequestorListParser.parse(text))
