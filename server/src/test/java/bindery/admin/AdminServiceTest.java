@@ -167,7 +167,7 @@ final class AdminServiceTest {
         .hasMessageContaining("INVALID_ARGUMENT: invalid member name \"a b\"");
     assertThatThrownBy(
             () -> node.changeMembers(ChangeMembersRequest.newBuilder().setRemove("n1").build()))
-        .hasMessageContaining("INVALID_ARGUMENT: n1 leads");
+        .hasMessageContaining("INVALID_ARGUMENT: n1 is the leader");
   }
 
   @Test
@@ -315,14 +315,17 @@ final class AdminServiceTest {
     assertThat(status().getSources(1).getWarningsList())
         .containsExactly("unknown-link", "silent", "fight");
     assertThat(run("status"))
-        .contains("Warning: n1: source kea sends leases without relay data: it is present in 0 of the last 51")
+        .contains(
+            "Warning: n1: source kea sends leases without relay data: it is present in 0 of the last 51")
         .contains("store-extended-info: true")
         .contains("source kea sends leases on unknown links: 51 updates")
-        .contains("2001:db8::1 with subnet id 17. Queries by link do not find these leases. Define the link")
+        .contains(
+            "2001:db8::1 with subnet id 17. Queries by link do not find these leases. Define the link")
         .containsPattern("source kea has a clock that is (59|60)\\.\\ds ahead of cluster time")
         .contains("source old is silent: it has sent nothing for ")
         .contains("(expected an update or heartbeat every 1s)")
-        .contains("sources kea and old conflict over 1 lease: 2001:db8::1, which one source assigned to a different client 2 times");
+        .contains(
+            "sources kea and old conflict over 1 lease: 2001:db8::1, which one source assigned to a different client 2 times");
     assertThat(run("status", "-o", "json"))
         .contains("\"warnings\":[\"no-relays\",\"unknown-link\",\"clock\",\"fight\"]");
     assertThat(run("source", "list")).contains("no-relays,unknown-link,clock,fight  fed");
@@ -336,6 +339,7 @@ final class AdminServiceTest {
     assertThat(run("source", "list")).contains("gap,unreported");
     assertThat(run("status"))
         .contains("source pair may be missing lease updates since 2027-01-15T08:00:00Z")
-        .contains("source pair has a DHCP server that grants leases without sending updates to its feeder");
+        .contains(
+            "source pair has a DHCP server that grants leases without sending updates to its feeder");
   }
 }

@@ -107,7 +107,8 @@ final class ClientProxyTest {
                           FeedOptions.DEFAULT.withGiveUpAfter(Duration.ofSeconds(1)),
                           acked -> {})
                       .close());
-      assertThat(failure).hasMessageContaining("configured to use the proxy 127.0.0.1:" + proxy.getLocalPort());
+      assertThat(failure)
+          .hasMessageContaining("configured to use the proxy 127.0.0.1:" + proxy.getLocalPort());
     }
   }
 
@@ -127,7 +128,8 @@ final class ClientProxyTest {
 
     assertThat(status(ServerList.forLocalNode(local, null)).getMessage()).doesNotContain("proxy");
     assertThat(proxyRequests).isEmpty();
-    assertThat(status(new ServerList(List.of(local))).getMessage()).contains("configured to use the proxy");
+    assertThat(status(new ServerList(List.of(local))).getMessage())
+        .contains("configured to use the proxy");
   }
 
   private static int freePort() throws IOException {

@@ -60,7 +60,8 @@ final class TlsLayerTest {
               "127.0.0.1:" + listener.getLocalPort());
 
       assertThat(run.exit()).isEqualTo(7);
-      assertThat(run.err()).contains("this host is not listed in the server's leasequery.requestors");
+      assertThat(run.err())
+          .contains("this host is not listed in the server's leasequery.requestors");
     }
   }
 

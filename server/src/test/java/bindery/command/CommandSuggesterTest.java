@@ -51,6 +51,7 @@ final class CommandSuggesterTest {
   void hexKey_oddNumberOfDigits_isReported() {
     assertThat(err("query relay 0003000102005e1000a")).contains("odd number of hexadecimal digits");
     assertThat(err("query remote 32473:706f7")).contains("odd number of hexadecimal digits");
-    assertThat(err("query relay 0003000102005e1000zz")).doesNotContain("odd number of hexadecimal digits");
+    assertThat(err("query relay 0003000102005e1000zz"))
+        .doesNotContain("odd number of hexadecimal digits");
   }
 }

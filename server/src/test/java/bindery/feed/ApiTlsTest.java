@@ -167,7 +167,8 @@ final class ApiTlsTest {
               catchThrowableOfType(ApiException.class, () -> feed(servers, "kea3"));
           assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(refused)
-              .hasMessageContaining("feeder kea-1 of kea1, kea2 is not allowed to feed as source kea3");
+              .hasMessageContaining(
+                  "feeder kea-1 of kea1, kea2 is not allowed to feed as source kea3");
         });
     assertThat(log.applied("kea2/f1")).hasSize(1);
     assertThat(log.applied("kea3/f1")).isEmpty();
@@ -196,7 +197,8 @@ final class ApiTlsTest {
                   () -> new LinkClient(servers, TIMEOUT).put(LINK, OptionalLong.empty()));
           assertThat(put.kind()).isEqualTo(ApiException.Kind.REFUSED);
           assertThat(put)
-              .hasMessageContaining("viewer wall is not allowed to call PutLink (expected a certificate");
+              .hasMessageContaining(
+                  "viewer wall is not allowed to call PutLink (expected a certificate");
           // The call is authorized, and fails only because this server has no store.
           ApiException read =
               catchThrowableOfType(
@@ -212,7 +214,8 @@ final class ApiTlsTest {
     assertThat(unnamed.kind()).isEqualTo(ApiException.Kind.REFUSED);
     assertThat(unnamed)
         .hasMessageContaining("CN=plain")
-        .hasMessageContaining("expected a subject alternative name such as bindery:edge/operator/NAME");
+        .hasMessageContaining(
+            "expected a subject alternative name such as bindery:edge/operator/NAME");
     assertRefusalLogged("grants no role in cluster edge");
   }
 
@@ -256,7 +259,8 @@ final class ApiTlsTest {
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
         .hasMessageContaining("CN=n1")
-        .hasMessageContaining("is valid for 127.0.0.1, not for the requested host localhost:" + api.address().port());
+        .hasMessageContaining(
+            "is valid for 127.0.0.1, not for the requested host localhost:" + api.address().port());
   }
 
   /** Makes a call with a client that does not validate its own certificate. */
@@ -308,7 +312,8 @@ final class ApiTlsTest {
     ApiException refused = callExpectingError(null);
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.UNREACHABLE);
     assertThat(refused)
-        .hasMessageContaining("closed the connection immediately (if the node uses TLS, specify --ca, --cert and --key)");
+        .hasMessageContaining(
+            "closed the connection immediately (if the node uses TLS, specify --ca, --cert and --key)");
     assertRefusalLogged("the client connected without TLS");
   }
 

@@ -240,7 +240,9 @@ final class LeasequeryTlsTest {
   @Test
   void feederCertificate_isRefused() throws Exception {
     assertRefused(
-        edge.client("kea-1", Role.FEEDER, "kea1"), "feeder kea-1 of kea1 is not allowed to send leasequeries", "viewer");
+        edge.client("kea-1", Role.FEEDER, "kea1"),
+        "feeder kea-1 of kea1 is not allowed to send leasequeries",
+        "viewer");
   }
 
   @Test
@@ -309,7 +311,8 @@ final class LeasequeryTlsTest {
         .untilAsserted(
             () ->
                 assertThat(refusals.lines())
-                    .anySatisfy(line -> assertThat(line).contains("the client connected without TLS")));
+                    .anySatisfy(
+                        line -> assertThat(line).contains("the client connected without TLS")));
   }
 
   @Test

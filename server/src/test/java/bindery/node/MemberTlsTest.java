@@ -181,7 +181,8 @@ final class MemberTlsTest {
                       .anySatisfy(
                           line ->
                               assertThat(line)
-                                  .startsWith("ERROR event=member-tls-failed the TLS connection to member n3 failed")
+                                  .startsWith(
+                                      "ERROR event=member-tls-failed the TLS connection to member n3 failed")
                                   .contains("not an SSL/TLS record")));
       assertThat(three.status().leader()).isEmpty();
     }
@@ -253,7 +254,8 @@ final class MemberTlsTest {
         .singleElement()
         .asString()
         .contains("tls.cert: " + edge.files("n2").certificate())
-        .contains("the certificate was issued to node n2 (expected node n1); create one with bindery cert node n1");
+        .contains(
+            "the certificate was issued to node n2 (expected node n1); create one with bindery cert node n1");
     assertThat(TlsConfig.problems(edge.client("n1", Role.OPERATOR), "edge", "n1"))
         .singleElement()
         .asString()

@@ -42,7 +42,8 @@ final class CertificatePrincipalTest {
             () -> CertificatePrincipal.of(certificate(edge.client("v", Role.VIEWER)), "core"))
         .isInstanceOf(NoPrincipalException.class)
         .hasMessageContaining("grants no role in cluster core; it contains bindery:edge/viewer/v")
-        .hasMessageContaining("expected a subject alternative name such as bindery:core/operator/NAME");
+        .hasMessageContaining(
+            "expected a subject alternative name such as bindery:core/operator/NAME");
     assertThatThrownBy(() -> CertificatePrincipal.of(certificate(edge.unnamed("u")), "edge"))
         .isInstanceOf(NoPrincipalException.class)
         .hasMessageContaining("it contains no bindery: URI");

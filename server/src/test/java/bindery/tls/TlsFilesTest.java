@@ -100,13 +100,16 @@ final class TlsFilesTest {
     TlsFiles bob = edge.client("bob", Role.OPERATOR);
     assertProblem(
         new TlsFiles(good.ca(), good.certificate(), bob.key()),
-        bob.key() + ": the private key does not match the first certificate in " + good.certificate());
+        bob.key()
+            + ": the private key does not match the first certificate in "
+            + good.certificate());
   }
 
   @Test
   void certificate_outsideValidityPeriod_isRefused() throws Exception {
     assertProblem(edge.expired("late"), "--cert: ", "late.crt", "expired on", "bindery cert renew");
-    assertProblem(edge.notYetValid("early"), "early.crt", "is not valid before", "check this host's clock");
+    assertProblem(
+        edge.notYetValid("early"), "early.crt", "is not valid before", "check this host's clock");
   }
 
   @Test
@@ -159,7 +162,9 @@ final class TlsFilesTest {
     TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
     other.revoke();
     assertProblem(
-        good.withCrl(Optional.of(other.crl())), "--crl: " + other.crl(), "is not signed by a trusted CA");
+        good.withCrl(Optional.of(other.crl())),
+        "--crl: " + other.crl(),
+        "is not signed by a trusted CA");
     assertProblem(
         good.withCrl(Optional.of(good.ca())),
         "--crl: "
@@ -169,12 +174,14 @@ final class TlsFilesTest {
     Path both = directory.resolve("both.crl");
     edge.revoke("alice");
     Files.writeString(both, Files.readString(edge.crl()) + Files.readString(other.crl()));
-    assertProblem(good.withCrl(Optional.of(both)), "--crl: " + both, "is not signed by a trusted CA");
+    assertProblem(
+        good.withCrl(Optional.of(both)), "--crl: " + both, "is not signed by a trusted CA");
     String content = Files.readString(both);
     Path broken =
         Files.writeString(
             directory.resolve("broken.crl"), content.substring(0, content.length() - 60));
-    assertProblem(good.withCrl(Optional.of(broken)), "--crl: " + broken, "contains a truncated CRL");
+    assertProblem(
+        good.withCrl(Optional.of(broken)), "--crl: " + broken, "contains a truncated CRL");
     Path caFile = directory.resolve("both.crt");
     Files.writeString(caFile, Files.readString(good.ca()) + Files.readString(other.ca()));
     TlsFiles withBoth = new TlsFiles(caFile, good.certificate(), good.key());
@@ -327,12 +334,16 @@ final class TlsFilesTest {
           .asString()
           .startsWith("ERROR event=tls_files_refused")
           .contains(good.key() + ": contains no private key");
-      assertThat(tls.warnings()).singleElement().asString().contains("still using the previous certificate");
+      assertThat(tls.warnings())
+          .singleElement()
+          .asString()
+          .contains("still using the previous certificate");
 
       Files.write(good.key(), key);
       tls.reloadIfChanged();
       assertThat(tls.certificate()).isEqualTo(before);
-      assertThat(tls.warnings()).noneMatch(warning -> warning.contains("still using the previous certificate"));
+      assertThat(tls.warnings())
+          .noneMatch(warning -> warning.contains("still using the previous certificate"));
     }
   }
 }

@@ -25,6 +25,8 @@ final class QueryBenchTest {
             "bench", "query", "--by", "relays", "--connections", "2", "--server", "127.0.0.1:1");
 
     assertThat(exit).isEqualTo(1);
-    assertThat(err.toString()).startsWith("Error: Connection refused").doesNotContain("internal error");
+    assertThat(err.toString())
+        .startsWith("Error: Connection refused")
+        .doesNotContain("internal error");
   }
 }

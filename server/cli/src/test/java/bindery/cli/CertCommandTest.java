@@ -143,8 +143,7 @@ final class CertCommandTest {
     assertThat(cert("revoke", third).err()).contains(third + ": revoked 1 certificate\n");
     CommandRun again = cert("revoke", third, first);
     assertThat(again.exit()).isZero();
-    assertThat(again.err())
-        .contains(third + ": already revoked", first + ": already revoked");
+    assertThat(again.err()).contains(third + ": already revoked", first + ": already revoked");
     assertThat(cert("show", file("ca.crl").toString()).out()).contains("revoked    3 certificates");
 
     CommandRun unknown = cert("revoke", "cafe");
@@ -180,7 +179,8 @@ final class CertCommandTest {
     assertThat(Files.readString(file("n1.crt"))).isEqualTo(original);
     CommandRun other = cert("ca", "--cluster", "core");
     assertThat(other.exit()).isEqualTo(1);
-    assertThat(other.err()).contains("a CA already exists; replacing it would invalidate its certificates");
+    assertThat(other.err())
+        .contains("a CA already exists; replacing it would invalidate its certificates");
   }
 
   @ParameterizedTest
@@ -220,7 +220,8 @@ final class CertCommandTest {
   void tlsOptions_severalProblems_areReportedTogether() {
     CommandRun partial = CommandRun.of("status", "--ca", file("ca.crt").toString());
     assertThat(partial.exit()).isEqualTo(2);
-    assertThat(partial.err()).contains("--ca: cannot be used without --cert and --key (expected all three");
+    assertThat(partial.err())
+        .contains("--ca: cannot be used without --cert and --key (expected all three");
     CommandRun health = CommandRun.of("health", "--ca", file("ca.crt").toString());
     assertThat(health.exit()).isEqualTo(2);
     assertThat(health.err()).isEqualTo(partial.err().replace("status", "health"));

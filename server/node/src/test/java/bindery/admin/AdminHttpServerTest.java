@@ -122,7 +122,8 @@ final class AdminHttpServerTest {
       assertThat(send("GET " + path + " HTTP/1.1\r\nHost: evil.example:5472\r\n\r\n"))
           .as(path)
           .startsWith("HTTP/1.1 421")
-          .contains("\r\n\r\nexpected a Host header with an IP address, localhost, this host's name");
+          .contains(
+              "\r\n\r\nexpected a Host header with an IP address, localhost, this host's name");
     }
     assertThat(send("GET /livez HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
   }

@@ -23,7 +23,9 @@ final class BindingCounterTest {
         }
       }
       try (StoreView view = store.view()) {
-        assertThat(view.bindingsEstimate()).as("the estimate counts rewritten rows again").isGreaterThan(20);
+        assertThat(view.bindingsEstimate())
+            .as("the estimate counts rewritten rows again")
+            .isGreaterThan(20);
         assertThat(BindingCounter.count(view)).isEqualTo(20);
         assertThat(BindingCounter.count(view, 10))
             .as("too many to count")

@@ -93,7 +93,8 @@ final class ReplicaHealthChecksTest {
   @Test
   void readBarrier_noneYetOrTooOld_fails() {
     barrierAge = -1;
-    assertThat(check(CheckType.READ_BARRIER).text()).startsWith("no quorum has confirmed that this node's data is current since startup;");
+    assertThat(check(CheckType.READ_BARRIER).text())
+        .startsWith("no quorum has confirmed that this node's data is current since startup;");
     barrierAge = 15_001;
     assertThat(check(CheckType.READ_BARRIER).verdict()).isEqualTo(Verdict.FAILED);
     barrierAge = 15_000;
@@ -117,7 +118,9 @@ final class ReplicaHealthChecksTest {
     assertThat(check(CheckType.APPLY_LAG).text())
         .startsWith("this node is 21.5 s (400 entries) behind");
     assertThat(check(CheckType.READ_BARRIER).text())
-        .isEqualTo("this node has not confirmed that its data is current for 20000 ms, because it is behind" + " in applying the log");
+        .isEqualTo(
+            "this node has not confirmed that its data is current for 20000 ms, because it is behind"
+                + " in applying the log");
   }
 
   @Test

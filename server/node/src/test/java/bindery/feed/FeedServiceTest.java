@@ -181,8 +181,13 @@ final class FeedServiceTest {
     assertClosedWith(
         feeder(api).batch(1, items(1, 1)), Status.Code.INVALID_ARGUMENT, "BATCH (expected OPEN)");
     assertClosedWith(
-        opened(api).open("kea1", "f1", 1), Status.Code.INVALID_ARGUMENT, "OPEN in an open session (expected BATCH)");
-    assertClosedWith(opened(api).batch(0, items(1, 1)), Status.Code.INVALID_ARGUMENT, "first_sequence 0 is out of range");
+        opened(api).open("kea1", "f1", 1),
+        Status.Code.INVALID_ARGUMENT,
+        "OPEN in an open session (expected BATCH)");
+    assertClosedWith(
+        opened(api).batch(0, items(1, 1)),
+        Status.Code.INVALID_ARGUMENT,
+        "first_sequence 0 is out of range");
     assertClosedWith(
         opened(api).batch(-1, items(1, 1)), Status.Code.INVALID_ARGUMENT, "at least 1");
     assertClosedWith(opened(api).batch(1, List.of()), Status.Code.INVALID_ARGUMENT, "0 items");
@@ -383,7 +388,9 @@ final class FeedServiceTest {
       await().until(feeder::isOpened);
     }
     assertClosedWith(
-        feeder(api).open("kea1", "f5", 1), Status.Code.RESOURCE_EXHAUSTED, "too many feed streams on this node (limit 4)");
+        feeder(api).open("kea1", "f5", 1),
+        Status.Code.RESOURCE_EXHAUSTED,
+        "too many feed streams on this node (limit 4)");
   }
 
   @Test

@@ -62,8 +62,7 @@ final class FeederLinkPolicyTest {
     assertThat(violation("2001:db8:1::/64 kea1:5 kea1:6")).isEmpty();
     assertThat(violation("2001:db8:1::/64")).contains("has no subnet of source kea1");
     assertThat(violation("2001:db8:1::/64 kea2:5")).contains("has no subnet of source kea1");
-    assertThat(violation("2001:db8:1::/64 kea1:5 kea2:5"))
-        .contains("has subnets of other sources");
+    assertThat(violation("2001:db8:1::/64 kea1:5 kea2:5")).contains("has subnets of other sources");
   }
 
   @Test
@@ -79,7 +78,8 @@ final class FeederLinkPolicyTest {
     Link shared = link("a", "2001:db8:1::/64 kea2:5");
     assertThat(violation("2001:db8:1::/64 kea2:5 kea1:5", shared)).isEmpty();
     assertThat(violation("2001:db8:2::/64 kea2:5 kea1:5", shared))
-        .contains("is shared with other sources and would have its prefixes, pools or aliases changed");
+        .contains(
+            "is shared with other sources and would have its prefixes, pools or aliases changed");
     assertThat(violation("2001:db8:1::/64 kea1:5", shared))
         .contains("would gain or lose subnets of other sources");
     // Put by an operator, without subnets of any source.

@@ -175,7 +175,10 @@ final class ItemMapperTest {
     for (int size : List.of(1, 2, 131)) {
       assertRejected(
           RejectReason.BAD_CLIENT,
-          "the client DUID is " + size + (size == 1 ? " octet" : " octets") + " long (expected 3..130)",
+          "the client DUID is "
+              + size
+              + (size == 1 ? " octet" : " octets")
+              + " long (expected 3..130)",
           FeedItems.exchange(1).setClient(ByteString.copyFrom(new byte[size])));
     }
     for (int size : List.of(3, 130)) {

@@ -245,7 +245,8 @@ final class RelayChainTest {
     for (int size : List.of(0, 4, 1_025)) {
       ByteString options = option(37, size).concat(OPTIONS);
       RelayChain chain =
-          warned(RejectReason.BAD_REMOTE_ID, size + " octets long (expected 5..1024)", hop(options));
+          warned(
+              RejectReason.BAD_REMOTE_ID, size + " octets long (expected 5..1024)", hop(options));
 
       assertThat(chain.remoteIds()).containsExactly(FeedItems.hex("000000096d6f64656d2d3137"));
       assertThat(chain.relayData().endsWith(options)).isTrue();

@@ -115,8 +115,7 @@ final class UdpQueryTest {
   }
 
   @Test
-  @DisplayName(
-      "U-05, U-06: a client on two links gets a list of links that can each be queried")
+  @DisplayName("U-05, U-06: a client on two links gets a list of links that can each be queried")
   void byClient_onTwoLinks_listsLinks() throws IOException {
     fixture.start();
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {

@@ -149,7 +149,8 @@ final class AnswerFactoryTest {
     assertThatThrownBy(() -> answers.start(BY_LINK, QueryScope.ALL, POINT))
         .isInstanceOf(AssertionError.class);
     assertThat(pinned).hasSize(1);
-    assertThatThrownBy(pinned.get(0)::level).hasMessageMatching("the store view at revision \\d+ is closed");
+    assertThatThrownBy(pinned.get(0)::level)
+        .hasMessageMatching("the store view at revision \\d+ is closed");
   }
 
   @Test

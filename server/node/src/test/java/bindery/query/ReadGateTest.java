@@ -126,7 +126,9 @@ final class ReadGateTest {
     ReadGate gate = gate(ReadMode.bounded(Duration.ofSeconds(30)));
     loseQuorum();
 
-    assertThatThrownBy(() -> pass(gate)).cause().hasMessageContaining("is unknown, because it has had no quorum since it started");
+    assertThatThrownBy(() -> pass(gate))
+        .cause()
+        .hasMessageContaining("is unknown, because it has had no quorum since it started");
   }
 
   @Test

@@ -24,7 +24,9 @@ final class GapsKeptTest {
     }
     String gap = Files.readString(directory.resolve("gap"));
     long epoch = Long.parseLong(Files.readString(directory.resolve("epoch")).strip());
-    assertThat(epoch).as("the epoch of a host whose clock was ahead").isGreaterThan(System.currentTimeMillis());
+    assertThat(epoch)
+        .as("the epoch of a host whose clock was ahead")
+        .isGreaterThan(System.currentTimeMillis());
 
     GapTracker gaps = new GapTracker(directory, new HaMetrics(new PrometheusRegistry()));
 

@@ -60,7 +60,10 @@ final class TlsConfigTest {
   void load_nonLoopbackListen_needsTlsOrInsecure() throws Exception {
     String nonLoopback = "data: /d\napi: { listen: \"192.0.2.1:5470\" }\n";
     assertProblem(
-        nonLoopback, "192.0.2.1:5470 is not a loopback address", "tls.ca, tls.cert and tls.key", "insecure");
+        nonLoopback,
+        "192.0.2.1:5470 is not a loopback address",
+        "tls.ca, tls.cert and tls.key",
+        "insecure");
     assertThat(load(nonLoopback + "insecure: true").tls()).isEmpty();
     // The files are read later.
     NodeConfig secured =
@@ -103,7 +106,8 @@ final class TlsConfigTest {
   @Test
   void load_crlWithoutCertificates_isRefused() {
     assertProblem(
-        "tls: { crl: /none/ca.crl }", "tls.crl: a CRL has no effect without TLS (expected tls.ca, tls.cert and tls.key");
+        "tls: { crl: /none/ca.crl }",
+        "tls.crl: a CRL has no effect without TLS (expected tls.ca, tls.cert and tls.key");
   }
 
   @Test
@@ -174,7 +178,7 @@ final class TlsConfigTest {
       // Certificates that expire soon do not make the node unready.
       await().atMost(TIMEOUT).until(() -> get(config, "/readyz").statusCode() == 200);
       assertThat(get(config, "/readyz?verbose").body())
-          .contains("[!]tls warning: " + edge.crl() + " was due for an update on ")
+          .contains("[!]tls warning: the CRL in " + edge.crl() + " was due for an update on ")
           .contains("; " + own.certificate() + " expires on ")
           .contains("; " + own.ca() + " expires on ")
           .endsWith("ready\n");

@@ -88,7 +88,8 @@ final class RoutesCommandTest {
   void dryRun_noLinkOrRelay_fails() {
     CommandRun run = run("--interface", "none0", "--server", "127.0.0.1:1");
     assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("expected an address that is not link-local, or --link or --relay");
+    assertThat(run.err())
+        .contains("expected an address that is not link-local, or --link or --relay");
   }
 
   @Test

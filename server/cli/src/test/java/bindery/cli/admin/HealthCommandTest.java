@@ -123,7 +123,8 @@ final class HealthCommandTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.err())
-        .isEqualTo("Warning: members not checked: n2 (give each member's API address with --server)\n");
+        .isEqualTo(
+            "Warning: members not checked: n2 (give each member's API address with --server)\n");
   }
 
   @Test

@@ -95,7 +95,8 @@ final class WrongPortTest {
           .as("the query is not retried")
           .doesNotContain("retrying")
           .contains(
-              " speaks HTTP/2 (the gRPC API of a node), not bulk", "leasequery.listen, usually port 547");
+              " speaks HTTP/2 (the gRPC API of a node), not bulk",
+              "leasequery.listen, usually port 547");
     }
   }
 
@@ -105,7 +106,7 @@ final class WrongPortTest {
     byte[] alert = {21, 3, 3, 0, 2, 2, 70};
 
     assertThat(queryServerThatSends(http).err()).contains(" speaks HTTP, not bulk");
-    assertThat(queryServerThatSends(alert).err()).contains(" is TLS, not bulk");
+    assertThat(queryServerThatSends(alert).err()).contains(" speaks TLS, not bulk");
   }
 
   private static CommandRun query(String server) {
@@ -171,7 +172,9 @@ final class WrongPortTest {
           org.assertj.core.api.Assertions.catchThrowable(
               () -> new AdminClient(servers, Duration.ofSeconds(5)).status());
 
-      assertThat(failure).isInstanceOf(ApiException.class).hasMessageEndingWith("(try another server)");
+      assertThat(failure)
+          .isInstanceOf(ApiException.class)
+          .hasMessageEndingWith("(try another server)");
     }
   }
 

@@ -113,7 +113,9 @@ public final class FeedJsonCommandTest {
 
     assertThat(run.exit()).isEqualTo(8);
     assertThat(run.err().lines().filter(line -> line.startsWith("-:"))).hasSize(100);
-    assertThat(run.err()).contains("further rejected lines are counted but not shown").contains("rejected 250");
+    assertThat(run.err())
+        .contains("further rejected lines are counted but not shown")
+        .contains("rejected 250");
   }
 
   @Test
@@ -216,7 +218,8 @@ public final class FeedJsonCommandTest {
     assertThat(run.exit()).isEqualTo(7);
     // Shorter than the default of ten seconds per server.
     assertThat(run.err())
-        .containsPattern("no progress for 300 ms; last .*no feed session opened within \\d{3,4} ms");
+        .containsPattern(
+            "no progress for 300 ms; last .*no feed session opened within \\d{3,4} ms");
   }
 
   @Test
@@ -327,7 +330,8 @@ public final class FeedJsonCommandTest {
 
     assertThat(run.exit()).isEqualTo(8);
     assertThat(node.items.get(2).getEndSync().getIncomplete()).isTrue();
-    assertThat(run.err()).contains("the resync removed no leases, because some lines could not be fed");
+    assertThat(run.err())
+        .contains("the resync removed no leases, because some lines could not be fed");
   }
 
   @Test

@@ -96,7 +96,8 @@ final class QueryKeysTest {
           query(CLIENT_A + "\n" + CLIENT_B, "query", "client", "-", "--server", server.address());
 
       assertThat(run.exit()).isEqualTo(5);
-      assertThat(run.err()).contains("Error: client " + CLIENT_B + ": the server refused the query: NotAllowed(10)");
+      assertThat(run.err())
+          .contains("Error: client " + CLIENT_B + ": the server refused the query: NotAllowed(10)");
       assertThat(run.out()).contains("ASKED FOR").contains("client " + CLIENT_A);
     }
   }

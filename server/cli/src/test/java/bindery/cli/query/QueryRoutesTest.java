@@ -196,7 +196,8 @@ final class QueryRoutesTest {
 
     assertThat(run.exit()).isEqualTo(6);
     assertThat(run.lines()).hasSize(1);
-    assertThat(run.err()).contains("3fff:0:200::/56 (the client's peer-address ", " is not a valid next hop");
+    assertThat(run.err())
+        .contains("3fff:0:200::/56 (the client's peer-address ", " is not a valid next hop");
   }
 
   @Test

@@ -95,17 +95,19 @@ final class ConfigErrorsTest {
     assertThat(problems)
         .allSatisfy(p -> assertThat(p).contains("bindery.yaml: "))
         .anySatisfy(
-            p -> assertThat(p).contains("members: n2=127.0.0.1: \"127.0.0.1\", the port is missing"))
+            p ->
+                assertThat(p).contains("members: n2=127.0.0.1: \"127.0.0.1\", the port is missing"))
         .anySatisfy(p -> assertThat(p).contains("members: n 3=127.0.0.1:5473: not a valid name"))
         .anySatisfy(p -> assertThat(p).contains("udp-listen: \"[::]:547\""))
-        .anySatisfy(p -> assertThat(p).contains("output-memory: too small: 307200 bytes for 4 queries"))
+        .anySatisfy(
+            p -> assertThat(p).contains("output-memory: too small: 307200 bytes for 4 queries"))
         .anySatisfy(p -> assertThat(p).contains("sensitive-options: 0: too small"))
         .anySatisfy(p -> assertThat(p).contains("sensitive-options: x: not a whole number"))
         .anySatisfy(p -> assertThat(p).contains("requestors: entry 2 (relay1): not a prefix"))
         .anySatisfy(p -> assertThat(p).contains("entry 3 (2001:db8::1): query-type: unknown key"))
         .anySatisfy(p -> assertThat(p).contains("entry 3 (2001:db8::1): query-types: 9"))
         .anySatisfy(p -> assertThat(p).contains("entry 3 (2001:db8::1): data-timeout: \"soon\""))
-        .anySatisfy(p -> assertThat(p).contains("entry 4: from: none"))
+        .anySatisfy(p -> assertThat(p).contains("entry 4: from: missing or not a string"))
         .hasSize(11);
   }
 
@@ -181,7 +183,8 @@ final class ConfigErrorsTest {
   @Test
   void load_nameStartsWithHyphen_reportsAllowedFirstCharacters() throws Exception {
     assertThat(problems("node: \"-n1\"\n"))
-        .anySatisfy(problem -> assertThat(problem).contains("-n1", "starting with a letter or digit"));
+        .anySatisfy(
+            problem -> assertThat(problem).contains("-n1", "starting with a letter or digit"));
   }
 
   @Test
@@ -214,7 +217,10 @@ final class ConfigErrorsTest {
                 """))
         .anySatisfy(p -> assertThat(p).contains("node: [\"a\"] (expected 1..64"))
         .anySatisfy(p -> assertThat(p).contains("cluster: {\"a\":\"b\"} (expected 1..64"))
-        .anySatisfy(p -> assertThat(p).contains("members: [\"n1\"] (expected comma-separated NAME=HOST:PORT"))
+        .anySatisfy(
+            p ->
+                assertThat(p)
+                    .contains("members: [\"n1\"] (expected comma-separated NAME=HOST:PORT"))
         .anySatisfy(p -> assertThat(p).contains("leasequery.requestors: {").contains("2001:db8::"))
         .anySatisfy(
             p -> assertThat(p).contains("raft: 7 (expected a section", "such as raft.listen"))
@@ -245,7 +251,8 @@ final class ConfigErrorsTest {
   void load_unreadableFile_reportsTheCause() throws Exception {
     Path latin = Files.write(directory.resolve("latin.yaml"), new byte[] {'a', (byte) 0xfc});
 
-    assertThat(problemsOf(latin)).contains("latin.yaml: cannot read the file: it is not valid UTF-8");
+    assertThat(problemsOf(latin))
+        .contains("latin.yaml: cannot read the file: it is not valid UTF-8");
     assertThat(problemsOf(directory)).contains("cannot read the file: it is a directory");
     assertThat(problemsOf(directory.resolve("none.yaml")))
         .contains("none.yaml: cannot read the file: no such file");
@@ -275,7 +282,12 @@ final class ConfigErrorsTest {
     for (String code : List.of("18", "37", "53")) {
       assertThat(problems)
           .anySatisfy(
-              p -> assertThat(p).contains(code + " cannot be hidden separately, because it is returned only inside relay data").contains("47"));
+              p ->
+                  assertThat(p)
+                      .contains(
+                          code
+                              + " cannot be hidden separately, because it is returned only inside relay data")
+                      .contains("47"));
     }
     assertThat(problems).noneSatisfy(p -> assertThat(p).contains("2001:db8::2"));
   }

@@ -77,7 +77,8 @@ final class KeaHaConfigTest {
         .asString()
         .contains("192.0.2.1:8765 is not a loopback address, and HTTPS is not configured");
     assertThat(load("insecure: true\n" + nonLoopback + " }").warnings())
-        .anySatisfy(w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
+        .anySatisfy(
+            w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
     assertThat(load(nonLoopback + ", certificate: /c, key: /k }").keaHa()).isPresent();
   }
 
@@ -103,7 +104,8 @@ final class KeaHaConfigTest {
         .anySatisfy(
             p -> assertThat(p).startsWith("kea-ha.password-file: ").contains("no such file"))
         .anySatisfy(p -> assertThat(p).startsWith("kea-ha.certificate: ").contains("no such file"))
-        .anySatisfy(p -> assertThat(p).startsWith("kea-ha.key: ").contains("contains no private key"))
+        .anySatisfy(
+            p -> assertThat(p).startsWith("kea-ha.key: ").contains("contains no private key"))
         .hasSize(3)
         .noneSatisfy(p -> assertThat(p).contains("s3cret"));
     assertThat(config.toString()).doesNotContain("s3cret");
