@@ -105,7 +105,12 @@ public final class LeaseFileTailer {
 
   private void onRejected(LineRange lines, String lease, String reason) {
     if (failedRows.add(lease) && rejectWarnings.admits()) {
-      LOG.warn("event=row_rejected {}: {}{}", lines, reason, rejectWarnings.countedOnly());
+      LOG.warn(
+          "event=row_rejected {}: {}; the cluster rejected this row of the lease file"
+              + " and did not store it; feeding continues{}",
+          lines,
+          reason,
+          rejectWarnings.countedOnly());
     }
   }
 

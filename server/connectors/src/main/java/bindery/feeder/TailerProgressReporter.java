@@ -60,8 +60,9 @@ final class TailerProgressReporter {
       isStalled = true;
       warnedNanos = now;
       LOG.warn(
-          "event=feed_waits no acknowledgement from the cluster for {} s; waiting, and pausing"
-              + " reads of the lease file when the send buffer is full ({})",
+          "event=feed_waits no acknowledgement from the cluster for {} s; waiting, and"
+              + " pausing reads of the lease file when the send buffer is full ({}); run"
+              + " bindery health",
           seconds,
           stallReason());
     }

@@ -184,8 +184,8 @@ final class TailerSession {
       resyncDelay = previousDelay;
       if (missingWarnings.admits()) {
         LOG.warn(
-            "event=lease_file_missing {}: the lease file does not exist; waiting for it to be"
-                + " created",
+            "event=lease_file_missing {}: the lease file does not exist; waiting for it"
+                + " to be created; check the path and that the DHCP server is running",
             options.file());
       }
       state.sleep(options.pollInterval());
@@ -291,8 +291,9 @@ final class TailerSession {
               + tracker.counts().summary());
     } else {
       LOG.warn(
-          "event=resync_incomplete some rows were malformed or rejected, so the resync removes no"
-              + " leases; it will be retried after the DHCP server's next lease file cleanup");
+          "event=resync_incomplete some rows were malformed or rejected, so the resync"
+              + " removes no leases; it will be retried after the DHCP server's next lease"
+              + " file cleanup; see the row_malformed and row_rejected lines");
     }
   }
 
@@ -334,7 +335,9 @@ final class TailerSession {
     try {
       closeTail();
     } catch (IOException e) {
-      LOG.warn("event=lease_file_gap cannot close the lease file: {}", e.getMessage());
+      LOG.warn(
+          "event=lease_file_gap cannot close the lease file: {}; the resync opens it" + " again",
+          e.getMessage());
     }
   }
 
@@ -362,7 +365,10 @@ final class TailerSession {
         positionFile.get().delete();
       }
     } catch (IOException e) {
-      LOG.warn("event=position_not_saved cannot delete the old position file: {}", e.getMessage());
+      LOG.warn(
+          "event=position_not_saved cannot delete the old position file: {}; the resync"
+              + " continues; check the permissions of the file's directory",
+          e.getMessage());
     }
   }
 
@@ -400,8 +406,9 @@ final class TailerSession {
     } catch (IOException e) {
       if (saveWarnings.admits()) {
         LOG.warn(
-            "event=position_not_saved {}; feeding continues, but after a restart some rows will be"
-                + " read again",
+            "event=position_not_saved {}; feeding continues, but after a restart some"
+                + " rows will be read again; check the space and permissions of the position"
+                + " file's directory",
             e.toString());
       }
     }

@@ -231,8 +231,9 @@ final class DelegationSync implements AutoCloseable {
     if (!round.failed.isEmpty() && warningLimit.admits()) {
       Map.Entry<QuerySubject, QueryResult> first = round.failed.entrySet().iterator().next();
       LOG.warn(
-          "event=delegations_partly {} of the bulk queries failed; keeping the affected routes"
-              + " until their leases expire. The first failure is for {}: {}",
+          "event=delegations_partly {} of the bulk queries failed; keeping the affected"
+              + " routes until their leases expire. The first failure is for {}: {}; new"
+              + " routes may be missing until the query succeeds",
           round.failed.size(),
           first.getKey(),
           BulkQueryRounds.describe(first.getValue()));

@@ -121,8 +121,10 @@ final class DelegationTracker implements DelegationReceiver {
   public synchronized void onUnavailable(String reason) {
     if (!reason.equals(unavailableReason)) {
       LOG.warn(
-          "event=delegations_unknown cannot get the delegated prefixes from any server; keeping"
-              + " existing routes: {}",
+          "event=delegations_unknown cannot get the delegated prefixes from any server;"
+              + " keeping existing routes: {}; routes stay until their leases expire, and no"
+              + " new routes are added; check the servers, the network, and that"
+              + " leasequery.requestors lists this relay",
           reason);
     }
     unavailableReason = reason;
@@ -145,7 +147,9 @@ final class DelegationTracker implements DelegationReceiver {
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();
       LOG.warn(
-          "event=prefixes_without_route no route for {} of the delegated prefixes: {}",
+          "event=prefixes_without_route no route for {} of the delegated prefixes: {};"
+              + " the count is the current total, and the list names up to 10 new ones with"
+              + " the reason",
           table.skippedCount(),
           String.join("; ", descriptions));
     }

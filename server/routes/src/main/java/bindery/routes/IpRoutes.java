@@ -58,7 +58,11 @@ final class IpRoutes implements KernelRoutes {
 
   private void logSkipped(String reason) {
     if (warningLimit.admits()) {
-      LOG.warn("event=route_unreadable skipping a kernel route that cannot be parsed: {}", reason);
+      LOG.warn(
+          "event=route_unreadable skipping a kernel route that cannot be parsed: {};"
+              + " please report this as a bug, with the output of ip -V and ip -j -6 route"
+              + " show table all",
+          reason);
     }
   }
 

@@ -113,8 +113,9 @@ final class KernelRouteSync {
     int found = plan.stats().conflicts();
     if (found > 0 && found != conflicts) {
       LOG.warn(
-          "event=routes_taken a foreign route (added manually or by another program) points"
-              + " elsewhere for {} of the delegated prefixes; leaving it unchanged: {}",
+          "event=routes_taken a foreign route (added manually or by another program)"
+              + " points elsewhere for {} of the delegated prefixes; leaving it unchanged:"
+              + " {}; remove the foreign route if it is wrong",
           found,
           String.join("; ", plan.conflicts()));
     }

@@ -110,7 +110,10 @@ public final class RouteService implements AutoCloseable {
         recoveries = seen;
         RoutePlan.Stats stats = plan.stats();
         LOG.info(
-            "event=routes_complete routes={} added={} replaced={} removed={} left_out={}",
+            "event=routes_complete routes={} added={} replaced={} removed={} left_out={}"
+                + " applied the first answer after startup or an outage to the kernel (routes:"
+                + " installed now; added, replaced, removed: totals since startup; left_out:"
+                + " delegated prefixes without a route)",
             stats.routes(),
             stats.added(),
             stats.replaced(),

@@ -37,8 +37,9 @@ final class AsyncFileWriter implements AutoCloseable {
     try {
       if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn(
-            "event=kea_state_unwritten writing the state files did not finish within {} s at"
-                + " shutdown; check the disk",
+            "event=kea_state_unwritten writing the state files did not finish within {} s"
+                + " at shutdown; check the disk. The Kea feeder reconciles all leases at its"
+                + " next start",
             CLOSE_TIMEOUT_SECONDS);
       }
     } catch (InterruptedException e) {

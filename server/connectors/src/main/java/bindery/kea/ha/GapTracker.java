@@ -54,7 +54,9 @@ final class GapTracker implements AutoCloseable {
     if (Files.exists(file)) {
       current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
       LOG.warn(
-          "event=kea_gap_open lease updates from Kea may be missing since {}: {}",
+          "event=kea_gap_open lease updates from Kea may be missing since {}: {}; the"
+              + " previous run of this feeder left this gap open, and the next complete"
+              + " reconciliation with Kea repairs it",
           current.since(),
           current.reason());
     }
@@ -69,7 +71,11 @@ final class GapTracker implements AutoCloseable {
         try {
           since = Instant.parse(line.substring("since ".length()));
         } catch (DateTimeParseException e) {
-          LOG.warn("event=kea_gap_damaged invalid time in the gap file, assuming 1970: {}", line);
+          LOG.warn(
+              "event=kea_gap_damaged invalid time in the gap file, assuming 1970: {}; this"
+                  + " file records since when lease updates from Kea may be missing; the next"
+                  + " complete reconciliation with Kea recovers them, so no action is needed",
+              line);
         }
       } else if (line.startsWith("reason ")) {
         reason = line.substring("reason ".length());
@@ -102,7 +108,12 @@ final class GapTracker implements AutoCloseable {
     try {
       DurableFiles.write(file, "since " + opened.since() + "\nreason " + opened.reason() + "\n");
     } catch (IOException e) {
-      LOG.error("event=kea_gap_unwritten cannot write {}: {}", file, e.toString());
+      LOG.error(
+          "event=kea_gap_unwritten cannot write {}: {}; this file records since when"
+              + " lease updates from Kea may be missing; feeding continues, but a restart"
+              + " would forget this gap; check its directory's space and permissions",
+          file,
+          e.toString());
     }
   }
 
@@ -110,7 +121,12 @@ final class GapTracker implements AutoCloseable {
     try {
       DurableFiles.deleteDurably(file);
     } catch (IOException e) {
-      LOG.error("event=kea_gap_undeleted cannot delete {}: {}", file, e.toString());
+      LOG.error(
+          "event=kea_gap_undeleted cannot delete {}: {}; this file records a gap in"
+              + " Kea's lease updates that is now repaired, so the next start will wrongly"
+              + " report the gap as open; check its directory's permissions",
+          file,
+          e.toString());
     }
   }
 
@@ -126,15 +142,28 @@ final class GapTracker implements AutoCloseable {
     try {
       previous = Math.max(last, Long.parseLong(Files.readString(epochFile).strip()));
     } catch (NoSuchFileException e) {
-      LOG.debug("event=kea_epoch_first");
+      LOG.debug(
+          "event=kea_epoch_first no saved epoch (feed session number) yet; deriving one"
+              + " from the current time");
     } catch (IOException | NumberFormatException e) {
-      LOG.warn("event=kea_epoch_unreadable cannot read {}: {}", epochFile, e.toString());
+      LOG.warn(
+          "event=kea_epoch_unreadable cannot read {}: {}; this file holds the feeder's"
+              + " last epoch (feed session number); continuing with a new epoch based on the"
+              + " current time; check the file",
+          epochFile,
+          e.toString());
     }
     long next = Math.max(System.currentTimeMillis(), previous + 1);
     try {
       DurableFiles.write(epochFile, next + "\n");
     } catch (IOException e) {
-      LOG.warn("event=kea_epoch_unwritten cannot write {}: {}", epochFile, e.toString());
+      LOG.warn(
+          "event=kea_epoch_unwritten cannot write {}: {}; this file holds the feeder's"
+              + " last epoch (feed session number); feeding continues, but the cluster may"
+              + " refuse the feeder after a restart if the clock was set back; check its"
+              + " directory's space and permissions",
+          epochFile,
+          e.toString());
     }
     return next;
   }

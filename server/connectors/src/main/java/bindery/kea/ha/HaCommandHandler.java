@@ -110,7 +110,10 @@ final class HaCommandHandler {
       update = BulkApplyRequest.parse(arguments);
     } catch (MalformedLeaseException e) {
       gaps.open("cannot parse a request from Kea: " + e.getMessage());
-      LOG.warn("event=kea_request_refused {}", e.getMessage());
+      LOG.warn(
+          "event=kea_request_refused {}; refused this malformed lease update from Kea;"
+              + " the next reconciliation with Kea recovers its leases",
+          e.getMessage());
       return completedResult(ERROR, String.valueOf(e.getMessage()), null);
     }
     unreported.recordReport();
@@ -141,7 +144,12 @@ final class HaCommandHandler {
 
   private void logRefusedLease(String address, String reason) {
     if (refusalLogLimit.admits()) {
-      LOG.warn("event=kea_lease_refused {}: {}{}", address, reason, refusalLogLimit.countedOnly());
+      LOG.warn(
+          "event=kea_lease_refused {}: {}; this lease update from Kea is not stored in"
+              + " the cluster; check the lease in Kea{}",
+          address,
+          reason,
+          refusalLogLimit.countedOnly());
     }
   }
 

@@ -208,7 +208,11 @@ public final class HaConnector implements AutoCloseable {
         options.source(),
         new LinkImporter(
             new LinkClient(adminServers, CALL_TIMEOUT),
-            change -> LOG.info("event=kea_link {}", change)),
+            change ->
+                LOG.info(
+                    "event=kea_link {} (while importing links from Kea's configuration into the"
+                        + " cluster)",
+                    change)),
         line -> LOG.info("event=kea_links {}", line),
         System::nanoTime);
   }

@@ -189,7 +189,10 @@ final class HaFeed implements AutoCloseable {
       }
     } catch (ApiException e) {
       // the stream thread handles the failure
-      LOG.debug("event=kea_feed_over {}", e.getMessage());
+      LOG.debug(
+          "event=kea_feed_over {}; cannot queue lease updates, because the feed session"
+              + " has failed",
+          e.getMessage());
     }
     PendingItems entry = new PendingItems(items, first, first + queued - 1, isSyncItem);
     if (queued > 0) {
@@ -306,7 +309,15 @@ final class HaFeed implements AutoCloseable {
         new DeliveryResult(
             DeliveryResult.State.COMMITTED, entry.rejects, entry.stale, entry.overLimit))) {
       metrics.countLeases("rejected", entry.rejects.size());
-      entry.rejects.values().forEach(reason -> LOG.warn("event=kea_lease_refused {}", reason));
+      entry
+          .rejects
+          .values()
+          .forEach(
+              reason ->
+                  LOG.warn(
+                      "event=kea_lease_refused {}; the cluster rejected this lease update from Kea"
+                          + " and did not store it",
+                      reason));
     }
   }
 
@@ -320,7 +331,11 @@ final class HaFeed implements AutoCloseable {
             onFatalError.accept(e);
             return;
           }
-          LOG.warn("event=kea_feed_broken {}", e.getMessage());
+          LOG.warn(
+              "event=kea_feed_broken {}; the feed session to the cluster failed;"
+                  + " reconnecting, and then reconciling with Kea; check the cluster if this"
+                  + " repeats",
+              e.getMessage());
           if (e.kind() == ApiException.Kind.RESTORED) {
             onRestored.run();
           }

@@ -142,7 +142,11 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     } catch (CharacterCodingException e) {
       return refuse("not JSON: invalid UTF-8");
     } catch (RuntimeException e) {
-      LOG.error("event=kea_request_failed", e);
+      LOG.error(
+          "event=kea_request_failed internal error in a request from Kea; the next"
+              + " reconciliation with Kea recovers its lease updates; this is a bug, please"
+              + " report it",
+          e);
       return refuse("internal error: see the connector's log");
     }
   }
@@ -150,7 +154,11 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private CompletableFuture<JsonNode> refuse(String text) {
     gaps.open("cannot process a request from Kea: " + text);
     if (refusalLogLimit.admits()) {
-      LOG.warn("event=kea_request_refused {}{}", text, refusalLogLimit.countedOnly());
+      LOG.warn(
+          "event=kea_request_refused {}; refused this request to the listener for Kea;"
+              + " if Kea sent it, the next reconciliation recovers its lease updates{}",
+          text,
+          refusalLogLimit.countedOnly());
     }
     return CompletableFuture.failedFuture(new IllegalArgumentException(text));
   }
@@ -193,13 +201,17 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     if (cause instanceof SSLException || nested instanceof SSLException) {
       if (refusalLogLimit.admits()) {
         LOG.warn(
-            "event=kea_tls_refused TLS failed on the connection from {}: {}{}",
+            "event=kea_tls_refused TLS failed on the connection from {}: {}; closing it;"
+                + " if this is Kea, its lease updates do not arrive: check the certificates on"
+                + " both sides{}",
             context.channel().remoteAddress(),
             String.valueOf((nested == null ? cause : nested).getMessage()),
             refusalLogLimit.countedOnly());
       }
     } else {
-      LOG.debug("event=kea_connection_failed {}", cause.toString());
+      LOG.debug(
+          "event=kea_connection_failed {}; closing this connection to the listener for Kea",
+          cause.toString());
     }
     context.close();
   }

@@ -79,13 +79,17 @@ final class HaMaintenanceLoop implements AutoCloseable {
         try {
           tick();
         } catch (RuntimeException e) {
-          LOG.error("event=kea_watch_failed", e);
+          LOG.error(
+              "event=kea_watch_failed internal error while monitoring or reconciling with"
+                  + " Kea; the feeder continues and will reconcile all leases; this is a bug,"
+                  + " please report it",
+              e);
           gaps.open("internal error (a bug in Bindery): " + e);
         }
         Thread.sleep(TICK_MILLIS);
       }
     } catch (InterruptedException e) {
-      LOG.debug("event=kea_watch_over");
+      LOG.debug("event=kea_watch_over stopped monitoring Kea");
     }
   }
 

@@ -86,7 +86,11 @@ final class KeaReconciler {
     /** Reports a lease that is skipped because of its client; the resync stays complete. */
     void skip(String address, String reason) {
       if (skipped.incrementAndGet() <= LOGGED_FAILURES_MAX) {
-        LOG.warn("event=kea_lease_refused {}: {}; skipped", address, reason);
+        LOG.warn(
+            "event=kea_lease_refused {}: {}; the cluster cannot store this lease from"
+                + " Kea; skipped",
+            address,
+            reason);
       }
     }
 
@@ -102,7 +106,11 @@ final class KeaReconciler {
 
     void add(String subject, String reason) {
       if (count.incrementAndGet() <= LOGGED_FAILURES_MAX) {
-        LOG.warn("event=kea_lease_refused {}: {}", subject, reason);
+        LOG.warn(
+            "event=kea_lease_refused {}: {}; it is not stored in the cluster, so this"
+                + " reconciliation with Kea removes no leases",
+            subject,
+            reason);
       }
     }
 
@@ -161,7 +169,10 @@ final class KeaReconciler {
               readPages(kea, lease -> feedLease(lease, isNewServer, generation, failures, ended));
           serverSummaries.add(kea.uri() + ": " + Plural.of(result, "active lease"));
         } catch (IOException e) {
-          LOG.warn("event=kea_reconcile_broken {}", e.getMessage());
+          LOG.warn(
+              "event=kea_reconcile_broken {}; cannot read all leases of this Kea server, so"
+                  + " this reconciliation removes no leases and will be retried",
+              e.getMessage());
           incompleteReasons.add(String.valueOf(e.getMessage()));
         }
       }
@@ -182,7 +193,10 @@ final class KeaReconciler {
       feed.awaitSyncItems(generation);
       isFinished = !serverSummaries.isEmpty();
     } catch (SyncAbortedException e) {
-      LOG.warn("event=kea_reconcile_broken {}", e.getMessage());
+      LOG.warn(
+          "event=kea_reconcile_broken {}; aborting this reconciliation with Kea; it"
+              + " will be retried",
+          e.getMessage());
     }
     Outcome outcome = Outcome.BROKEN_OFF;
     if (isFinished && !incompleteReasons.isEmpty()) {
@@ -219,8 +233,9 @@ final class KeaReconciler {
           LOG.info("event=kea_reconciled {}; reconciliation took {} ms", serverSummaries, millis);
       case REFUSED ->
           LOG.warn(
-              "event=kea_reconcile_refused {}; {} refused; reconciliation took {} ms; no leases are"
-                  + " removed from the cluster until all leases can be stored",
+              "event=kea_reconcile_refused {}; {} refused; reconciliation took {} ms; no"
+                  + " leases are removed from the cluster until all leases can be stored; the"
+                  + " kea_lease_refused lines name the refused leases",
               serverSummaries,
               refused,
               millis);
@@ -331,7 +346,8 @@ final class KeaReconciler {
       }
     } catch (MalformedLeaseException e) {
       // already logged in the first pass
-      LOG.debug("event=kea_lease_refused {}", e.getMessage());
+      LOG.debug(
+          "event=kea_lease_refused {}; skipping this malformed lease from Kea", e.getMessage());
     }
     return false;
   }
@@ -346,7 +362,8 @@ final class KeaReconciler {
       }
     } catch (MalformedLeaseException e) {
       // already logged in the first pass
-      LOG.debug("event=kea_lease_refused {}", e.getMessage());
+      LOG.debug(
+          "event=kea_lease_refused {}; skipping this malformed lease from Kea", e.getMessage());
     }
     return false;
   }

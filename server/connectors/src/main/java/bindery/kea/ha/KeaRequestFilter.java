@@ -99,7 +99,8 @@ final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext context, KeaRequestValidator.Violation violation) {
     if (refusalLogLimit.admits()) {
       LOG.warn(
-          "event=kea_request_refused {} sent a request with {}{}",
+          "event=kea_request_refused {} sent a request with {}; refused it, because Kea"
+              + " never sends such a request; find the sender, which may be a web page{}",
           context.channel().remoteAddress(),
           violation.message(),
           refusalLogLimit.countedOnly());
@@ -113,8 +114,9 @@ final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
             + " basic-auth-user and basic-auth-password in Kea's configuration");
     if (refusalLogLimit.admits()) {
       LOG.warn(
-          "event=kea_unauthorized {} sent a request with a missing or wrong user name or"
-              + " password{}",
+          "event=kea_unauthorized {} sent a request with a missing or wrong user name"
+              + " or password; refused it; if this is Kea, its lease updates do not arrive:"
+              + " correct basic-auth-user and basic-auth-password in Kea's configuration{}",
           context.channel().remoteAddress(),
           refusalLogLimit.countedOnly());
     }

@@ -55,8 +55,8 @@ final class KeaServerMonitor {
     metrics.setKeaStatus(false, 0);
     if (!isSilent) {
       LOG.warn(
-          "event=kea_silent {} (until a Kea server is serving clients, no heartbeats are sent to"
-              + " the cluster and reconciliation removes no leases)",
+          "event=kea_silent {} (until a Kea server is serving clients, no heartbeats"
+              + " are sent to the cluster and reconciliation removes no leases); check Kea",
           String.join("; ", lastResult.inactiveReasons()));
     }
     isSilent = true;
@@ -94,7 +94,12 @@ final class KeaServerMonitor {
     boolean isSkewed = Math.abs(skewMillis) >= SKEW_WARNING_THRESHOLD.toMillis();
     if (isSkewed != isSkewLogged) {
       LOG.warn(
-          "event=kea_clock_skew Kea's clock differs from this host's clock by {} ms", skewMillis);
+          "event=kea_clock_skew Kea's clock differs from this host's clock by {} ms; {}",
+          skewMillis,
+          isSkewed
+              ? "lease times from Kea may be wrong by that much (positive: Kea is ahead);"
+                  + " synchronize both clocks"
+              : "the difference is acceptable again");
       isSkewLogged = isSkewed;
     }
     if (!hasFoundServer) {

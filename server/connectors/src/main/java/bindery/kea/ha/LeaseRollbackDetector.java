@@ -107,7 +107,12 @@ final class LeaseRollbackDetector implements AutoCloseable {
       try {
         Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::parseLine);
       } catch (IOException e) {
-        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
+        LOG.warn(
+            "event=kea_alone_unreadable cannot read {}: {}; ignoring this record of Kea's"
+                + " recent lease updates, so the feeder may not notice if Kea reverts one of"
+                + " them to an older lease; check the file",
+            file,
+            e.toString());
       }
     }
   }
@@ -335,7 +340,13 @@ final class LeaseRollbackDetector implements AutoCloseable {
             StandardOpenOption.APPEND);
       }
     } catch (IOException e) {
-      LOG.warn("event=kea_alone_unwritten cannot write {}: {}", file, e.toString());
+      LOG.warn(
+          "event=kea_alone_unwritten cannot write {}: {}; this file records Kea's"
+              + " recent lease updates; feeding continues, but after a restart the feeder may"
+              + " not notice if Kea reverts one of them to an older lease; check its"
+              + " directory's space and permissions",
+          file,
+          e.toString());
     }
   }
 }

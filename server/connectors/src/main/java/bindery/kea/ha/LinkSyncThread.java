@@ -49,7 +49,7 @@ final class LinkSyncThread implements AutoCloseable {
         Thread.sleep(isCompleted ? POLL_MILLIS : RETRY_MILLIS);
       }
     } catch (InterruptedException e) {
-      LOG.debug("event=kea_links_over");
+      LOG.debug("event=kea_links_over stopped importing links from Kea's configuration");
     }
   }
 
@@ -57,7 +57,11 @@ final class LinkSyncThread implements AutoCloseable {
     try {
       return linkSync.poll();
     } catch (RuntimeException e) {
-      LOG.error("event=links_not_imported", e);
+      LOG.error(
+          "event=links_not_imported internal error while importing links from Kea's"
+              + " configuration; leases are still sent to the cluster; this is a bug, please"
+              + " report it",
+          e);
       return true;
     }
   }

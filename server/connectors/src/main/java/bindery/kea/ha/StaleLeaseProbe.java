@@ -73,7 +73,12 @@ final class StaleLeaseProbe {
       try {
         probedServers.addAll(Files.readAllLines(file, StandardCharsets.UTF_8));
       } catch (IOException e) {
-        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
+        LOG.warn(
+            "event=kea_alone_unreadable cannot read {}: {}; ignoring this list of Kea"
+                + " servers that were already checked for leases older than the cluster's, so"
+                + " the next reconciliation repeats that check; no leases are lost",
+            file,
+            e.toString());
       }
     }
   }
@@ -157,7 +162,13 @@ final class StaleLeaseProbe {
       try {
         DurableFiles.write(file, String.join("\n", probedServers) + "\n");
       } catch (IOException e) {
-        LOG.warn("event=kea_alone_unwritten cannot write {}: {}", file, e.toString());
+        LOG.warn(
+            "event=kea_alone_unwritten cannot write {}: {}; this file lists the Kea"
+                + " servers that were already checked for leases older than the cluster's; no"
+                + " leases are lost, but a restart repeats that check; check its directory's"
+                + " space and permissions",
+            file,
+            e.toString());
       }
     }
   }

@@ -50,7 +50,12 @@ final class UnsyncedServerTracker {
               line.substring(0, Math.max(space, 0)), Long.parseLong(line.substring(space + 1)));
         }
       } catch (IOException | NumberFormatException e) {
-        LOG.warn("event=kea_alone_unreadable cannot read {}: {}", file, e.toString());
+        LOG.warn(
+            "event=kea_alone_unreadable cannot read {}: {}; ignoring this record of Kea"
+                + " servers that served without their HA partner, so reconciliation may remove"
+                + " leases that only an unreachable server holds; check the file",
+            file,
+            e.toString());
       }
     }
   }
@@ -103,7 +108,13 @@ final class UnsyncedServerTracker {
     try {
       DurableFiles.write(file, lines.toString());
     } catch (IOException e) {
-      LOG.warn("event=kea_alone_unwritten cannot write {}: {}", file, e.toString());
+      LOG.warn(
+          "event=kea_alone_unwritten cannot write {}: {}; this file records which Kea"
+              + " servers served without their HA partner; feeding continues, but after a"
+              + " restart, reconciliation may remove leases that only an unreachable server"
+              + " holds; check its directory's space and permissions",
+          file,
+          e.toString());
     }
   }
 }
