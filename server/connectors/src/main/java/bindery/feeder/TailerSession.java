@@ -336,7 +336,7 @@ final class TailerSession {
       closeTail();
     } catch (IOException e) {
       LOG.warn(
-          "event=lease_file_gap cannot close the lease file: {}; the resync opens it" + " again",
+          "event=lease_file_gap cannot close the lease file: {}; the resync opens it again",
           e.getMessage());
     }
   }
