@@ -137,7 +137,7 @@ final class FaultRun {
                   + ": "
                   + node.lastError());
         }
-        if (node.lastError().contains("delete the store/ subdirectory")) {
+        if (node.lastError().contains("move the store/ subdirectory")) {
           deleteStoreAndRestart(node);
         } else {
           replace(host);

@@ -53,7 +53,10 @@ public final class HostHeaderCheck {
     try {
       return Files.readString(HOSTNAME_FILE).strip().toLowerCase(Locale.ROOT);
     } catch (IOException e) {
-      LOG.debug("event=host_name_unknown {}", e.toString());
+      LOG.debug(
+          "event=host_name_unknown cannot read this host's name, so HTTP requests that use"
+              + " it may be refused: {}",
+          e.toString());
       return LOCAL;
     }
   }

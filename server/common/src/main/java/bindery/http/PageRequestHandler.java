@@ -69,7 +69,8 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     }
     if (!hostCheck.allows(request)) {
       LOG.warn(
-          "event=http_host_refused {} sent {} (expected {})",
+          "event=http_host_refused {} sent {} (expected {}); refused the HTTP request with"
+              + " status 421; use one of these names in the URL",
           context.channel().remoteAddress(),
           HeaderFormatter.format(request, HttpHeaderNames.HOST),
           HostHeaderCheck.EXPECTED);
@@ -99,7 +100,11 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
           ? pages.page(uri, "")
           : pages.page(uri.substring(0, query), uri.substring(query + 1));
     } catch (IOException | RuntimeException e) {
-      LOG.warn("event=http_answer_failed cannot serve the HTTP request for {}", uri, e);
+      LOG.warn(
+          "event=http_answer_failed cannot serve the HTTP request for {} because of an"
+              + " internal error; replying with status 500; report this as a bug",
+          uri,
+          e);
       return PageResponse.INTERNAL_ERROR;
     }
   }
@@ -110,7 +115,10 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("event=http_failed {} {}", HttpResponseStatus.BAD_REQUEST, cause.toString());
+    LOG.debug(
+        "event=http_failed {} {}; closing this HTTP connection after the error",
+        HttpResponseStatus.BAD_REQUEST,
+        cause.toString());
     context.close();
   }
 }

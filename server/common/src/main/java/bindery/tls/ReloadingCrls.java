@@ -82,7 +82,9 @@ final class ReloadingCrls {
       isOverdueLogged = false;
       reloadError.clear();
       LOG.info(
-          "event=tls_revocations_reloaded crl={} revoked={} next_update={}",
+          "event=tls_revocations_reloaded crl={} revoked={} next_update={} loaded the"
+              + " changed CRL file, which is now in force (revoked is the number of certificates"
+              + " that it lists)",
           file.get(),
           loaded.revokedCount(),
           loaded.nextUpdate());
@@ -91,8 +93,9 @@ final class ReloadingCrls {
       String error = String.valueOf(e.getMessage());
       if (reloadError.recordAndShouldLog(error)) {
         LOG.error(
-            "event=tls_revocations_refused cannot reload the CRL file; the previous CRL stays in"
-                + " force (revoked certificates: {}): {}",
+            "event=tls_revocations_refused cannot reload the CRL file; the previous CRL"
+                + " stays in force (revoked certificates: {}): {}; newly revoked certificates are"
+                + " still accepted until you fix the file",
             lists.revokedCount(),
             error);
       }

@@ -198,7 +198,10 @@ public final class ReloadingTls {
       stamp = currentStamp;
       reloadError.clear();
       LOG.info(
-          "event=tls_reloaded cert={} subject=\"{}\" number={} until={} authorities={}",
+          "event=tls_reloaded cert={} subject=\"{}\" number={} until={} authorities={}"
+              + " loaded the changed TLS files, which new connections now use (number is the"
+              + " certificate's serial number, until its expiry, authorities the number of"
+              + " trusted CAs)",
           files.certificate(),
           loaded.certificate().getSubjectX500Principal().getName(),
           loaded.certificate().getSerialNumber().toString(16),
@@ -209,7 +212,8 @@ public final class ReloadingTls {
       if (reloadError.recordAndShouldLog(error)) {
         LOG.error(
             "event=tls_files_refused cannot reload the TLS files; still using the previous"
-                + " certificate, valid until {}: {}",
+                + " certificate, valid until {}: {}; fix the files before that certificate"
+                + " expires",
             material.expiry(),
             error);
       }

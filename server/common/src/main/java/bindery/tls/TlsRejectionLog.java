@@ -76,7 +76,10 @@ public final class TlsRejectionLog {
       known.put(key, new Entry(now, 0));
     }
     LOG.warn(
-        "event=tls_refused port={} from={} times={} left_out={} reason=\"{}\"",
+        "event=tls_refused port={} from={} times={} left_out={} reason=\"{}\" refused or"
+            + " closed a client's TLS connection; check the client's certificate and TLS settings"
+            + " (times counts this refusal since it was last logged, left_out the lines dropped"
+            + " by the rate limit)",
         port,
         peer,
         count,

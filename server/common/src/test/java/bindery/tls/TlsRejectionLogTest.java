@@ -19,7 +19,9 @@ final class TlsRejectionLogTest {
       assertThat(lines.lines())
           .containsExactly(
               "WARN event=tls_refused port=api from=10.0.0.1:40000 times=1 left_out=0"
-                  + " reason=\"no certificate\"");
+                  + " reason=\"no certificate\" refused or closed a client's TLS connection;"
+                  + " check the client's certificate and TLS settings (times counts this refusal"
+                  + " since it was last logged, left_out the lines dropped by the rate limit)");
       clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
       log.write("10.0.0.1", "no certificate");
       assertThat(lines.lines()).hasSize(2).last().asString().contains("times=500");

@@ -124,7 +124,10 @@ final class Housekeeping {
     try {
       var unused = parts.timer.schedule(work, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=housekeeping-over {}", e.toString());
+      LOG.debug(
+          "event=housekeeping-over periodic Raft maintenance ends because this node is"
+              + " stopping: {}",
+          e.toString());
     }
   }
 
@@ -146,7 +149,11 @@ final class Housekeeping {
     } catch (StoreException e) {
       fatal.report("cannot read the store in " + parts.directory.store(), e);
     } catch (RuntimeException e) {
-      LOG.warn("event=housekeeping-failed {}", e.toString(), e);
+      LOG.warn(
+          "event=housekeeping-failed a periodic Raft maintenance task failed and will run"
+              + " again: {}; report a bug if this repeats",
+          e.toString(),
+          e);
     }
   }
 
@@ -227,7 +234,10 @@ final class Housekeeping {
       ratis.installFetchedCheckpoint(index.getAsLong());
     } catch (IOException e) {
       // Not an error of the data directory, which would stop the node. The next run retries.
-      LOG.debug("event=checkpoint_install_deferred {}", e.toString());
+      LOG.debug(
+          "event=checkpoint_install_deferred cannot yet replace this node's store with the"
+              + " checkpoint fetched from another member; retrying automatically: {}",
+          e.toString());
     }
   }
 

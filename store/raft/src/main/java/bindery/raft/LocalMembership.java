@@ -94,7 +94,11 @@ final class LocalMembership {
     try {
       directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.REMOVED));
     } catch (IOException e) {
-      LOG.warn("event=member-mark-failed {}", e.toString());
+      LOG.warn(
+          "event=member-mark-failed this node was removed from the cluster, but cannot"
+              + " record that in its data directory: {}; it exits anyway; check the disk, and do"
+              + " not start it again with this directory",
+          e.toString());
     }
     fatal.report(DataDirectory.removedMessage(directory.path(), directory.marker().node()));
   }

@@ -161,7 +161,10 @@ final class PeerService implements GrpcServices.Customizer {
     public void onNext(ProposeRequest request) {
       ProposalDispatcher current = proposer;
       if (current == null) {
-        reject(request, Outcome.NOT_TAKEN, "this member is starting");
+        reject(
+            request,
+            Outcome.NOT_TAKEN,
+            "member " + admission.identity().getNode() + " is starting");
         return;
       }
       if (request.getCommand().size() > CommandLimits.COMMAND_BYTES_MAX) {
@@ -269,7 +272,9 @@ final class PeerService implements GrpcServices.Customizer {
     Optional<ReadIndexReply> response = current == null ? Optional.empty() : current.get();
     if (response.isEmpty()) {
       reply.onError(
-          Status.UNAVAILABLE.withDescription("this member is starting").asRuntimeException());
+          Status.UNAVAILABLE
+              .withDescription("member " + self.getNode() + " is starting")
+              .asRuntimeException());
       return;
     }
     reply.onNext(response.get());
@@ -279,14 +284,14 @@ final class PeerService implements GrpcServices.Customizer {
   private void openCheckpoint(OpenCheckpoint request, StreamObserver<Checkpoint> reply) {
     try {
       String node = request.getIdentity().getNode();
-      if (node.equals(admission.identity().getNode())
-          || admission.verify(request.getIdentity()) != HelloReply.Verdict.WELCOME) {
+      String refusal =
+          node.equals(admission.identity().getNode())
+              ? "both nodes have the same name; check the node names and member addresses"
+              : refusalReason(request.getIdentity());
+      if (refusal != null) {
         reply.onError(
             Status.PERMISSION_DENIED
-                .withDescription(
-                    "refused to send a checkpoint to "
-                        + node
-                        + ": this node does not recognize it as another member")
+                .withDescription("refused to send a checkpoint to " + node + ": " + refusal)
                 .asRuntimeException());
         return;
       }
@@ -335,15 +340,18 @@ final class PeerService implements GrpcServices.Customizer {
   private void reconfigure(ReconfigureRequest request, StreamObserver<ReconfigureReply> reply) {
     try {
       MemberChangeExecutor current = changeExecutor;
-      if (current == null
-          || admission.verify(request.getIdentity()) != HelloReply.Verdict.WELCOME) {
+      String refusal =
+          current == null
+              ? "member " + admission.identity().getNode() + " is still starting; retry later"
+              : refusalReason(request.getIdentity());
+      if (current == null || refusal != null) {
         reply.onError(
             Status.PERMISSION_DENIED
                 .withDescription(
                     "refused a membership change from "
                         + request.getIdentity().getNode()
-                        + ": the receiving node is still starting, or does not recognize the sender"
-                        + " as a member")
+                        + ": "
+                        + refusal)
                 .asRuntimeException());
         return;
       }
@@ -359,6 +367,38 @@ final class PeerService implements GrpcServices.Customizer {
     } catch (IOException e) {
       reply.onError(failure(Status.INTERNAL, e));
     }
+  }
+
+  /**
+   * Returns why the caller is not accepted as a member, or null if it is. The text is shown on the
+   * caller, so it names both nodes.
+   */
+  private @Nullable String refusalReason(Identity caller) throws IOException {
+    Identity self = admission.identity();
+    String member = "member " + self.getNode();
+    return switch (admission.verify(caller)) {
+      case WELCOME -> null;
+      case OTHER_CLUSTER ->
+          member
+              + " belongs to cluster "
+              + self.getCluster()
+              + " (expected "
+              + caller.getCluster()
+              + "); check the cluster name and the member addresses";
+      case OTHER_FOLDER ->
+          member
+              + " has recorded a different data directory for "
+              + caller.getNode()
+              + "; replace "
+              + caller.getNode()
+              + " (bindery member replace)";
+      default ->
+          member
+              + " does not list "
+              + caller.getNode()
+              + " as a member; check with bindery member list whether it was removed or not yet"
+              + " added";
+    };
   }
 
   private static RuntimeException failure(Status status, Exception cause) {

@@ -115,7 +115,12 @@ public final class ReplicaAssembly {
       throws IOException {
     ResourceCloser closer =
         new ResourceCloser(
-            (resource, e) -> LOG.warn("event=replica-close-failed {}", e.toString(), e));
+            (resource, e) ->
+                LOG.warn(
+                    "event=replica-close-failed a Raft component failed to close while this"
+                        + " node was stopping: {}; the shutdown continues, and no action is needed",
+                    e.toString(),
+                    e));
     try {
       ReplicaAssembly parts =
           new ReplicaAssembly(options, fatal, proposalTimeout, probe, clock, closer);

@@ -69,7 +69,10 @@ final class ReplicaStatusCollector {
     try {
       return RaftLogFiles.scan(folder.log()).sizeBytes();
     } catch (IOException e) {
-      LOG.debug("event=log-unmeasured {}", e.toString());
+      LOG.debug(
+          "event=log-unmeasured cannot measure the size of the Raft log, so this status"
+              + " report shows 0 bytes: {}",
+          e.toString());
       return 0; // a segment was closed or purged meanwhile
     }
   }

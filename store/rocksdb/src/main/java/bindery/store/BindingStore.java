@@ -207,8 +207,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       listener.onApplied(index, timeMillis, changes);
     } catch (RuntimeException e) {
       LOG.error(
-          "event=change_untold cannot notify a subscriber of the changes in log entry {}; it will"
-              + " read them from the store instead",
+          "event=change_untold cannot notify a subscriber of the changes in log entry {};"
+              + " it will read them from the store instead; report this as a bug",
           index,
           e);
       listener.onReplaced(index);
@@ -449,8 +449,9 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
         flushAndRelease();
         if (!current.awaitClosed(CLOSE_SECONDS_MAX)) {
           LOG.warn(
-              "event=store-views-open read snapshots of the store in {} are still open {} s after"
-                  + " it was closed; its files stay open until they are released",
+              "event=store-views-open read snapshots of the store in {} are still open {} s"
+                  + " after it was closed; its files stay open until they are released or the"
+                  + " process exits; no action is needed",
               directory,
               CLOSE_SECONDS_MAX);
         }

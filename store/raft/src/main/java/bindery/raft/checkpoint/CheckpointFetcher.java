@@ -164,7 +164,9 @@ public final class CheckpointFetcher implements AutoCloseable {
           throw e;
         }
         LOG.warn(
-            "event=checkpoint-missing attempt {} of {} failed: {}; retrying in {} ms",
+            "event=checkpoint-missing attempt {} of {} failed: {}; retrying in {} ms; this"
+                + " node needs a checkpoint of another member's store to start, and exits after"
+                + " the last attempt; check the other members and the network",
             round,
             ROUNDS_MAX,
             e.getMessage(),
@@ -206,7 +208,11 @@ public final class CheckpointFetcher implements AutoCloseable {
       done.complete(position);
     } catch (IOException | RuntimeException | Error e) {
       LOG.warn(
-          "event=checkpoint-missing {}; retrying in {} ms", e.getMessage(), backoff.toMillis());
+          "event=checkpoint-missing {}; retrying in {} ms; this node cannot catch up with"
+              + " the cluster without a checkpoint of another member's store; check the other"
+              + " members and the network",
+          e.getMessage(),
+          backoff.toMillis());
       if (!closed) {
         LockSupport.parkNanos(backoff.toNanos());
       }

@@ -70,8 +70,9 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
     long needed = log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
     if (storedIndex < needed) {
       LOG.warn(
-          "event=rows-missing the store ends at entry {}, but must reach entry {} before the Raft"
-              + " log can be replayed; fetching a checkpoint from another member",
+          "event=rows-missing the store ends at entry {}, but must reach entry {} before"
+              + " the Raft log can be replayed; fetching a checkpoint from another member before"
+              + " this node starts; check the disk if this repeats",
           storedIndex,
           needed);
       var unused = checkpointFetcher.fetchAtStartup(needed);

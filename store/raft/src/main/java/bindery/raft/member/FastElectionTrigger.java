@@ -76,7 +76,10 @@ public final class FastElectionTrigger implements AutoCloseable {
     try {
       var unused = worker.schedule(this::checkSafely, PROCESS_EXIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=leader_loss_ignored {}", e.toString()); // shutting down
+      LOG.debug(
+          "event=leader_loss_ignored not checking whether the leader has exited, because"
+              + " this node is stopping: {}",
+          e.toString()); // shutting down
     }
   }
 
@@ -86,7 +89,10 @@ public final class FastElectionTrigger implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      LOG.debug("event=leader_loss_failed {}", e.toString());
+      LOG.debug(
+          "event=leader_loss_failed cannot check whether the leader has exited; the normal"
+              + " election timeout still applies: {}",
+          e.toString());
     }
   }
 
@@ -136,7 +142,8 @@ public final class FastElectionTrigger implements AutoCloseable {
       boolean isCandidate = ratis.startElection(leader, term);
       LOG.info(
           "event=leader_gone the connection to leader {} was lost and {} refuses a new one;"
-              + " candidates in election order: {}{}",
+              + " the leader has probably exited, so an election starts early; candidates in"
+              + " election order: {}{}",
           leader,
           address,
           order,

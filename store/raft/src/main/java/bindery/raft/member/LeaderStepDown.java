@@ -64,8 +64,8 @@ public final class LeaderStepDown {
                       instanceof MemberChangeRefusedException e) {
                     lastDiskAttemptNanos = null; // a voter may be fit a second later
                     LOG.debug(
-                        "event=leader-alone cannot transfer leadership: {}; reason for the attempt:"
-                            + " {}",
+                        "event=leader-alone cannot transfer leadership: {}; this node"
+                            + " remains the leader; reason for the attempt: {}",
                         e.getMessage(),
                         reason);
                   } else if (!ratis.isLeader()) {
@@ -76,8 +76,9 @@ public final class LeaderStepDown {
                         reason);
                   } else {
                     LOG.warn(
-                        "event=leader-stays the leadership transfer failed, so this node remains"
-                            + " the leader: {}; reason for the attempt: {}",
+                        "event=leader-stays the leadership transfer failed, so this node"
+                            + " remains the leader: {}; reason for the attempt: {}; check the"
+                            + " other members",
                         FutureFailure.cause(failure).getMessage(),
                         reason);
                   }

@@ -114,7 +114,9 @@ public final class LeadershipTransfer {
       }
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.warn(
-          "event=leadership_left {} is stopping and could not transfer leadership first: {}",
+          "event=leadership_left {} is stopping and could not transfer leadership first:"
+              + " {}; writes pause until the other members elect a leader, and no action is"
+              + " needed",
           node,
           FutureFailure.cause(e).toString());
     } catch (InterruptedException e) {

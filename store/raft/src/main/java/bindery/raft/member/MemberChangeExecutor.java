@@ -108,20 +108,31 @@ public final class MemberChangeExecutor implements AutoCloseable {
   private ReconfigureReply attempt(ReconfigureRequest request) {
     try {
       change(request);
-      LOG.info("event=members_changed {}", ratis.members());
+      LOG.info(
+          "event=members_changed completed a membership change or leadership transfer; the"
+              + " members are now {}",
+          ratis.members());
       return reply(Outcome.DONE, "");
     } catch (MemberChangeRefusedException e) {
       return reply(Outcome.REFUSED, String.valueOf(e.getMessage()));
     } catch (ExecutionException e) {
-      LOG.warn("event=members_unchanged {}", e.toString());
+      LOG.warn(
+          "event=members_unchanged a membership change or leadership transfer failed or"
+              + " timed out: {}; check the result with bindery member list, then fix the cause"
+              + " and retry",
+          e.toString());
       return reply(
           Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e.getCause());
     } catch (TimeoutException | IOException | RuntimeException e) {
-      LOG.warn("event=members_unchanged {}", e.toString());
+      LOG.warn(
+          "event=members_unchanged a membership change or leadership transfer failed or"
+              + " timed out: {}; check the result with bindery member list, then fix the cause"
+              + " and retry",
+          e.toString());
       return reply(Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return reply(Outcome.UNKNOWN, "this node is stopping");
+      return reply(Outcome.UNKNOWN, node + " is stopping");
     }
   }
 

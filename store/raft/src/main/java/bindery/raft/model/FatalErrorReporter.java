@@ -33,7 +33,7 @@ public final class FatalErrorReporter {
     if (isDone.compareAndSet(false, true)) {
       beforeReport.run();
       String text = reason + directorySuffix(reason);
-      LOG.error("event=replica-failed {}", text);
+      LOG.error("event=replica-failed {}; replication cannot continue, so this node exits", text);
       onFatal.accept(text);
     }
   }
@@ -42,7 +42,8 @@ public final class FatalErrorReporter {
     if (isDone.compareAndSet(false, true)) {
       beforeReport.run();
       String text = reason + directorySuffix(reason + cause);
-      LOG.error("event=replica-failed {}", text, cause);
+      LOG.error(
+          "event=replica-failed {}; replication cannot continue, so this node exits", text, cause);
       onFatal.accept(withRemedy(text + ": " + cause, cause));
     }
   }

@@ -106,7 +106,8 @@ public final class MemberAdmission implements ServerInterceptor {
     if (!directoryId.equals(rejectedIds.put(name, directoryId))) {
       LOG.error(
           "event=member-folder-unknown refused member {}: its data directory is not the one"
-              + " recorded for that name",
+              + " recorded for that name (it may have been emptied or swapped), so it cannot take"
+              + " part in the cluster; replace that member (bindery member replace)",
           name);
     }
     return Verdict.OTHER_FOLDER;
@@ -180,7 +181,8 @@ public final class MemberAdmission implements ServerInterceptor {
       directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.ADMITTED));
       admitted = true;
       LOG.info(
-          "event=member-admitted the cluster accepted the data directory of {}",
+          "event=member-admitted the cluster accepted the data directory of {}, so this"
+              + " node can now take part in replication",
           directory.marker().node());
     }
   }
@@ -224,7 +226,8 @@ public final class MemberAdmission implements ServerInterceptor {
         && !ALLOWED_BEFORE_ADMISSION.contains(call.getMethodDescriptor().getFullMethodName())) {
       return rejectCall(
           call,
-          Status.UNAVAILABLE.withDescription("this node has not been admitted to the cluster yet"));
+          Status.UNAVAILABLE.withDescription(
+              "node " + directory.marker().node() + " has not been admitted to the cluster yet"));
     }
     return next.startCall(call, headers);
   }

@@ -188,12 +188,16 @@ public final class PeerHeartbeats {
   private void logNoReply(String member, Throwable failure) {
     Throwable root = FutureFailure.root(failure);
     if (!(root instanceof SSLException || root instanceof GeneralSecurityException)) {
-      LOG.debug("event=member-silent {}: {}", member, failure.toString());
+      LOG.debug(
+          "event=member-silent {}: {}; this member did not answer a peer heartbeat",
+          member,
+          failure.toString());
     } else if (!String.valueOf(root.getMessage())
         .equals(tlsErrors.put(member, String.valueOf(root.getMessage())))) {
       LOG.error(
-          "event=member-tls-failed the TLS connection to member {} failed: {} (see also the log of"
-              + " {})",
+          "event=member-tls-failed the TLS connection to member {} failed: {} (see also the"
+              + " log of {}); this node cannot communicate with that member; check the"
+              + " certificates and TLS settings of both",
           member,
           root.getMessage(),
           member);

@@ -63,7 +63,11 @@ public final class PeerReconnector implements AutoCloseable {
     try {
       worker.execute(() -> reconnectTo(member));
     } catch (RejectedExecutionException e) {
-      LOG.debug("event=member-return-ignored {}: {}", member, e.toString()); // shutting down
+      LOG.debug(
+          "event=member-return-ignored {}: {}; not reconnecting to this member, because"
+              + " this node is stopping",
+          member,
+          e.toString()); // shutting down
     }
   }
 
@@ -75,7 +79,11 @@ public final class PeerReconnector implements AutoCloseable {
               + " Raft replication",
           member);
     } catch (RuntimeException e) {
-      LOG.debug("event=member-return-failed {}: {}", member, e.toString()); // closed meanwhile
+      LOG.debug(
+          "event=member-return-failed {}: {}; this member answers peer heartbeats again,"
+              + " but reconnecting to it for Raft replication failed",
+          member,
+          e.toString()); // closed meanwhile
     } finally {
       reconnecting.remove(member);
     }

@@ -244,8 +244,8 @@ public final class FlowControl implements AutoCloseable {
       if (!slowFollowers.contains(name)) {
         LOG.warn(
             "event=follower_too_slow member={} applies updates at less than a third of the"
-                + " cluster's speed; the feed no longer waits for it. Check its CPU, disk and"
-                + " network",
+                + " cluster's speed; the feed no longer waits for it, so it falls behind and"
+                + " becomes unready. Check its CPU, disk and network",
             name);
       }
     }

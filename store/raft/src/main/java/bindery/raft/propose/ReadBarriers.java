@@ -135,7 +135,10 @@ public final class ReadBarriers {
         .thenApply(Optional::of)
         .exceptionally(
             failure -> {
-              LOG.debug("event=read-index-failed {}", failure.toString());
+              LOG.debug(
+                  "event=read-index-failed cannot get the leader's commit index to confirm"
+                      + " that this node's data is current: {}",
+                  failure.toString());
               return Optional.empty();
             })
         .thenCompose(

@@ -60,7 +60,8 @@ public final class HashSnapshotCache implements AutoCloseable {
       add(new Pinned(token, store.view()));
     } catch (RuntimeException e) {
       LOG.warn(
-          "event=rows-not-kept cannot pin a store snapshot for bindery hash at entry {}: {}",
+          "event=rows-not-kept cannot pin a store snapshot for bindery hash at entry {}:"
+              + " {}; this node cannot report its hash; run the command again",
           store.applied().index(),
           e.toString(),
           e);

@@ -83,15 +83,17 @@ public final class RatisMetadataRepair implements PeriodicTask {
         write(file, content.read());
       }
       LOG.warn(
-          "event=emptied_file_filled rewrote the Raft metadata file {}, which was empty, probably"
-              + " because the disk was full",
+          "event=emptied_file_filled rewrote the Raft metadata file {}, which was empty,"
+              + " probably because the disk was full; nothing was lost",
           file);
     } catch (IOException e) {
       if (!loggedFailure) {
         LOG.warn(
-            "event=emptied_file_left the Raft metadata file {} is empty and cannot be rewritten;"
-                + " free disk space: {}",
+            "event=emptied_file_left the Raft metadata file {} (this node's vote or member"
+                + " list) is empty and cannot be rewritten; free disk space before the node"
+                + " stops, or it may not start again and must then be replaced: {}",
             file,
+            e.toString(),
             e);
       }
       loggedFailure = true; // the next run retries

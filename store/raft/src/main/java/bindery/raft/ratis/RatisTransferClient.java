@@ -88,8 +88,9 @@ public final class RatisTransferClient {
               .whenComplete(
                   (reply, failure) ->
                       LOG.warn(
-                          "event=leader_steps_down a leadership transfer failed immediately; this"
-                              + " node steps down to force an election{}",
+                          "event=leader_steps_down a leadership transfer failed"
+                              + " immediately; this node steps down to force an election{};"
+                              + " writes resume within seconds, and no action is needed",
                           failure == null ? "" : ": " + failure));
     }
   }

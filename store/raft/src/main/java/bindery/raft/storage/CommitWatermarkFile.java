@@ -71,7 +71,11 @@ public final class CommitWatermarkFile implements AutoCloseable {
       writtenIndex = index;
     } catch (IOException | RuntimeException e) {
       // The disk monitor reports disk problems.
-      LOG.debug("event=log_reach_unwritten {}: {}", file, e.toString());
+      LOG.debug(
+          "event=log_reach_unwritten {}: {}; cannot update this file, which is used only to"
+              + " detect a truncated Raft log at startup",
+          file,
+          e.toString());
     }
   }
 
@@ -95,8 +99,9 @@ public final class CommitWatermarkFile implements AutoCloseable {
       }
     }
     LOG.warn(
-        "event=log_reach_damaged the commit watermark file {} is damaged; ignoring it until it is"
-            + " rewritten",
+        "event=log_reach_damaged the commit watermark file {} is damaged; ignoring it until"
+            + " it is rewritten; it is used only to detect a truncated Raft log at startup, so no"
+            + " action is needed",
         file);
     return -1;
   }

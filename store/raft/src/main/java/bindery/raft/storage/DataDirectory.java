@@ -147,8 +147,9 @@ public final class DataDirectory implements AutoCloseable {
       Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException | UnsupportedOperationException e) {
       LOG.warn(
-          "event=data-folder-open cannot restrict the permissions of the data directory {} to its"
-              + " owner: {}",
+          "event=data-folder-open cannot restrict the permissions of the data directory {}"
+              + " to its owner: {}; the node continues, but other users may be able to read its"
+              + " data; fix the directory's owner and permissions",
           root,
           e.toString());
     }
@@ -262,7 +263,10 @@ public final class DataDirectory implements AutoCloseable {
       lockChannel.close();
     } catch (IOException e) {
       LOG.warn(
-          "event=data-folder-unlock cannot unlock the data directory {}: {}", root, e.toString());
+          "event=data-folder-unlock cannot unlock the data directory {}: {}; the lock is"
+              + " released when the process exits, so no action is needed",
+          root,
+          e.toString());
     }
     unclaim(root);
   }

@@ -75,7 +75,10 @@ public final class DiskReserve {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       LOG.warn(
-          "event=reserve-kept cannot delete the reserve file to free disk space: {}", e.toString());
+          "event=reserve-kept cannot delete the reserve file to free disk space: {}; this"
+              + " file holds back space so that the node can still save its Raft vote on a full"
+              + " disk; free disk space",
+          e.toString());
     }
   }
 }

@@ -94,8 +94,9 @@ public record SkippedEntries(List<Entry> entries) {
     ByteString bytes = entry.getStateMachineLogEntry().getLogData();
     if (contains(entry.getIndex(), entry.getTerm(), bytes)) {
       LOG.warn(
-          "event=entry-skipped skipping Raft log entry {}, which an operator marked with bindery"
-              + " skip-entry; feeders will resend its updates",
+          "event=entry-skipped skipping Raft log entry {}, which an operator marked with"
+              + " bindery skip-entry; feeders will resend its updates; afterwards, compare the"
+              + " members with bindery hash",
           entry.getIndex());
       return Command.newBuilder().setSkipped(Skipped.getDefaultInstance()).build();
     }

@@ -45,8 +45,9 @@ public final class ClockSkewMonitor {
   private void logIfWaitingForClocks(boolean isWaiting) {
     if (isWaiting && !loggedWaiting) {
       LOG.warn(
-          "event=clock-unknown this node is the leader, but has not received the clock readings of"
-              + " a majority of the members yet; writes wait until it has");
+          "event=clock-unknown this node is the leader, but has not received the clock"
+              + " readings of a majority of the members yet; writes wait until it has; check the"
+              + " network between the members if this continues");
     }
     loggedWaiting = isWaiting;
   }

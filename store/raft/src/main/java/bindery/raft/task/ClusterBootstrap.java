@@ -70,13 +70,17 @@ public final class ClusterBootstrap {
                 (result, failure) -> {
                   if (failure != null) {
                     LOG.warn(
-                        "event=cluster-not-founded cannot bootstrap the cluster: {}; retrying",
+                        "event=cluster-not-founded cannot bootstrap the cluster: {};"
+                            + " retrying; the new cluster cannot serve until this succeeds; check"
+                            + " that a majority of the members is running",
                         failure.getMessage());
                     nextAttemptNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
                   } else if (result.hasRefusal()) {
                     Refusal refusal = result.getRefusal();
                     LOG.warn(
-                        "event=cluster-not-founded cannot bootstrap the cluster: {}; retrying",
+                        "event=cluster-not-founded cannot bootstrap the cluster: {};"
+                            + " retrying; the new cluster cannot serve until this succeeds; check"
+                            + " that a majority of the members is running",
                         refusal.getMessage());
                   } else {
                     LOG.info("event=cluster-founded bootstrapped the new cluster {}", cluster);

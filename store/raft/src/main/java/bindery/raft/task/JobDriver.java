@@ -138,8 +138,8 @@ public final class JobDriver {
     StepResult stepResult = result.getStep();
     if (stepResult.getDone() && step.getJob() != PURGE) {
       LOG.info(
-          "event=job-step-last job={}: the background job has finished, or is a sweep that waits"
-              + " for bindery source accept-sweep",
+          "event=job-step-last job={}: the background job has finished, or is a sweep that"
+              + " waits for bindery source accept-sweep because it would remove too many leases",
           step.getJob());
     }
     proposeNext();

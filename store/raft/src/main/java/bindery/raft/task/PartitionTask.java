@@ -56,7 +56,8 @@ public final class PartitionTask implements PeriodicTask {
     }
     LOG.warn(
         "event=partial_partition connections between this leader and {} fail in one or both"
-            + " directions; transferring leadership to a better connected voter: {}",
+            + " directions; transferring leadership to a better connected voter: {}; repair the"
+            + " network between these members",
         without(voters, Set.copyOf(connected)),
         successors);
     stepDown.forPartition(without(voters, successors));

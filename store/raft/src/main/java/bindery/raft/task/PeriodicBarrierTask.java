@@ -51,7 +51,10 @@ public final class PeriodicBarrierTask implements PeriodicTask {
                   if (failure == null) {
                     appliedIndex = point.revision();
                   } else {
-                    LOG.info("event=barrier-failed {}", failure.getMessage());
+                    LOG.info(
+                        "event=barrier-failed the periodic check that this node is up to"
+                            + " date with a quorum failed, and runs again within 5 s: {}",
+                        failure.getMessage());
                   }
                 });
   }

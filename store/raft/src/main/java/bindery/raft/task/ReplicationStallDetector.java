@@ -69,8 +69,9 @@ public final class ReplicationStallDetector {
         positions.put(other, new Position(applied, nowNanos));
       } else if (nowNanos - before.sinceNanos() > timeout.toNanos()) {
         LOG.warn(
-            "event=member-stands-still the applied index of member {} has been stuck at {} for {} s"
-                + " while the commit index is {}; transferring leadership to restart replication",
+            "event=member-stands-still the applied index of member {} has been stuck at {}"
+                + " for {} s while the commit index is {}; transferring leadership to restart"
+                + " replication; check that member",
             other,
             applied,
             timeout.toSeconds(),

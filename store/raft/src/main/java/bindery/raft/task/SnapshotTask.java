@@ -66,7 +66,8 @@ public final class SnapshotTask implements PeriodicTask {
                   isInProgress = false;
                   if (failure != null) {
                     LOG.warn(
-                        "event=snapshot-failed cannot take a Raft snapshot: {}",
+                        "event=snapshot-failed cannot take a Raft snapshot: {}; the node"
+                            + " retries later, and the Raft log grows until then; check the disk",
                         failure.toString());
                   }
                 });

@@ -6,8 +6,9 @@ package bindery.store.model;
  */
 public final class StoreException extends RuntimeException {
   public static final String REMEDY =
-      "stop this node and delete the store/ subdirectory of its data directory; at the next start"
-          + " the node downloads the store from another member";
+      "stop this node, move the store/ subdirectory out of its data directory and keep it"
+          + " for a bug report; at the next start the node downloads the store from another"
+          + " member";
 
   private static final long serialVersionUID = 1L;
 
