@@ -48,8 +48,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "feed",
     description =
-        "Measures feed throughput. Feeds generated clients, each with one address and one delegated"
-            + " prefix.",
+        "Measures feed throughput by writing generated clients and links to the cluster."
+            + " Each client has one address and one delegated prefix.",
     mixinStandardHelpOptions = true)
 final class FeedBench implements Callable<Integer> {
   private static final int FEEDERS_MAX = 1_000;

@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "follow",
     description =
-        "Measures the delay from an update's acknowledgement to its arrival at active leasequery"
-            + " requestors.",
+        "Writes generated updates to the cluster, and measures the delay from each"
+            + " acknowledgement to the update's arrival at active leasequery requestors.",
     mixinStandardHelpOptions = true)
 final class FollowBench implements Callable<Integer> {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");

@@ -91,7 +91,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
                             .build());
                     response.onCompleted();
                   } else {
-                    LOG.error("event=flush_failed", failure);
+                    LOG.error(
+                        "event=flush_failed cannot flush the store to disk as an API client"
+                            + " requested; check the disk",
+                        failure);
                     response.onError(
                         Status.UNAVAILABLE
                             .withDescription(
@@ -114,7 +117,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
     }
     try (StoreView view = replica.store().view()) {
       StoreVerifier.Report report = StoreVerifier.verify(view);
-      report.errors().forEach(error -> LOG.error("event=store_fault {}", error));
+      report
+          .errors()
+          .forEach(
+              error ->
+                  LOG.error(
+                      "event=store_fault {}; verification found this inconsistency in the store;"
+                          + " stop the node and rebuild the store (see store_fault in"
+                          + " docs/logs.md)",
+                      error));
       response.onNext(
           VerifyResponse.newBuilder()
               .setRevision(Math.max(0, report.revision()))
@@ -125,7 +136,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
               .build());
       response.onCompleted();
     } catch (StoreException e) {
-      LOG.error("event=store_fault cannot read the store during verification", e);
+      LOG.error(
+          "event=store_fault cannot read the store during verification; stop the node,"
+              + " check the disk and rebuild the store (see store_fault in docs/logs.md)",
+          e);
       response.onError(
           Status.INTERNAL
               .withDescription("cannot read the store: " + e.getMessage())
@@ -170,7 +184,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
                             .asRuntimeException());
                   } else {
                     LOG.info(
-                        "event=level_finalized level={} raised={}",
+                        "event=level_finalized level={} raised={} the upgrade is finalized"
+                            + " at this cluster level; if it was raised, versions without this"
+                            + " level can no longer run",
                         upgrade.level(),
                         upgrade.isRaised());
                     response.onNext(
@@ -196,7 +212,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
                   SetCluster.newBuilder().setSettings(ClusterSettingsMapper.fromRequest(request))),
           response,
           result -> {
-            LOG.info("event=settings_changed revision={} {}", result.getRevision(), request);
+            LOG.info(
+                "event=settings_changed revision={} an operator changed these cluster-wide"
+                    + " settings: {}",
+                result.getRevision(),
+                request);
             return SetSettingsResponse.newBuilder().setRevision(result.getRevision()).build();
           });
     } catch (IllegalArgumentException e) {

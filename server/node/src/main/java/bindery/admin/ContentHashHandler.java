@@ -113,7 +113,12 @@ final class ContentHashHandler implements AutoCloseable {
       response.onError(snapshotNotFound(request).withCause(e).asRuntimeException());
       return;
     } catch (RuntimeException e) {
-      LOG.error("event=content_hash_failed revision={}", request.getRevision(), e);
+      LOG.error(
+          "event=content_hash_failed revision={} cannot read the store for bindery hash,"
+              + " and the node exits if the store is corrupt; check the disk, then restart the"
+              + " node",
+          request.getRevision(),
+          e);
       response.onError(
           Status.INTERNAL
               .withDescription("node " + node + " cannot read its store: " + e.getMessage())
@@ -168,7 +173,9 @@ final class ContentHashHandler implements AutoCloseable {
     executor.shutdownNow();
     try {
       if (!executor.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("event=content_hash_left a hash computation was still running at shutdown");
+        LOG.warn(
+            "event=content_hash_left a hash computation was still running at shutdown; no"
+                + " action is needed");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -105,7 +105,10 @@ public final class MetricHistory implements AutoCloseable {
       try {
         metric.sample();
       } catch (RuntimeException e) {
-        LOG.debug("event=figure_not_read {} {}", metric.title(), e.toString());
+        LOG.debug(
+            "event=figure_not_read {} {}; this chart of the status page misses one sample",
+            metric.title(),
+            e.toString());
       }
     }
   }

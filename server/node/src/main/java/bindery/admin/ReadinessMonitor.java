@@ -49,10 +49,11 @@ public final class ReadinessMonitor implements AutoCloseable {
       }
       listener.accept(isReady);
       if (isReady) {
-        LOG.info("event=ready");
+        LOG.info("event=ready the node has passed its readiness checks and can serve requests");
       } else if (last != null) { // a starting node is expected to be unready
         LOG.warn(
-            "event=not_ready {}",
+            "event=not_ready {}; the node is not ready to serve until these checks pass;"
+                + " run bindery health",
             readiness.readinessChecks().stream()
                 .filter(check -> !check.isOk())
                 .map(check -> check.type().label() + ": " + check.text())
@@ -60,7 +61,10 @@ public final class ReadinessMonitor implements AutoCloseable {
       }
       last = isReady;
     } catch (RuntimeException e) {
-      LOG.warn("event=readiness_watch_failed {}", e.toString());
+      LOG.warn(
+          "event=readiness_watch_failed {}; the periodic readiness check failed to run and"
+              + " will be retried; report a bug if it repeats",
+          e.toString());
     }
   }
 

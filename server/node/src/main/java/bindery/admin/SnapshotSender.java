@@ -71,7 +71,10 @@ final class SnapshotSender implements AutoCloseable {
             } catch (StatusRuntimeException e) {
               response.onError(e);
             } catch (IOException | RuntimeException e) {
-              LOG.error("event=snapshot_unsaved", e);
+              LOG.error(
+                  "event=snapshot_unsaved cannot create or send the backup for bindery"
+                      + " snapshot save; fix the cause and save again",
+                  e);
               response.onError(
                   Status.INTERNAL
                       .withDescription("cannot create the snapshot: " + e.getMessage())
@@ -101,7 +104,11 @@ final class SnapshotSender implements AutoCloseable {
         new BufferedOutputStream(chunks, SnapshotChunkStream.CHUNK_BYTES_MAX);
     replica.writeSnapshot(applied -> chunks.setRevision(applied.index()), out);
     out.flush();
-    LOG.info("event=snapshot_saved revision={} octets={}", chunks.revision(), chunks.bytesSent());
+    LOG.info(
+        "event=snapshot_saved revision={} octets={} sent a complete backup to the client"
+            + " (bindery snapshot save)",
+        chunks.revision(),
+        chunks.bytesSent());
   }
 
   @Override

@@ -60,7 +60,10 @@ public final class SourceWarningLogger implements AutoCloseable {
     try (StoreView view = views.get()) {
       update(SourceDiagnostics.warningsFor(view), System.nanoTime());
     } catch (RuntimeException e) {
-      LOG.warn("event=source_watch_failed {}", e.toString());
+      LOG.warn(
+          "event=source_watch_failed {}; the periodic check for source warnings failed and"
+              + " will be retried; report a bug if it repeats",
+          e.toString());
     }
   }
 
@@ -91,7 +94,8 @@ public final class SourceWarningLogger implements AutoCloseable {
   private static LastLogged markCleared(WarningKey key, LastLogged last) {
     if (last.isActive()) {
       LOG.info(
-          "event=source_warning_over warning={} source={}",
+          "event=source_warning_over warning={} source={} this warning about the source has"
+              + " cleared",
           key.kind().label(),
           String.join(",", key.sources()));
     }

@@ -252,7 +252,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         completeIfDone();
       }
       LOG.info(
-          "event=feed-opened source={} feeder={} epoch={} session={} last_sequence={}",
+          "event=feed-opened source={} feeder={} epoch={} session={} last_sequence={} a"
+              + " feeder opened a session; last_sequence is its last update that the cluster has"
+              + " committed",
           open.getSource(),
           open.getFeeder(),
           open.getEpoch(),
@@ -418,7 +420,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     if (closedQueue != null) {
       batcher.abandon(closedQueue);
       LOG.info(
-          "event=feed-ended source={} feeder={} session={} status={} reason=\"{}\"",
+          "event=feed-ended source={} feeder={} session={} status={} reason=\"{}\" a"
+              + " feeder's stream to this node has closed; its committed updates are kept",
           closedQueue.source(),
           closedQueue.feeder(),
           closedQueue.session(),

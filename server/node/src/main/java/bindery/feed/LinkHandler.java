@@ -202,7 +202,10 @@ public final class LinkHandler {
     try {
       next.run();
     } catch (RuntimeException e) {
-      LOG.error("event=links_unread", e);
+      LOG.error(
+          "event=links_unread an API request for links failed because the node cannot read"
+              + " them; check the disk, and report a bug",
+          e);
       response.onError(UnaryProposal.toStatusException(e));
     }
   }

@@ -121,7 +121,11 @@ public final class ApiServer implements AutoCloseable {
       Server server = builder.build().start();
       health.setStatus(AdminGrpc.SERVICE_NAME, ServingStatus.SERVING);
       setServingStatus(health, false);
-      LOG.info("event=api_listening on={} tls={}", server.getListenSockets(), tls.isPresent());
+      LOG.info(
+          "event=api_listening on={} tls={} the gRPC API for feeders and commands is"
+              + " listening",
+          server.getListenSockets(),
+          tls.isPresent());
       registerMetrics(metrics, connections);
       return new ApiServer(server, feed, health, loops);
     } catch (IOException e) {
@@ -205,7 +209,9 @@ public final class ApiServer implements AutoCloseable {
       if (!server.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         server.shutdownNow();
         if (!server.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-          LOG.warn("event=api_calls_left some API calls were still running at shutdown");
+          LOG.warn(
+              "event=api_calls_left some API calls were still running at shutdown and were"
+                  + " cancelled; no action is needed");
         }
       }
     } catch (InterruptedException e) {

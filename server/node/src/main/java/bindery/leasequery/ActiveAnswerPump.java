@@ -162,7 +162,11 @@ final class ActiveAnswerPump {
         hasMorePages = current != null && current.hasMore();
       }
     } catch (RuntimeException | Error e) {
-      LOG.error("event=answer_failed xid={}", query.transactionId(), e);
+      LOG.error(
+          "event=answer_failed xid={} internal error; the leasequery answer with this"
+              + " transaction ID is aborted, so the requestor must query again; report a bug",
+          query.transactionId(),
+          e);
       isAbandoned = true;
     }
     ActiveAnswer current = answer;

@@ -266,7 +266,11 @@ final class AnswerPump {
     } catch (RuntimeException | Error e) {
       isFinished = true;
       hasFailed = true; // even if the answer produced all its pages, the last one is lost
-      LOG.error("event=answer_failed xid={}", transactionId(), e);
+      LOG.error(
+          "event=answer_failed xid={} internal error; the leasequery answer with this"
+              + " transaction ID is aborted, so the requestor must query again; report a bug",
+          transactionId(),
+          e);
     }
     if (isFinished) {
       release();
@@ -307,7 +311,11 @@ final class AnswerPump {
       answer.release();
     } catch (RuntimeException | Error e) {
       // The slot and the requestor's permit must still be returned.
-      LOG.error("event=answer_unreleased xid={}", transactionId(), e);
+      LOG.error(
+          "event=answer_unreleased xid={} cannot release the store snapshot of a finished"
+              + " answer; a restart releases it; report a bug",
+          transactionId(),
+          e);
     }
   }
 

@@ -52,7 +52,11 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
     if (requestor == null || rule.isEmpty()) {
       serverContext.stats().count(LeasequeryCounter.TURNED_AWAY);
       if (serverContext.logLimiter().admits()) {
-        LOG.warn("event=requestor_not_listed from={} option=leasequery.requestors", requestor);
+        LOG.warn(
+            "event=requestor_not_listed from={} option=leasequery.requestors refused a"
+                + " leasequery connection from an address that is not listed; if it is a relay,"
+                + " add it to this option",
+            requestor);
       }
       channel.close();
       return;
@@ -86,6 +90,7 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
       ConnectionRegistry.Admission reason,
       int requestorLimit) {
     String warning = "";
+    String explanation = "";
     switch (reason) {
       case FULL -> {
         serverContext.stats().count(LeasequeryCounter.OVER_CAP);
@@ -93,6 +98,7 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
             "event=connections_exhausted limit="
                 + limits.maxOpen()
                 + " option=leasequery.max-waiting";
+        explanation = "the wait queue is full; raise this option";
       }
       case REQUESTOR_FULL -> {
         serverContext.stats().count(LeasequeryCounter.OVER_REQUESTOR_CAP);
@@ -101,6 +107,9 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
                 + requestorLimit
                 + " option=\"leasequery.max-waiting, leasequery.max-connections-per-requestor, or"
                 + " max-connections of its entry\"";
+        explanation =
+            "this address has too many connections; check that the requestor closes"
+                + " them, or raise one of these options";
       }
       case KEPT_FOR_OTHERS -> {
         serverContext.stats().count(LeasequeryCounter.KEPT_FOR_OTHERS);
@@ -110,11 +119,17 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
                 + " limit="
                 + limits.maxOpen()
                 + " option=leasequery.max-waiting";
+        explanation =
+            "the rest of the wait queue is reserved for other requestors; raise this option";
       }
       case STOPPING, ADMITTED -> {}
     }
     if (!warning.isEmpty() && serverContext.logLimiter().admits()) {
-      LOG.warn("{} from={}", warning, requestor);
+      LOG.warn(
+          "{} from={} closed a new leasequery connection because {}",
+          warning,
+          requestor,
+          explanation);
     }
     channel.close();
   }

@@ -333,7 +333,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     if (event instanceof ChannelInputShutdownEvent) {
       isInputEnded = true;
       if (frames.hasPartialFrame() && serverContext.logLimiter().admits()) {
-        LOG.warn("event=frame_cut_off from={} missing={}", requestor, frames.missingBytes());
+        LOG.warn(
+            "event=frame_cut_off from={} missing={} the requestor closed its connection in"
+                + " the middle of a message, with this many bytes missing; check the requestor",
+            requestor,
+            frames.missingBytes());
       }
       if (activeSlot.isOccupied()) {
         ctx.close(); // an active answer never ends, so do not drain
@@ -510,7 +514,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private void discard(int queryType, String reason) {
     serverContext.stats().queries().add(queryType, QueryOutcome.DISCARDED);
     if (serverContext.logLimiter().admits()) {
-      LOG.warn("event=message_discarded from={} reason=\"{}\"", requestor, reason);
+      LOG.warn(
+          "event=message_discarded from={} reason=\"{}\" discarded a message that is not a"
+              + " valid query; closing the connection without replying to it; check the requestor",
+          requestor,
+          reason);
     }
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
@@ -575,7 +583,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
         && !isBusy()
         && deadlines.isIdleOverdue(now, serverContext.limits().idleTimeout())) {
       serverContext.stats().count(LeasequeryCounter.IDLE_CLOSED);
-      LOG.debug("event=connection_idle from={}", requestor);
+      LOG.debug(
+          "event=connection_idle from={} closing a leasequery connection that reached the"
+              + " idle timeout",
+          requestor);
       drain(ctx);
     }
     serverContext.connections().evictIdle();
@@ -624,7 +635,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     serverContext.stats().count(LeasequeryCounter.WAIT_TIMEOUTS);
     if (serverContext.logLimiter().admits()) {
       LOG.warn(
-          "event=connection_wait_timeout from={} waited_ms={} waiting={} option={}",
+          "event=connection_wait_timeout from={} waited_ms={} waiting={} option={} a query"
+              + " waited longer than leasequery.max-wait for a free slot, so its connection is"
+              + " closed; raise the named option, or look for slow relays",
           requestor,
           millis,
           serverContext.stats().connectionsWaiting(),
@@ -649,7 +662,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
         && deadlines.isIdleOverdue(
             System.nanoTime(), serverContext.limits().waiting().idleGrace())) {
       serverContext.stats().count(LeasequeryCounter.IDLE_EVICTED);
-      LOG.debug("event=connection_evicted from={}", requestor);
+      LOG.debug(
+          "event=connection_evicted from={} closing an idle leasequery connection to free"
+              + " its slot for a waiting one",
+          requestor);
       drain(ctx);
     } else {
       reportActivity();
@@ -681,9 +697,17 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
-      LOG.debug("event=connection_lost from={}", requestor, cause);
+      LOG.debug(
+          "event=connection_lost from={} a leasequery connection was closed by a network"
+              + " error",
+          requestor,
+          cause);
     } else {
-      LOG.error("event=connection_failed from={}", requestor, cause);
+      LOG.error(
+          "event=connection_failed from={} closing a leasequery connection after an"
+              + " internal error; report a bug",
+          requestor,
+          cause);
     }
     ctx.close();
   }

@@ -35,7 +35,10 @@ final class EmptyReplyLimiter {
       serverContext.stats().count(LeasequeryCounter.GUESSED);
       if (serverContext.logLimiter().admits()) {
         LOG.warn(
-            "event=empty_replies_exceeded from={} count={} option=leasequery.max-empty-replies",
+            "event=empty_replies_exceeded from={} count={}"
+                + " option=leasequery.max-empty-replies closing the connection after this many"
+                + " consecutive queries found nothing; look for a scan, or for a relay whose"
+                + " leases are not fed",
             requestor,
             consecutive);
       }

@@ -264,7 +264,11 @@ public final class LeasequeryServer implements AutoCloseable {
       listening.completeExceptionally(e);
     } catch (RuntimeException e) {
       if (logLimiter.admits()) {
-        LOG.error("event=identity_unreadable", e);
+        LOG.error(
+            "event=identity_unreadable cannot read the cluster's DUID from the store, so"
+                + " the leasequery ports stay closed while the node retries; restart the node if"
+                + " it continues",
+            e);
       }
       scheduleReadinessCheck();
     }
@@ -330,7 +334,10 @@ public final class LeasequeryServer implements AutoCloseable {
         .limitsChanged(
             next.slotReservation(),
             address -> next.find(address).map(options.limits()::maxConnections).orElse(0));
-    LOG.info("event=requestors_changed entries={}", rules.size());
+    LOG.info(
+        "event=requestors_changed entries={} reloaded leasequery.requestors, which now has"
+            + " this many entries",
+        rules.size());
     warnIfLoopbackOnly();
   }
 
@@ -349,8 +356,9 @@ public final class LeasequeryServer implements AutoCloseable {
   private void logListening() {
     LeasequeryLimits limits = options.limits();
     LOG.info(
-        "event=leasequery_listening on={} connections={} queries={} page={} answer_memory_max={}"
-            + " waiting={}",
+        "event=leasequery_listening on={} connections={} queries={} page={}"
+            + " answer_memory_max={} waiting={} accepting leasequery connections over TCP; the"
+            + " numbers are limits, with page and memory in bytes",
         addresses(),
         limits.maxConnections(),
         limits.maxQueriesPerConnection(),
@@ -374,7 +382,9 @@ public final class LeasequeryServer implements AutoCloseable {
 
   private void logListening(UdpOptions udp) {
     LOG.info(
-        "event=leasequery_udp_listening on={} relayed={} queries={} queries_each={} rate={}",
+        "event=leasequery_udp_listening on={} relayed={} queries={} queries_each={} rate={}"
+            + " accepting leasequeries over UDP; the numbers limit concurrent queries in total"
+            + " and per address, and datagrams per second per address",
         udpAddress().orElseThrow(),
         udp.answersRelayed(),
         udp.maxQueries(),
@@ -385,7 +395,12 @@ public final class LeasequeryServer implements AutoCloseable {
   private void logSuppressedWarnings() {
     long count = logLimiter.takeLeftOut();
     if (count > 0) {
-      LOG.warn("event=notices_left_out count={} limit_per_second={}", count, WARNINGS_PER_SECOND);
+      LOG.warn(
+          "event=notices_left_out count={} limit_per_second={} this many warnings about"
+              + " requestors were not logged because of the rate limit; check the"
+              + " bindery_leasequery_ metrics",
+          count,
+          WARNINGS_PER_SECOND);
     }
   }
 
@@ -430,7 +445,11 @@ public final class LeasequeryServer implements AutoCloseable {
       if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
         open.forEach(ConnectionHandler::forceClose);
         if (!connections.awaitEmpty(RELEASE_TIMEOUT)) {
-          LOG.error("event=answers_unreleased count={}", stats.snapshotsPinned());
+          LOG.error(
+              "event=answers_unreleased count={} this many store snapshots were still held"
+                  + " by leasequery answers at shutdown; the shutdown continues; report a bug if"
+                  + " it repeats",
+              stats.snapshotsPinned());
         }
       }
     } catch (InterruptedException e) {

@@ -48,7 +48,10 @@ final class ScanExecutor implements AutoCloseable {
                 throw new RejectedExecutionException("the node is stopping");
               }
               if (logLimiter.admits()) {
-                LOG.warn("event=scans_full limit={}", queueCapacity);
+                LOG.warn(
+                    "event=scans_full limit={} the queue for store reads is full, so"
+                        + " leasequeries wait or fail; add CPUs if it continues",
+                    queueCapacity);
               }
               throw new RejectedExecutionException(
                   "the server is overloaded: its read queue is full (limit "

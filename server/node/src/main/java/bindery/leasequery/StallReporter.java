@@ -16,7 +16,9 @@ record StallReporter(InetSocketAddress requestor, LeasequeryStats stats) {
   void reportFrame(int missingBytes, Duration timeout) {
     stats.count(LeasequeryCounter.STALLED);
     LOG.warn(
-        "event=frame_stalled from={} missing={} limit_ms={} option=\"{}\"",
+        "event=frame_stalled from={} missing={} limit_ms={} option=\"{}\" closing the"
+            + " connection because a message from the requestor still lacks this many bytes after"
+            + " the timeout; check the requestor and the network",
         requestor,
         missingBytes,
         timeout.toMillis(),
@@ -27,7 +29,9 @@ record StallReporter(InetSocketAddress requestor, LeasequeryStats stats) {
   void reportActiveAnswer(long bytesSent, Duration timeout) {
     stats.count(LeasequeryCounter.STALLED);
     LOG.warn(
-        "event=active_query_stalled from={} moved={} limit_ms={}",
+        "event=active_query_stalled from={} moved={} limit_ms={} disconnecting an active"
+            + " leasequery requestor that read nothing within the timeout (moved is the total of"
+            + " bytes sent); check the requestor and the network",
         requestor,
         bytesSent,
         timeout.toMillis());
@@ -37,7 +41,9 @@ record StallReporter(InetSocketAddress requestor, LeasequeryStats stats) {
   void reportAnswers(long bytesSent, int minBytes, Duration timeout) {
     stats.count(LeasequeryCounter.STALLED);
     LOG.warn(
-        "event=answer_stalled from={} moved={} expected={} limit_ms={} option=\"{}\"",
+        "event=answer_stalled from={} moved={} expected={} limit_ms={} option=\"{}\""
+            + " disconnecting a requestor that read fewer bytes (moved) than expected within the"
+            + " timeout; check the requestor and the network, or raise its data-timeout",
         requestor,
         bytesSent,
         minBytes,

@@ -165,7 +165,12 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
                 try {
                   reply = builder.apply(serverContext.scanExecutor().page());
                 } catch (RuntimeException | Error e) {
-                  LOG.error("event=answer_failed xid={}", udpQuery.transactionId(), e);
+                  LOG.error(
+                      "event=answer_failed xid={} internal error; the leasequery answer"
+                          + " with this transaction ID is aborted, so the requestor must query"
+                          + " again; report a bug",
+                      udpQuery.transactionId(),
+                      e);
                 }
                 UdpReply built = reply;
                 runOnEventLoop(ctx, () -> onReplyBuilt(ctx, udpQuery, built, startNanos));
@@ -245,13 +250,21 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
   private void drop(UdpDropReason dropReason, InetSocketAddress from, String reason) {
     stats.countDrop(dropReason);
     if (dropReason != UdpDropReason.REPEATED && serverContext.logLimiter().admits()) {
-      LOG.warn("event=datagram_dropped from={} why={} reason=\"{}\"", from, dropReason, reason);
+      LOG.warn(
+          "event=datagram_dropped from={} why={} reason=\"{}\" dropped a UDP datagram"
+              + " without a reply; many of these suggest a scan or forged source addresses",
+          from,
+          dropReason,
+          reason);
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     // The error affects one datagram, so the socket stays open.
-    LOG.error("event=datagram_failed", cause);
+    LOG.error(
+        "event=datagram_failed error while handling one UDP datagram; the node keeps"
+            + " answering others; report a bug",
+        cause);
   }
 }

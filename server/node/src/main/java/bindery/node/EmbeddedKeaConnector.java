@@ -72,7 +72,11 @@ final class EmbeddedKeaConnector implements AutoCloseable {
     var unused =
         fatalError.thenAcceptAsync(
             e -> endpoint.disable(e, options), task -> new Thread(task, "kea-ha-off").start());
-    LOG.info("event=kea_ha_listening on={} source={}", connector.address(), options.source());
+    LOG.info(
+        "event=kea_ha_listening on={} source={} listening for lease updates from Kea, as"
+            + " its HA backup server",
+        connector.address(),
+        options.source());
     return endpoint;
   }
 
@@ -92,7 +96,10 @@ final class EmbeddedKeaConnector implements AutoCloseable {
                 + "; stop it or change kea-ha.source, then restart this node)"
             : " (fix the cause, then restart this node)";
     failure = "the Kea HA listener has stopped: " + reason.getMessage() + advice;
-    LOG.error("event=kea_ha_off {}", failure);
+    LOG.error(
+        "event=kea_ha_off {}; the node keeps running but receives no lease updates on this"
+            + " listener",
+        failure);
     connector.close();
   }
 

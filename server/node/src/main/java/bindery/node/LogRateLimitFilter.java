@@ -65,7 +65,11 @@ final class LogRateLimitFilter extends TurboFilter {
     }
     long suppressed = limit.takeLeftOut();
     if (suppressed > 0) {
-      logger.warn("event=repeats_left_out count={} of=\"{}\"", suppressed, pattern);
+      logger.warn(
+          "event=repeats_left_out count={} of=\"{}\" this many repeats of the quoted"
+              + " message were not logged because of the rate limit",
+          suppressed,
+          pattern);
     }
     return FilterReply.NEUTRAL;
   }

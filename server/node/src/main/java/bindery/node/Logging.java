@@ -37,7 +37,12 @@ public final class Logging {
    */
   public static void enableNodeLogging(LogFormat format) {
     Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> LOG.error("event=thread_failed thread={}", thread.getName(), failure));
+        (thread, failure) ->
+            LOG.error(
+                "event=thread_failed thread={} an uncaught error terminated this thread; report"
+                    + " a bug, and restart the node if it misbehaves",
+                thread.getName(),
+                failure));
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       switch (format) {
         case TEXT -> {}

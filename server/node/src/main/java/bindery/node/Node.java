@@ -79,7 +79,11 @@ public final class Node implements AutoCloseable {
   private final ResourceCloser components =
       new ResourceCloser(
           (component, e) ->
-              LOG.error("event=stop_failed part={}", component.getClass().getSimpleName(), e));
+              LOG.error(
+                  "event=stop_failed part={} this component failed to stop; the shutdown"
+                      + " continues; report a bug if it repeats",
+                  component.getClass().getSimpleName(),
+                  e));
 
   private final CountDownLatch startFinished = new CountDownLatch(1);
   private final CountDownLatch terminated = new CountDownLatch(1);
@@ -293,7 +297,7 @@ public final class Node implements AutoCloseable {
   /** Stops the node after a fatal error. Only the first reason is kept. */
   private void fail(String reason) {
     if (fatalError.compareAndSet(null, reason)) {
-      LOG.error("event=fatal {}", reason);
+      LOG.error("event=fatal {}; the node cannot continue and exits with code 1", reason);
       Thread watchdog =
           new Thread(
               () -> {
@@ -348,7 +352,10 @@ public final class Node implements AutoCloseable {
   private void awaitStopped() {
     try {
       if (!terminated.await(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        LOG.error("event=stop_slow the node did not stop within {} s", STOP_TIMEOUT.toSeconds());
+        LOG.error(
+            "event=stop_slow the node did not stop within {} s; if it does not exit, the"
+                + " service manager kills it",
+            STOP_TIMEOUT.toSeconds());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

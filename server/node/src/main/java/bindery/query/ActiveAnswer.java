@@ -156,11 +156,17 @@ public final class ActiveAnswer implements AutoCloseable {
         }
       }
     } catch (StoreException e) {
-      LOG.error("event=store_fault cannot read the store; terminating an active leasequery", e);
+      LOG.error(
+          "event=store_fault cannot read the store; terminating an active leasequery; the"
+              + " node now exits; check the disk and rebuild the store (see store_fault in"
+              + " docs/logs.md)",
+          e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       service.reportStoreFailure(e);
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault internal error; terminating an active leasequery", e);
+      LOG.error(
+          "event=answer_fault internal error; terminating an active leasequery; report a" + " bug",
+          e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;

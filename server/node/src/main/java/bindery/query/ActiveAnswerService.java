@@ -156,13 +156,15 @@ public final class ActiveAnswerService implements AutoCloseable {
       }
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store to find expired leases for active leasequeries",
+          "event=store_fault cannot read the store to find expired leases for active"
+              + " leasequeries; the node now exits; check the disk and rebuild the store (see"
+              + " store_fault in docs/logs.md)",
           e);
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
       LOG.error(
-          "event=run_outs_untold cannot find expired leases for active leasequeries; retrying in 1"
-              + " s",
+          "event=run_outs_untold cannot find expired leases for active leasequeries;"
+              + " retrying in 1 s; report a bug",
           e);
       expiryTracker.reset();
     }

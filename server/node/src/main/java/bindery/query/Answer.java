@@ -137,11 +137,16 @@ public final class Answer implements AutoCloseable {
         writeRows(page, cursor);
       }
     } catch (StoreException e) {
-      LOG.error("event=store_fault cannot read the store; terminating a leasequery answer", e);
+      LOG.error(
+          "event=store_fault cannot read the store; terminating a leasequery answer; the"
+              + " node now exits, unless this was its warm-up query at startup; check the disk"
+              + " and rebuild the store (see store_fault in docs/logs.md)",
+          e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault internal error; terminating a leasequery answer", e);
+      LOG.error(
+          "event=answer_fault internal error; terminating a leasequery answer; report a bug", e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;

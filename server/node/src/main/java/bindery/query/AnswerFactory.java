@@ -186,7 +186,10 @@ public final class AnswerFactory {
 
   private Answer failed(
       LeaseQuery query, RuntimeException cause, Consumer<StoreException> onFailure) {
-    LOG.error("event=answer_fault cannot start the answer to a leasequery", cause);
+    LOG.error(
+        "event=answer_fault cannot start the answer to a leasequery; the requestor gets an"
+            + " error status, and the node exits if its store is unreadable; report a bug",
+        cause);
     if (cause instanceof StoreException failure) {
       onFailure.accept(failure);
     }
@@ -261,11 +264,17 @@ public final class AnswerFactory {
           new AnswerClock(true, view.clusterTimeMillis(), local, nanoClock).baseTime());
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store; sending an error reply without base-time", e);
+          "event=store_fault cannot read the store; sending an error reply without"
+              + " base-time; the node now exits; check the disk and rebuild the store (see"
+              + " store_fault in docs/logs.md)",
+          e);
       onStoreFailure.accept(e);
       return OptionalLong.empty();
     } catch (RuntimeException e) {
-      LOG.error("event=answer_fault internal error; sending an error reply without base-time", e);
+      LOG.error(
+          "event=answer_fault internal error; sending an error reply without base-time;"
+              + " report a bug",
+          e);
       return OptionalLong.empty();
     }
   }

@@ -111,8 +111,8 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
         return;
       } catch (RuntimeException e) {
         LOG.error(
-            "event=changes_untold cannot pass changes to active leasequeries; they will find the"
-                + " missed changes by scanning the store",
+            "event=changes_untold cannot pass changes to active leasequeries; they will"
+                + " find the missed changes by scanning the store; report a bug",
             e);
         isOverrun = true;
       }

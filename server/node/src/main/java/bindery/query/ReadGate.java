@@ -179,7 +179,13 @@ public final class ReadGate {
     long now = nanoClock.getAsLong();
     long lastLogged = lastLogNanos.get();
     if (now - lastLogged >= LOG_INTERVAL_NANOS && lastLogNanos.compareAndSet(lastLogged, now)) {
-      LOG.warn("event=stale_read age=\"{}\" count={} reason=\"{}\"", age, staleReads.sum(), reason);
+      LOG.warn(
+          "event=stale_read age=\"{}\" count={} reason=\"{}\" answering a query without a"
+              + " quorum from local data of this age, as leasequery.reads allows, so recent"
+              + " changes may be missing (count is the total since startup); run bindery health",
+          age,
+          staleReads.sum(),
+          reason);
     }
   }
 }

@@ -44,7 +44,8 @@ public final class WithheldAnswerCounter {
     if (now - lastLogged >= LOG_INTERVAL_NANOS
         && counter.lastLogNanos.compareAndSet(lastLogged, now)) {
       LOG.warn(
-          "event=answer_withheld reason={} count={}: {}; {}",
+          "event=answer_withheld reason={} count={}: sent an error status instead of an"
+              + " answer that may be incomplete (count is the total since startup): {}; {}",
           reason.name().toLowerCase(Locale.ROOT),
           counter.count.sum(),
           reason.reason(),

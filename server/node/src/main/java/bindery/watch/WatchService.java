@@ -108,12 +108,18 @@ public final class WatchService extends WatchGrpc.WatchImplBase implements AutoC
     } catch (InterruptedException e) {
       status = Status.UNAVAILABLE.withDescription("this node is stopping; connect to another node");
     } catch (StoreException e) {
-      LOG.error("event=watch_failed", e);
+      LOG.error(
+          "event=watch_failed closed a watch stream of the API because the store cannot be"
+              + " read; the client can resume on another node; check the disk, and report a bug",
+          e);
       status =
           Status.INTERNAL.withDescription(
               "this node cannot read its store; connect to another node");
     } catch (RuntimeException e) {
-      LOG.error("event=watch_failed", e);
+      LOG.error(
+          "event=watch_failed closed a watch stream of the API after an internal error; the"
+              + " client can resume on another node; report a bug",
+          e);
       status =
           Status.INTERNAL.withDescription("internal error on this node; connect to another node");
     }

@@ -44,7 +44,9 @@ final class ReadinessMonitorTest {
 
     assertThat(notifications).containsExactly(true, false, true);
     assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage))
-        .containsOnlyOnce("event=not_ready read-barrier: nobody answers");
+        .containsOnlyOnce(
+            "event=not_ready read-barrier: nobody answers; the node is not ready to serve"
+                + " until these checks pass; run bindery health");
   }
 
   @Test

@@ -61,7 +61,9 @@ final class SourceWarningLoggerTest {
     update(Duration.ZERO, CLOCK, SILENT);
 
     assertThat(update(Duration.ofSeconds(10), SILENT))
-        .containsExactly("event=source_warning_over warning=clock source=kea");
+        .containsExactly(
+            "event=source_warning_over warning=clock source=kea this warning about the"
+                + " source has cleared");
     assertThat(update(Duration.ofSeconds(20), SILENT)).isEmpty();
   }
 

@@ -43,7 +43,8 @@ final class LogRateLimitFilterTest {
     warn(1);
     assertThat(messages().subList(LogRateLimitFilter.LINES_PER_WINDOW, messages().size()))
         .containsExactly(
-            "event=repeats_left_out count=30 of=\"event=frame_cut_off from={}\"",
+            "event=repeats_left_out count=30 of=\"event=frame_cut_off from={}\" this many"
+                + " repeats of the quoted message were not logged because of the rate limit",
             "event=frame_cut_off from=0");
   }
 

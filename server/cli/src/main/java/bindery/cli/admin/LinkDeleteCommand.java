@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "delete",
     description = {
-      "Deletes a link. Its bindings are kept and reassigned by their relay data or subnet.",
+      "Deletes a link, but keeps its bindings. They are reassigned by their relay data or"
+          + " subnet.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {"", "Example: bindery link delete access-7"},

@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import-kea",
     description = {
-      "Creates links from the subnets and shared networks of a Kea configuration. A link is named"
-          + " after its shared network, or else SOURCE/SUBNET-ID.",
+      "Creates or updates links from the subnets and shared networks of a Kea"
+          + " configuration. A link is named after its shared network, or else SOURCE/SUBNET-ID.",
       "A subnet joins the link that already has its prefix, so the servers of an HA pair share"
           + " links. A subnet that the file now puts on another link is moved. Anything not in the"
           + " file is kept.",

@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "save",
     description = {
-      "Saves a consistent backup of the running cluster. Any node can serve it; the node first"
-          + " checks with a quorum that it has every acknowledged update.",
+      "Saves a consistent backup of the running cluster to a local file. Any node can serve"
+          + " it; the node first checks with a quorum that it has every acknowledged update.",
       "Only the owner can read the file, because bindings are personal data."
     },
     footer = {"", "Example: bindery snapshot save bindery.snapshot --server n2"},

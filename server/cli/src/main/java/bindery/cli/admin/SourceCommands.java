@@ -54,9 +54,10 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
   @Command(
       name = "accept-sweep",
       description = {
-        "Approves a resync that is on hold because it would remove more leases than sweep-limit"
-            + " allows. Check the count with bindery source list first: if the DHCPv6 server"
-            + " restarted with an empty lease file, all its leases would be removed."
+        "Removes the leases missing from a source's resync, which is on hold because their"
+            + " number exceeds sweep-limit. Check the count with bindery source list first: if"
+            + " the DHCPv6 server restarted with an empty lease file, all its leases would be"
+            + " removed."
       },
       footer = {"", "Example: bindery source accept-sweep kea1"},
       mixinStandardHelpOptions = true)

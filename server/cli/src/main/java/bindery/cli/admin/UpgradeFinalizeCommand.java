@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "finalize",
     description = {
-      "Raises the cluster level (the version of its data format and rules) by one. Run it after"
-          + " upgrading every node. Until then you can roll back; afterwards, older versions refuse"
-          + " to run.",
+      "Makes an upgrade permanent by raising the cluster level (the version of its data"
+          + " format and rules) by one. Run it after upgrading every node. Until then you can"
+          + " roll back; afterwards, older versions refuse to run.",
       "Exits with 5 and lists the members that do not support the new level, if any. Exits with 0"
           + " if there is no higher level."
     },

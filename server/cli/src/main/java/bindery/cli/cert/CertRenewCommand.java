@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "renew",
     description = {
-      "Reissues certificates with new keys and the same names and roles. Running nodes and feeders"
-          + " load the new files without a restart; copy key and certificate in any order."
+      "Replaces certificate and key files with new ones that have the same names and roles."
+          + " Running nodes and feeders load the new files without a restart; copy key and"
+          + " certificate in any order."
     },
     footer = {"", "Example: bindery cert renew n1 n2 n3", "         bindery cert renew --all"},
     mixinStandardHelpOptions = true)

@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "revoke",
     description = {
-      "Revokes all certificates issued so far for the given names. Adds them to the CRL, ca.crl."
-          + " Nodes that have this file as tls.crl refuse them and close their connections, without"
-          + " a restart. Certificates issued later are not affected."
+      "Revokes all certificates issued so far for the given names, by adding them to the"
+          + " local CRL file, ca.crl. Nodes that have this file as tls.crl refuse them and close"
+          + " their connections, without a restart. Certificates issued later are not affected."
     },
     footer = {
       "",

@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dhcpd",
     description = {
-      "Feeds the DHCPv6 lease file of ISC dhcpd into the cluster.",
+      "Replaces a source's leases with those in ISC dhcpd's DHCPv6 lease file, then exits"
+          + " unless --follow is given.",
       "This is a full resync and is safe to repeat. The source's leases that are not in the file"
           + " are removed, unless a lease was rejected or sweep-limit would be exceeded (see"
           + " bindery source list).",

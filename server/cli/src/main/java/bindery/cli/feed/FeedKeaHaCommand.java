@@ -44,9 +44,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kea-ha",
     description = {
-      "Receives lease updates as a Kea HA backup server and feeds them into the cluster. Run it on"
-          + " Kea's host, and add it to Kea's configuration as a peer with role backup (see"
-          + " docs/kea.md). Runs until stopped.",
+      "Runs as a Kea HA backup server, and continuously feeds Kea's lease updates into the"
+          + " cluster. Run it on Kea's host, and add it to Kea's configuration as a peer with"
+          + " role backup (see docs/kea.md). Runs until stopped.",
       "Each update is acknowledged to Kea once it is committed, or after --ack-within at the"
           + " latest. Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, and periodically."

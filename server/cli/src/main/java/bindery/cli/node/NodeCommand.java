@@ -146,7 +146,12 @@ public final class NodeCommand implements Callable<Integer> {
         .newThread(
             () ->
                 MemberDnsCheck.findUnresolved(loaded.identity().members())
-                    .forEach(w -> LOG.warn("event=member_unknown {}", w)))
+                    .forEach(
+                        w ->
+                            LOG.warn(
+                                "event=member_unknown {}; the node starts anyway; correct the host"
+                                    + " name, unless it will be registered later",
+                                w)))
         .start();
     try {
       SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
@@ -155,7 +160,8 @@ public final class NodeCommand implements Callable<Integer> {
       systemd.notifyReady();
       return node.awaitTermination();
     } catch (NodeStartException e) {
-      LOG.error("event=start_failed {}", e.getMessage());
+      LOG.error(
+          "event=start_failed {}; the node could not start and exits with code 1", e.getMessage());
       spec.commandLine().getErr().println("Error: " + e.getMessage());
       spec.commandLine().getErr().flush();
       return CommandLine.ExitCode.SOFTWARE;

@@ -65,12 +65,14 @@ public final class ConfigReloader implements AutoCloseable {
           .forEach(
               problem ->
                   LOG.error(
-                      "event=config_refused the changed configuration file is invalid; keeping the"
-                          + " current settings: {}",
+                      "event=config_refused the changed configuration file is invalid;"
+                          + " keeping the current settings: {}; fix it before the next restart,"
+                          + " and check it with bindery node --check --config FILE",
                       problem));
     } catch (RuntimeException e) {
       LOG.error(
-          "event=config_refused cannot reload the configuration file; keeping the current settings",
+          "event=config_refused cannot reload the configuration file; keeping the current"
+              + " settings; check the file with bindery node --check --config FILE",
           e);
     }
   }
