@@ -251,9 +251,10 @@ final class DelegationSync implements AutoCloseable {
         && subscriptions.subscribedCount() > 0
         && ++blockedRounds >= BLOCKED_ROUNDS_MAX) {
       LOG.warn(
-          "event=changes_given_up no server accepts a bulk query while the subscriptions are open;"
-              + " closing them and polling for one hour. To allow both, raise"
-              + " max-connections-per-requestor on the servers");
+          "event=changes_given_up bulk queries keep failing on all servers while subscriptions are"
+              + " open; closing the subscriptions and polling for one hour. Older nodes count"
+              + " subscriptions against max-connections-per-requestor: upgrade them or raise that"
+              + " option. Otherwise, check the servers' logs");
       subscriptions.suspend();
       blockedRounds = 0;
     }

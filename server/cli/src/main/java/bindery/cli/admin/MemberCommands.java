@@ -97,7 +97,7 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
   @Command(
       name = "promote",
-      description = "Promotes a learner to a voter, once it has caught up with the Raft log.",
+      description = "Promotes a learner to a voter. Fails if it has not caught up with the leader.",
       footer = {"", "Example: bindery member promote n4 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Promote extends MemberCommands {

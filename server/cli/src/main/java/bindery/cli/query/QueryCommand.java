@@ -284,7 +284,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         index = "0",
         paramLabel = "ENT:HEX|-",
         description =
-            "Enterprise number and remote-ID in hexadecimal, or - to read one per line from"
+            "Decimal enterprise number and hexadecimal remote-ID, or - to read one per line from"
                 + " standard input.")
     private String key = "";
 
