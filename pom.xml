@@ -34,15 +34,15 @@
 
   <properties>
     <revision>0.2.0</revision> <!-- the version of the program and of all its packages -->
-    <argLine></argLine> <!-- of test processes: the profile coverage sets it -->
-    <!-- Processes of tests of the packaged program at a time; more than one need networks of their own (deploy/verify). -->
+    <argLine></argLine> <!-- JVM options of the tests; the coverage profile sets it -->
+    <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
     <quick>false</quick>
     <excludedGroups>root</excludedGroups> <!-- the JUnit tag of unit tests that need root -->
     <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test fixtures others use -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- One fixed instant for every archive, so that two builds of one commit give the same octets. -->
+    <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.6</assertj.version>
@@ -195,7 +195,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- The second compiler does not pay in processes that live for minutes. -->
+            <!-- The C2 compiler does not pay off in JVMs that live for minutes. -->
             <argLine>@{argLine} -XX:TieredStopAtLevel=1 -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid</argLine>
             <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>
@@ -279,7 +279,7 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDstringConcat=inline</arg> <!-- else a process makes code for each kind of them at its start -->
+            <arg>-XDstringConcat=inline</arg> <!-- avoids generating code for each string concatenation at startup -->
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xlint:all,-processing,-serial</arg>
             <arg>${warnings}</arg>
@@ -305,7 +305,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- Which lines the unit tests run, in target/site/jacoco of each module: mvn -Dcoverage verify. -->
+      <!-- Writes line coverage to target/site/jacoco of each module: mvn -Dcoverage verify. -->
       <id>coverage</id>
       <activation><property><name>coverage</name></property></activation>
       <build>
@@ -329,12 +329,12 @@
       <properties><excludedGroups/></properties>
     </profile>
     <profile>
-      <!-- The static checks in a folder of their own, so that they can run beside the tests: mvn -Plint test-compile. -->
+      <!-- Runs the static checks in a separate directory, so that tests can run in parallel: mvn -Plint test-compile. -->
       <id>lint</id>
       <build><directory>${project.basedir}/target/lint</directory></build>
     </profile>
     <profile>
-      <!-- The program alone, for who wants to see it run: mvn -Dquick package. -->
+      <!-- Builds only the tar: mvn -Dquick package. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>

@@ -25,15 +25,14 @@
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource>
-        <!-- Else every call is logged, octet by octet. -->
+        <!-- Without these, the tests log every gRPC frame. -->
         <directory>../proto/model/src/test/resources</directory>
-        <includes><include>logback-test.xml</include></includes>
+        <includes><include>logback-test.xml</include><include>junit-platform.properties</include></includes>
       </testResource>
     </testResources>
     <plugins>
       <plugin>
-        <!-- Who wrote what is in the package, and under which licence: for people, and as a bill of materials
-             (CycloneDX), by this plugin since that of CycloneDX does nothing while Maven is offline. -->
+        <!-- Writes the third-party notices and the bill of materials. The CycloneDX plugin does nothing while Maven is offline. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
         <version>2.5.0</version>
@@ -41,7 +40,7 @@
           <outputDirectory>${project.build.directory}</outputDirectory>
           <includedScopes>compile,runtime</includedScopes>
           <failOnMissing>true</failOnMissing>
-          <!-- By their names of SPDX, where they have one. -->
+          <!-- Maps licence names to SPDX identifiers. -->
           <licenseMerges>
             <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
             <licenseMerge>EPL-1.0|Eclipse Public License - v 1.0</licenseMerge>
@@ -49,7 +48,7 @@
             <licenseMerge>GPL-2.0-only|GNU General Public License, version 2</licenseMerge>
             <licenseMerge>MIT|MIT license</licenseMerge>
           </licenseMerges>
-          <!-- A library under none of these ends the build. -->
+          <!-- Any other licence fails the build. -->
           <includedLicenses>Apache-2.0|BSD-3-Clause|MIT|EPL-1.0|Bouncy Castle Licence</includedLicenses>
           <failOnBlacklist>true</failOnBlacklist>
           <force>true</force>
@@ -128,8 +127,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The completion of shells and the manual's pages, of what the commands say of themselves; behind the
-             assembly, since what is packed for Debian is its tar. -->
+        <!-- Generates shell completion and man pages. It is declared after the assembly, because the Debian packages are built from the tar. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.5.0</version>
@@ -139,9 +137,9 @@
             <phase>process-classes</phase>
             <goals><goal>java</goal></goals>
             <configuration>
-              <skip>false</skip> <!-- in a quick build too: short commands start by what it writes -->
+              <skip>false</skip> <!-- also in a quick build: the launcher prints these help texts -->
               <mainClass>bindery.pages.CommandDocsGenerator</mainClass>
-              <classpathScope>compile</classpathScope> <!-- with what is provided -->
+              <classpathScope>compile</classpathScope> <!-- includes the provided scope -->
               <arguments><argument>${project.build.directory}/pages</argument><argument>${project.basedir}/..</argument></arguments>
             </configuration>
           </execution>
@@ -192,7 +190,7 @@
         <configuration>
           <argLine>@{argLine} -XX:TieredStopAtLevel=1</argLine>
           <forkCount>${it.forkCount}</forkCount>
-          <!-- The long ones, in packages of their own, come first: no process is left alone with one at the end. -->
+          <!-- The long tests, in sub-packages, run first, so that all forks finish at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <bindery.package>${project.build.directory}/bindery-${project.version}.tar.gz</bindery.package>
@@ -201,8 +199,7 @@
             <bindery.store.sources>${project.basedir}/../store/rocksdb/src/main/java</bindery.store.sources>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Nodes that live for a minute take a third less of the processor without Java's second compiler.
-                 At its own address the archive of classes is not copied, so all nodes share it. -->
+            <!-- Short-lived nodes use a third less CPU without the C2 compiler. Without relocation, all nodes share the class archive. -->
             <BINDERY_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</BINDERY_JAVA_OPTS>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
@@ -236,7 +233,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The package for Debian, where Debian's own tool is there to make it. -->
+      <!-- Builds the Debian packages if dpkg-deb is installed. -->
       <id>debian</id>
       <activation><file><exists>/usr/bin/dpkg-deb</exists></file></activation>
       <build>

@@ -19,7 +19,7 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <!-- What the start script prints without Java. -->
+      <!-- Help texts that the launcher prints without starting Java. -->
       <directory>target/pages/texts</directory>
       <outputDirectory>lib/texts</outputDirectory>
       <fileMode>0644</fileMode>
@@ -45,7 +45,7 @@
       <excludes><exclude>**/__pycache__/**</exclude><exclude>java/pom.xml</exclude><exclude>java/target/**</exclude></excludes>
     </fileSet>
     <fileSet>
-      <!-- What clients in other languages are generated from. -->
+      <!-- For generating clients in other languages. -->
       <directory>../proto/api/src/main/protobuf</directory>
       <outputDirectory>proto</outputDirectory>
       <includes><include>bindery/v1/*.proto</include></includes>

@@ -1,6 +1,6 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <!-- RocksDB's classes without its libraries. In one jar, which is open from the start: unpacked, each is a file that is
-       opened when it is first needed, and a process that may open no further file could not even tell so. -->
+  <!-- RocksDB's classes without its native libraries. They stay in one jar, which is open from startup, so that a
+       process without free file descriptors can still load them and report the failure. -->
   <id>rocksdb</id>
   <formats><format>jar</format></formats>
   <includeBaseDirectory>false</includeBaseDirectory>

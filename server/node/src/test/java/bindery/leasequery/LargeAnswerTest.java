@@ -118,6 +118,8 @@ final class LargeAnswerTest {
       SlowReader reader = new SlowReader(requestor);
       var unused = ticks.scheduleAtFixedRate(reader, 100, 100, TimeUnit.MILLISECONDS);
 
+      // There are also no connections before the server has accepted this one.
+      await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
       await().until(() -> fixture.stats().connections() == 0);
       assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
       assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
