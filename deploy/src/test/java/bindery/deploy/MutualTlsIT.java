@@ -89,7 +89,7 @@ final class MutualTlsIT {
         cluster.run(
             "", "edge-7", "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
     assertThat(refused.exitCode()).isEqualTo(5);
-    assertThat(refused.err()).contains("viewer edge-7 is not allowed to PutLink");
+    assertThat(refused.err()).contains("viewer edge-7 is not allowed to call PutLink");
     assertThat(
             cluster
                 .run(

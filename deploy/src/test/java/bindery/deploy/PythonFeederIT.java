@@ -161,10 +161,12 @@ final class PythonFeederIT {
     assertEveryNodeReturns(1, server.expectedBindings(0, next.get()));
     assertHashesMatch();
     byte[] relay = HexFormat.of().parseHex("0003000102005e1000cc");
+    // The other tests feed the same relay-ID on their own links.
+    byte[] link = HexFormat.of().parseHex("20010db8000100000000000000000001");
     assertThat(
             SimulatedDhcpServer.formatBindings(
                 SocketRequestor.send(
-                    cluster.leasequeryPort(1), SocketRequestor.byRelay(relay, new byte[16], true))))
+                    cluster.leasequeryPort(1), SocketRequestor.byRelay(relay, link, true))))
         .isEqualTo(
             server.expectedBindings(0, next.get()).stream()
                 .filter(line -> line.endsWith("1000cc"))
