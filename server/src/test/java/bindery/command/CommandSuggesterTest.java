@@ -36,7 +36,9 @@ final class CommandSuggesterTest {
 
   @Test
   void query_invalidKeyOfItsOwnType_doesNotSuggestTheSameCommand() {
-    assertThat(err("query link ::")).startsWith("Error: ").doesNotContain("did you mean");
+    assertThat(err("query link ::"))
+        .contains("Error: a query by link cannot use link-address ::")
+        .doesNotContain("did you mean");
   }
 
   @Test
