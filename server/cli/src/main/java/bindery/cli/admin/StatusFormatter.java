@@ -3,7 +3,6 @@ package bindery.cli.admin;
 import bindery.base.Plural;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.command.TableWriter;
-import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;
 import bindery.v1.SourceStatus;
@@ -21,6 +20,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Formats the status responses of nodes as a table or JSON. */
 final class StatusFormatter {
@@ -57,7 +57,16 @@ final class StatusFormatter {
       row(table, "connections", replies, s -> Integer.toString(s.getLeasequeryConnections()));
       row(table, "answers running", replies, s -> Integer.toString(s.getLeasequeryAnswers()));
       for (String source : sources(replies)) {
-        row(table, "source " + source, replies, s -> source(s, source));
+        row(
+            table,
+            "source " + source,
+            replies,
+            s -> sourceCell(s, source, found -> state(s, found)));
+        row(
+            table,
+            "feeders of " + source,
+            replies,
+            s -> sourceCell(s, source, StatusFormatter::feeders));
       }
       for (String setting : settings(replies)) {
         row(table, setting, replies, s -> s.getSettingsOrDefault(setting, "-"));
@@ -159,20 +168,27 @@ final class StatusFormatter {
     return names;
   }
 
-  private static String source(StatusResponse status, String name) {
-    for (SourceStatus source : status.getSourcesList()) {
-      if (source.getName().equals(name)) {
-        List<String> feeders = new ArrayList<>();
-        for (FeederStatus feeder : source.getFeedersList()) {
-          feeders.add("feeder " + feeder.getName() + " at item " + feeder.getLastSequence());
-        }
-        return SourceListCommand.state(status, source)
-            + ", last contact "
-            + SourceListCommand.lastSeen(source, status.getClusterTimeMillis())
-            + (feeders.isEmpty() ? "" : " (" + String.join(", ", feeders) + ")");
-      }
-    }
-    return "-";
+  private static String sourceCell(
+      StatusResponse status, String name, Function<SourceStatus, String> format) {
+    return status.getSourcesList().stream()
+        .filter(source -> source.getName().equals(name))
+        .findFirst()
+        .map(format)
+        .orElse("-");
+  }
+
+  private static String state(StatusResponse status, SourceStatus source) {
+    return SourceListCommand.state(status, source)
+        + ", last contact "
+        + SourceListCommand.lastSeen(source, status.getClusterTimeMillis());
+  }
+
+  private static String feeders(SourceStatus source) {
+    return source.getFeedersCount() == 0
+        ? "none"
+        : source.getFeedersList().stream()
+            .map(feeder -> feeder.getName() + " at item " + feeder.getLastSequence())
+            .collect(Collectors.joining(", "));
   }
 
   /** Formats a JSON object with stable keys. Times are in Unix milliseconds. */

@@ -82,8 +82,8 @@ final class StatusCommandTest {
         .contains("links 3 3")
         .contains("retain-ended 24h 24h")
         .contains("clock offset +0.000s -3600.042s")
-        .contains(
-            "source kea" + " never fed, last contact 5s ago (feeder kea-csv at item 77)".repeat(2))
+        .contains("source kea" + " never fed, last contact 5s ago".repeat(2))
+        .contains("feeders of kea" + " kea-csv at item 77".repeat(2))
         .contains("members heard 1 of 1 1 of 1")
         .contains("cluster time 2025-11-24T16:00:05Z");
     assertThat(run.err()).contains("Warning: n2: clock");
