@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Detects that the process has run out of direct memory or native threads. The JVM's exit-on-OOM
+ * Detects that the process has exhausted its direct memory or native threads. The JVM's exit-on-OOM
  * flag covers only the heap.
  *
  * <p>Libraries catch such errors, or store them in a future, and continue. So this class

@@ -1,5 +1,6 @@
 package bindery.cli.admin;
 
+import bindery.base.Plural;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
@@ -31,8 +32,8 @@ final class LinkFormatter {
   }
 
   static String describeMoved(long moved, long job) {
-    return moved
-        + (moved == 1 ? " binding moved" : " bindings moved")
+    return Plural.of(moved, "binding")
+        + " moved"
         + (job == 0 ? "" : " so far; the rest are moved in the background (see bindery status)");
   }
 

@@ -1,5 +1,6 @@
 package bindery.cli.print;
 
+import bindery.base.Plural;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.routes.Route;
@@ -67,8 +68,7 @@ public final class RouteWriter extends BindingWriter {
       return "";
     }
     List<String> listed = totals.unroutedPrefixes();
-    return count
-        + (count == 1 ? " prefix has" : " prefixes have")
+    return Plural.of(count, "prefix has", "prefixes have")
         + " no route: "
         + String.join("; ", listed)
         + (count > listed.size() ? "; ..." : "");

@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  * <pre>{@code
  * by lease:  key := kind(1) address(16) prefix-length(1) server(1) message(8)
  * by client: key := server(1) query(4) size(1) client(3..130) message(8) kind(1) address(16) prefix-length(1)
- * payload := server(1) message(8) query(4) told-at(8) Base Bytes:client clt-age(8)
+ * payload := server(1) message(8) query(4) reference-time(8) Base Bytes:client clt-age(8)
  *            kind(1) address(16) prefix-length(1) preferred(8) valid(8) Bytes:lease-options
  *            Relay count(4) (code(2) Bytes)*
  * Base    := 0 | 1 base-time(8)      Relay := 0 | 1 source(16) Bytes      Bytes := length(4) byte*

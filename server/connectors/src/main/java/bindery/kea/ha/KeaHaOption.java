@@ -187,7 +187,7 @@ public enum KeaHaOption {
   }
 
   /**
-   * Returns the help text. It has no final period if the node's help continues the sentence.
+   * Returns the help text.
    *
    * @param names maps references to other options to their flags or keys
    */

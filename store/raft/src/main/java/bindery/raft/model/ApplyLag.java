@@ -1,5 +1,6 @@
 package bindery.raft.model;
 
+import bindery.base.Plural;
 import java.util.Locale;
 
 /**
@@ -17,6 +18,6 @@ public record ApplyLag(long entries, long millis, boolean isBehind) {
   /** Returns the lag for messages, such as {@code 3.5 s (120 entries)}. */
   public String text() {
     return String.format(
-        Locale.ROOT, "%.1f s (%d %s)", millis / 1e3, entries, entries == 1 ? "entry" : "entries");
+        Locale.ROOT, "%.1f s (%s)", millis / 1e3, Plural.of(entries, "entry", "entries"));
   }
 }

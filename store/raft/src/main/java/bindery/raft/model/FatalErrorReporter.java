@@ -48,7 +48,7 @@ public final class FatalErrorReporter {
     }
   }
 
-  // Any component can be the one that runs out of file descriptors.
+  // A lack of file descriptors can surface in any component.
   private static String withRemedy(String text, Throwable cause) {
     return FileShortage.isCauseOf(cause) && !text.contains(FileShortage.REMEDY)
         ? text + "; " + FileShortage.REMEDY

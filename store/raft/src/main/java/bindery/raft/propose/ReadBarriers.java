@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.Plural;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
@@ -187,8 +188,7 @@ public final class ReadBarriers {
         "this node is behind the cluster: after "
             + timeout.toMillis()
             + " ms it still had "
-            + entries
-            + (entries == 1 ? " committed entry" : " committed entries")
+            + Plural.of(entries, "committed entry", "committed entries")
             + " to apply; use another node until it has caught up");
   }
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Stops the node if it runs out of disk space or file descriptors, and transfers leadership if its
+ * Stops the node if disk space or file descriptors are exhausted, and transfers leadership if its
  * disk is unhealthy.
  */
 public final class DiskHealthTask implements PeriodicTask {
