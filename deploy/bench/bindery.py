@@ -111,6 +111,17 @@ class Cluster:
                 return
             time.sleep(1)
 
+    def servers(self):
+        """Returns the arguments that give a command the API addresses of all nodes."""
+        return [argument for node in NODES for argument in ("--server", f"127.0.0.1:{self.port(node, 2)}")]
+
+    def flush(self):
+        """Makes each node flush its memtables. No command does this, so it needs python3-grpcio."""
+        import grpc
+        for node in NODES:
+            with grpc.insecure_channel(f"127.0.0.1:{self.port(node, 2)}") as channel:
+                channel.unary_unary("/bindery.v1.Admin/Flush")(b"", timeout=COMMAND_SECONDS_MAX)
+
     def command(self, *arguments):
         """Runs a command to its end; returns what it prints."""
         done = subprocess.run([self.program, *arguments], capture_output=True, text=True, timeout=COMMAND_SECONDS_MAX)
@@ -234,7 +245,7 @@ class Feeding:
     def __init__(self, cluster, program=None):
         self.cluster = cluster
         self.program = program or cluster.program
-        self.servers = [argument for node in NODES for argument in ("--server", f"127.0.0.1:{cluster.port(node, 2)}")]
+        self.servers = cluster.servers()
 
     def run(self, *arguments):
         """The figure of `bindery bench feed`, with microseconds of CPU a lease and node."""

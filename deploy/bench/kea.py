@@ -1,4 +1,5 @@
 """Runs the Kea of Debian unstable for comparisons: servers on loopback, alone or as a pair, and their lease files. Needs root."""
+import functools
 import json
 import os
 import shutil
@@ -10,7 +11,7 @@ import clients
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.join(os.environ.get("KEA_ROOTS", "/var/cache/bindery/kea"), "sid")
-START_SECONDS_MAX = 300
+START_SECONDS_MAX = 900
 COMMAND_SECONDS_MAX = 60
 PAIR_SECONDS_MAX = 60
 LEASEQUERY_PORT, SERVER_PORT, RELAY_PORT, PARTNER_PORT = 16_551, 16_552, 16_553, 16_555
@@ -41,19 +42,29 @@ def subnet(relay):
             "pd-pools": [{"prefix": str(clients.pool(relay)), "prefix-len": 32, "delegated-len": 56}]}
 
 
+def lease_row(address, lease_type, prefix_length, relay, client, expire):
+    """Returns one line of a lease file as Kea 3.0 writes it."""
+    duid = clients.client_id(client).hex(":")
+    context = (f'{{ "ISC": {{ "relay-info": [ {{ "hop": 0, "link": "{link_text(relay)}", "options": "0x{clients.relay_options(relay, client).hex().upper()}", '
+               f'"peer": "{clients.peer(client)}", "relay-id": "{clients.relay_id(relay).hex().upper()}", "remote-id": "{clients.remote_id(client).hex().upper()}" }} ] }} }}')
+    return (f"{address},{duid},{clients.VALID_SECONDS},{expire},{relay + 1},{clients.PREFERRED_SECONDS},{lease_type},1,{prefix_length},0,0,,{duid[12:]},0,"
+            + context.replace(",", "&#x2c") + ",1,2,0\n")
+
+
+@functools.cache
+def link_text(relay):
+    return str(clients.link(relay))
+
+
 def write_leases(path, relays):
-    """Writes a lease file as Kea 3.0 does, of the clients of each relay, which are given as ranges of their numbers."""
-    until = int(time.time()) + clients.VALID_SECONDS
+    """Writes a lease file. `relays` has a range of client numbers for each relay."""
+    expire = int(time.time()) + clients.VALID_SECONDS
     with open(path, "w") as file:
         file.write(COLUMNS + "\n")
         for relay, numbers in enumerate(relays):
             for client in numbers:
-                duid = clients.client_id(client).hex(":")
-                context = (f'{{ "ISC": {{ "relay-info": [ {{ "hop": 0, "link": "{clients.link(relay)}", "options": "0x{clients.relay_options(relay, client).hex().upper()}", '
-                           f'"peer": "{clients.peer(client)}", "relay-id": "{clients.relay_id(relay).hex().upper()}", "remote-id": "{clients.remote_id(client).hex().upper()}" }} ] }} }}')
-                for address, kind, length in ((clients.address(relay, client), 0, 128), (clients.prefix(relay, client), 2, 56)):
-                    file.write(f"{address},{duid},{clients.VALID_SECONDS},{until},{relay + 1},{clients.PREFERRED_SECONDS},{kind},1,{length},0,0,,{duid[12:]},0,"
-                               + context.replace(",", "&#x2c") + ",1,2,0\n")
+                file.write(lease_row(clients.address(relay, client), 0, 128, relay, client, expire))
+                file.write(lease_row(clients.prefix(relay, client), 2, 56, relay, client, expire))
 
 
 class Kea:
@@ -82,6 +93,7 @@ class Kea:
                 **config}}, file, indent=1)
         inside = " && ".join([f"mount --rbind /dev {ROOT}/dev", *mounts,
                               f"exec chroot {ROOT} /usr/sbin/kea-dhcp6 -c /etc/kea/kea-dhcp6.conf -p {port} -P {RELAY_PORT}"])
+        started = time.monotonic()
         with open(os.path.join(home, "log"), "w") as log:
             # Each command of this line takes the place of the one before, so that the process is Kea in the end.
             self.process = subprocess.Popen(["unshare", "--mount", "sh", "-c", inside], stdout=log, stderr=log,
@@ -91,6 +103,7 @@ class Kea:
         except BaseException:
             self.stop()
             raise
+        self.start_seconds = time.monotonic() - started
 
     def lease_file(self):
         return os.path.join(self.home, "var-lib", "kea-leases6.csv")

@@ -15,6 +15,21 @@ def processor_seconds(pids):
     return total
 
 
+def proc_number(pid, file_name, field):
+    with open(f"/proc/{pid}/{file_name}") as file:
+        return next(int(line.split()[1]) for line in file if line.startswith(field + ":"))
+
+
+def peak_mib(pid):
+    """Returns the highest resident memory of a process so far."""
+    return proc_number(pid, "status", "VmHWM") >> 10
+
+
+def written_bytes(pid):
+    """Returns the bytes that a process has written to files so far, in whole pages."""
+    return proc_number(pid, "io", "write_bytes")
+
+
 def await_calm(*pids):
     """Waits until processes have done with what they were given: they take less than a tenth of a processor, or two minutes have passed."""
     until = time.monotonic() + CALM_SECONDS_MAX
