@@ -89,7 +89,8 @@ final class CommitReadProbe implements AutoCloseable {
     } catch (RuntimeException e) {
       result.setFault("cannot read the store: " + e.getMessage());
     }
-    return result.build();
+    // Read last, because the commit may have waited for an election.
+    return result.setClusterStatus(ClusterHealth.of(replica.status()).toProto()).build();
   }
 
   private void read(ReadPoint point) {

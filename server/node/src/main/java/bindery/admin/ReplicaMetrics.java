@@ -83,6 +83,7 @@ public final class ReplicaMetrics {
         "disk_fault",
         "1 if this node's disk fails writes, is slow or is low on space, otherwise 0.",
         status -> status.disk().problem().isEmpty() ? 0 : 1);
+    metrics.registerClusterHealth();
     metrics.registerRole();
     metrics.registerCounters();
     metrics.registerFlowControl();
@@ -97,6 +98,33 @@ public final class ReplicaMetrics {
 
   private static Stream<ReplicaStatus.MemberStatus> voters(ReplicaStatus status) {
     return status.members().stream().filter(member -> !member.member().isLearner());
+  }
+
+  private void registerClusterHealth() {
+    callbacks.gauges(
+        "cluster_state",
+        "1 for the cluster's state as this node sees it (healthy, degraded or unavailable), 0 for"
+            + " the other states.",
+        List.of("state"),
+        callback -> {
+          ClusterHealth.State current = ClusterHealth.of(replica.status()).state();
+          for (ClusterHealth.State state : ClusterHealth.State.values()) {
+            callback.call(state == current ? 1 : 0, state.label());
+          }
+        });
+    statusGauge(
+        "cluster_failures_tolerated",
+        "Number of further voters that can fail before the cluster stops.",
+        status -> ClusterHealth.of(status).failuresTolerated());
+    callbacks.gauges(
+        "cluster_member_ready",
+        "1 if the member is reachable from this node and ready, otherwise 0.",
+        List.of("member"),
+        callback -> {
+          for (ReplicaStatus.MemberStatus member : replica.status().members()) {
+            callback.call(ClusterHealth.isReady(member) ? 1 : 0, member.member().name());
+          }
+        });
   }
 
   private void registerRole() {

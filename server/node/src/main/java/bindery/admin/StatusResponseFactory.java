@@ -49,6 +49,7 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
 
   private static void describeReplica(StatusResponse.Builder status, ReplicaStatus replica) {
     status
+        .setClusterStatus(ClusterHealth.of(replica).toProto())
         .setRole(role(replica.role()))
         .setTerm(replica.term())
         .setLeader(replica.leader())

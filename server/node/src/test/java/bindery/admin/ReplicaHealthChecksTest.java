@@ -15,6 +15,7 @@ import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,13 @@ final class ReplicaHealthChecksTest {
 
   private MemberStatus member(String name, long heardMillis, boolean isSelf) {
     return new MemberStatus(
-        new Member(name, "10.0.0.1:5471"), 0, 100, heardMillis, OptionalLong.empty(), isSelf);
+        new Member(name, "10.0.0.1:5471"),
+        0,
+        100,
+        heardMillis,
+        OptionalLong.empty(),
+        isSelf,
+        Optional.empty());
   }
 
   private HealthCheck check(CheckType type) {

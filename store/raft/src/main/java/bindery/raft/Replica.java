@@ -4,6 +4,7 @@ import bindery.base.DurableFiles;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
+import bindery.peer.v1.NodeReport;
 import bindery.raft.member.LeadershipTransfer;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.FlowControlStatus;
@@ -223,6 +224,11 @@ public final class Replica implements AutoCloseable {
 
   public ReplicaStatus status() {
     return ReplicaStatusCollector.collect(parts);
+  }
+
+  /** Sets the report that this node sends to the other members with its peer heartbeats. */
+  public void publishReport(NodeReport report) {
+    parts.progress.setReport(report);
   }
 
   /**

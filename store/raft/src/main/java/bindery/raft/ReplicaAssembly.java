@@ -101,8 +101,8 @@ public final class ReplicaAssembly {
   final ApplyLagTracker applyLag;
   public final LeadershipTransfer leadershipTransfer;
   final MemberChangeRouter changes;
+  final LocalProgress progress;
 
-  private final LocalProgress progress;
   private final PeerReconnector reconnector;
   private final ResourceCloser closer;
 

@@ -1,8 +1,10 @@
 package bindery.raft;
 
 import bindery.model.Member;
+import bindery.peer.v1.Progress;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.MemberClocks;
+import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.RaftLogFiles;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -89,30 +92,28 @@ final class ReplicaStatusCollector {
       ReplicaAssembly parts, Map<String, Long> matchIndexes) {
     List<ReplicaStatus.MemberStatus> all = new ArrayList<>();
     for (Member member : configuredMembers(parts)) {
-      boolean self = member.name().equals(parts.options.identity().node());
+      String name = member.name();
+      boolean self = name.equals(parts.options.identity().node());
+      Optional<PeerHeartbeats.Reply> reply = parts.heartbeats.lastReply(name);
+      Optional<Progress> progress = reply.map(PeerHeartbeats.Reply::progress);
       long lastSeenMillis =
-          self
-              ? 0
-              : parts
-                  .heartbeats
-                  .lastReply(member.name())
-                  .map(reply -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - reply.nanos()))
-                  .orElse(-1L);
+          reply
+              .map(last -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos()))
+              .orElse(-1L);
       MemberClocks clocks = parts.clocks;
       all.add(
           new ReplicaStatus.MemberStatus(
               member,
-              matchIndexes.getOrDefault(member.name(), 0L),
+              matchIndexes.getOrDefault(name, 0L),
               self
                   ? parts.store.applied().index()
-                  : parts
-                      .heartbeats
-                      .lastReply(member.name())
-                      .map(reply -> reply.progress().getAppliedIndex())
-                      .orElse(-1L),
-              lastSeenMillis,
-              self ? OptionalLong.of(clocks.offsetMillis()) : clocks.offsetMillis(member.name()),
-              self));
+                  : progress.map(Progress::getAppliedIndex).orElse(-1L),
+              self ? 0 : lastSeenMillis,
+              self ? OptionalLong.of(clocks.offsetMillis()) : clocks.offsetMillis(name),
+              self,
+              self
+                  ? Optional.of(parts.progress.report())
+                  : progress.filter(Progress::hasReport).map(Progress::getReport)));
     }
     return all;
   }

@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.v1.CheckStatus;
 import bindery.v1.ProveResponse;
@@ -31,8 +32,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Checks that each node can write and read. The node commits a Raft log entry, applies it, and"
           + " reads from its store.",
-      "Exits with 3 if a node fails or is unreachable. Lesser disk, feed and clock problems, and"
-          + " members that were not checked, are warnings."
+      "Exits with 3 if a node fails or is unreachable. A degraded cluster, lesser disk, feed and"
+          + " clock problems, and members that were not checked, are warnings."
     },
     footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -45,10 +46,23 @@ public final class HealthCommand implements Callable<Integer> {
 
   @Mixin private FormatArguments output = new FormatArguments();
 
+  private final boolean isTerminal;
+
+  public HealthCommand(Invocation invocation) {
+    isTerminal = invocation.terminal();
+  }
+
   @Override
   public Integer call() throws InterruptedException {
     List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
     PrintWriter out = spec.commandLine().getOut();
+    ClusterSummary.print(
+        replies.stream()
+            .flatMap(reply -> reply.findResponse().stream())
+            .map(ProveResponse::getClusterStatus)
+            .toList(),
+        isTerminal,
+        spec.commandLine().getErr());
     switch (output.format()) {
       case table -> printTable(replies, out);
       case json -> replies.forEach(reply -> out.println(json(reply)));
@@ -99,6 +113,7 @@ public final class HealthCommand implements Callable<Integer> {
     object.put("healthy", response != null && isHealthy(response));
     if (response != null) {
       object.put("node", response.getNode());
+      ClusterSummary.put(object, response.getClusterStatus());
       object.put("fault", response.getFault());
       object.put("revision", response.getRevision());
       object.put("commit_micros", response.getCommitMicros());

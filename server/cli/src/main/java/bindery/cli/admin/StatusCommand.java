@@ -6,6 +6,7 @@ import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.command.Durations;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.model.HostPort;
 import bindery.v1.MemberStatus;
 import bindery.v1.Role;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Shows the status of each node and of the cluster, one column per node.",
+      "Shows whether the cluster is healthy, degraded or unavailable, then the status of each node,"
+          + " one column per node.",
       "Exits with 3 if a node or member is unreachable or there is no leader, 7 if no node is"
           + " reachable."
     },
@@ -39,6 +41,12 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Mixin private FormatArguments output = new FormatArguments();
 
+  private final boolean isTerminal;
+
+  public StatusCommand(Invocation invocation) {
+    isTerminal = invocation.terminal();
+  }
+
   @Override
   public Integer call() throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
@@ -53,6 +61,13 @@ public final class StatusCommand implements Callable<Integer> {
       reply.findResponse().ifPresent(status -> errors.addAll(findErrors(reply.server(), status)));
     }
     boolean anyReached = replies.stream().anyMatch(reply -> reply.findResponse().isPresent());
+    ClusterSummary.print(
+        replies.stream()
+            .flatMap(reply -> reply.findResponse().stream())
+            .map(StatusResponse::getClusterStatus)
+            .toList(),
+        isTerminal,
+        err);
     switch (output.format()) {
       case table -> {
         if (anyReached) {

@@ -32,6 +32,7 @@ final class StatusFormatter {
     headings.add("SERVER");
     replies.forEach(reply -> headings.add(reply.server().toString()));
     try (TableWriter table = new TableWriter(out, headings)) {
+      row(table, "state", replies, s -> ClusterSummary.label(s.getClusterStatus()));
       row(table, "node", replies, StatusResponse::getNode);
       row(table, "cluster", replies, StatusResponse::getCluster);
       row(table, "version", replies, StatusResponse::getVersion);
@@ -204,6 +205,7 @@ final class StatusFormatter {
     HexFormat hex = HexFormat.of();
     object.put("node", status.getNode());
     object.put("cluster", status.getCluster());
+    ClusterSummary.put(object, status.getClusterStatus());
     object.put("cluster_duid", hex.formatHex(status.getClusterDuid().toByteArray()));
     object.put("incarnation", hex.formatHex(status.getIncarnation().toByteArray()));
     object.put("version", status.getVersion());

@@ -3,12 +3,19 @@ package bindery.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
+import bindery.cli.Commands;
 import bindery.cli.StubApiNode;
 import bindery.cli.feed.FeedJsonCommandTest;
+import bindery.command.Invocation;
 import bindery.v1.CheckStatus;
+import bindery.v1.ClusterStatus;
 import bindery.v1.ProveResponse;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +35,10 @@ final class HealthCommandTest {
         .setRevision(100)
         .setCommitMicros(2_340)
         .setReadMicros(150)
+        .setClusterStatus(
+            ClusterStatus.newBuilder()
+                .setState(ClusterStatus.State.HEALTHY)
+                .setReason("2 of 2 voters ready"))
         .addAllMembers(List.of("n1", "n2"))
         .addChecks(check("quorum", CheckStatus.Verdict.OK, "n1 leads"));
   }
@@ -66,6 +77,37 @@ final class HealthCommandTest {
         .contains("n1 " + first.address() + " healthy 100 2.3ms 0.2ms\n")
         .contains("n2 " + second.address() + " healthy 100 2.3ms 0.2ms\n");
     assertThat(run.err()).isEmpty();
+  }
+
+  @Test
+  void health_onTerminal_reportsAHealthyClusterToo() {
+    StringWriter err = new StringWriter();
+
+    int exit =
+        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), true))
+            .setOut(new PrintWriter(new StringWriter()))
+            .setErr(new PrintWriter(err))
+            .execute("health", "--server=" + first.address() + "," + second.address());
+
+    assertThat(exit).isZero();
+    assertThat(err).hasToString("The cluster is healthy: 2 of 2 voters ready\n");
+  }
+
+  @Test
+  void health_clusterDegraded_reportsItFirstAndExits0() {
+    second.setHealth(
+        healthy("n2")
+            .setClusterStatus(
+                ClusterStatus.newBuilder()
+                    .setState(ClusterStatus.State.DEGRADED)
+                    .setReason("n3 is unreachable"))
+            .build());
+
+    CommandRun run = runHealth();
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err()).isEqualTo("The cluster is degraded: n3 is unreachable\n");
+    assertThat(run.lines()).hasSize(3);
   }
 
   @Test

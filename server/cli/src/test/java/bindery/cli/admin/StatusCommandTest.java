@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
 import bindery.cli.feed.FeedJsonCommandTest;
+import bindery.v1.ClusterStatus;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;
@@ -87,6 +88,42 @@ final class StatusCommandTest {
         .contains("members heard 1 of 1 1 of 1")
         .contains("cluster time 2025-11-24T16:00:05Z");
     assertThat(run.err()).contains("Warning: n2: clock");
+  }
+
+  private static ClusterStatus.Builder cluster(ClusterStatus.State state, String reason) {
+    return ClusterStatus.newBuilder().setState(state).setReason(reason);
+  }
+
+  @Test
+  void status_oneNodeCutOff_reportsTheViewOfTheServingNodeFirst() {
+    first.setStatus(
+        status("n1", Role.CANDIDATE, 100)
+            .setLeader("")
+            .setClusterStatus(cluster(ClusterStatus.State.UNAVAILABLE, "there is no leader"))
+            .build());
+    second.setStatus(
+        status("n2", Role.LEADER, 100)
+            .setClusterStatus(cluster(ClusterStatus.State.DEGRADED, "n1 is unreachable"))
+            .build());
+
+    CommandRun run = runStatus("--server", second.address());
+
+    assertThat(run.err()).startsWith("The cluster is degraded: n1 is unreachable\n");
+    assertThat(run.lines().get(1)).matches("state +unavailable +degraded");
+    assertThat(runStatus("-o", "json").out())
+        .contains(
+            "\"cluster_status\":{\"state\":\"unavailable\",\"reason\":\"there is no leader\","
+                + "\"failures_tolerated\":0}");
+  }
+
+  @Test
+  void status_olderNode_showsUnknownState() {
+    first.setStatus(status("n1", Role.LEADER, 100).build());
+
+    CommandRun run = runStatus();
+
+    assertThat(run.lines().get(1)).matches("state +unknown");
+    assertThat(run.err()).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package bindery.raft.member;
 
+import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.Progress;
 import bindery.raft.checkpoint.CheckpointFetcher;
 import bindery.raft.peer.PeerConnectivity;
@@ -24,6 +25,7 @@ public final class LocalProgress implements Supplier<Progress> {
   private volatile @Nullable BindingStore store;
   private volatile @Nullable RatisServer ratis;
   private volatile @Nullable CheckpointFetcher checkpointFetcher;
+  private volatile NodeReport report = NodeReport.getDefaultInstance();
 
   public LocalProgress(
       int levelSupported, BooleanSupplier isUnfitToLead, PeerConnectivity connectivity) {
@@ -39,6 +41,14 @@ public final class LocalProgress implements Supplier<Progress> {
 
   public void setRatis(RatisServer running) {
     ratis = running;
+  }
+
+  public void setReport(NodeReport latest) {
+    report = latest;
+  }
+
+  public NodeReport report() {
+    return report;
   }
 
   private static List<Long> skipped(BindingStore openStore) {
@@ -64,6 +74,7 @@ public final class LocalProgress implements Supplier<Progress> {
             .setLevelSupported(levelSupported)
             .setUnfitToLead(isUnfitToLead.getAsBoolean())
             .addAllConnectedVoters(connectivity.connectedVoters())
+            .setReport(report)
             .setCatchingUp(fetcher == null || fetcher.isInProgress());
     if (openStore != null) {
       progress.addAllSkipped(skipped(openStore));

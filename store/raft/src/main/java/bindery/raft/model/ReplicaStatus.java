@@ -1,8 +1,10 @@
 package bindery.raft.model;
 
 import bindery.model.Member;
+import bindery.peer.v1.NodeReport;
 import bindery.store.model.AppliedIndex;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -72,6 +74,8 @@ public record ReplicaStatus(
    * @param clockOffsetMillis its wall clock minus the lower median of the members' clocks; empty if
    *     it has not replied within 10 s, and always present for this node
    * @param self whether it is this node
+   * @param report from its last heartbeat reply, or the one that this node last published; empty if
+   *     it has never replied or runs an older version
    */
   public record MemberStatus(
       Member member,
@@ -79,5 +83,6 @@ public record ReplicaStatus(
       long appliedIndex,
       long lastSeenMillis,
       OptionalLong clockOffsetMillis,
-      boolean self) {}
+      boolean self,
+      Optional<NodeReport> report) {}
 }

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resets Ratis's connection to a member that answers heartbeats again after an outage.
+ * Logs the start and the end of a member's outage, and resets Ratis's connection to a member that
+ * answers heartbeats again.
  *
  * <p>If a member moves and its old address drops packets, the kernel keeps Ratis's connection for
  * about 15 minutes. Ratis also backs off for up to two minutes between connection attempts.
@@ -27,12 +28,20 @@ public final class PeerReconnector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerReconnector.class);
   private static final Duration OUTAGE_MIN = Duration.ofSeconds(5);
   private static final int UNANSWERED_MIN = 2;
+  // The members of a cluster are rarely started at the same moment.
+  private static final Duration FIRST_REPLY_TIMEOUT = Duration.ofSeconds(30);
 
   private final Map<String, Outage> outages = new ConcurrentHashMap<>();
+  private final Set<String> everReplied = ConcurrentHashMap.newKeySet();
+  private final Set<String> lost = ConcurrentHashMap.newKeySet();
   private final Set<String> reconnecting = ConcurrentHashMap.newKeySet();
   private final ExecutorService worker;
 
-  private record Outage(long sinceNanos, int heartbeats) {}
+  private record Outage(long sinceNanos, int heartbeats) {
+    boolean isLongerThan(Duration duration, long nowNanos) {
+      return heartbeats >= UNANSWERED_MIN && nowNanos - sinceNanos > duration.toNanos();
+    }
+  }
 
   private volatile Consumer<String> reconnect = member -> {};
 
@@ -46,18 +55,27 @@ public final class PeerReconnector implements AutoCloseable {
 
   /** Records that the heartbeat sent at that {@link System#nanoTime} was not answered. */
   void onNoReply(String member, long sentNanos) {
-    outages.merge(
-        member,
-        new Outage(sentNanos, 1),
-        (before, latest) -> new Outage(before.sinceNanos(), before.heartbeats() + 1));
+    Outage outage =
+        outages.merge(
+            member,
+            new Outage(sentNanos, 1),
+            (before, latest) -> new Outage(before.sinceNanos(), before.heartbeats() + 1));
+    Duration timeout = everReplied.contains(member) ? OUTAGE_MIN : FIRST_REPLY_TIMEOUT;
+    if (outage.isLongerThan(timeout, sentNanos) && lost.add(member)) {
+      LOG.warn(
+          "event=member_lost member {} has not answered peer heartbeats for {} s, so the cluster is"
+              + " degraded or unavailable; run bindery status, then start the member or check the"
+              + " network",
+          member,
+          Duration.ofNanos(sentNanos - outage.sinceNanos()).toSeconds());
+    }
   }
 
   void onReply(String member, long nowNanos) {
     Outage before = outages.remove(member);
-    if (before == null
-        || before.heartbeats() < UNANSWERED_MIN
-        || nowNanos - before.sinceNanos() <= OUTAGE_MIN.toNanos()
-        || !reconnecting.add(member)) {
+    everReplied.add(member);
+    lost.remove(member);
+    if (before == null || !before.isLongerThan(OUTAGE_MIN, nowNanos) || !reconnecting.add(member)) {
       return;
     }
     try {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.raft.TestCluster;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +14,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class PeerReconnectorTest {
   private final List<String> reconnected = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final PeerReconnector reconnector = new PeerReconnector("n1");
+  private final Logger logger = (Logger) LoggerFactory.getLogger(PeerReconnector.class);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach
   void start() {
+    log.start();
+    logger.addAppender(log);
     reconnector.start(
         member -> {
           reconnected.add(member);
@@ -31,6 +39,7 @@ final class PeerReconnectorTest {
   @AfterEach
   void close() {
     reconnector.close();
+    logger.detachAppender(log);
   }
 
   @Test
@@ -69,6 +78,41 @@ final class PeerReconnectorTest {
     }
     connected.complete(null);
     assertNotReconnected("n2", "slow");
+  }
+
+  @Test
+  void onNoReply_longOutage_logsTheLossOncePerOutage() {
+    reconnector.onReply("n2", nanos(0));
+    missHeartbeats("n2", 1, 6);
+    assertThat(losses()).isEmpty();
+
+    missHeartbeats("n2", 7, 100);
+    assertThat(losses())
+        .singleElement()
+        .asString()
+        .contains("member n2 has not answered peer heartbeats for 6 s");
+
+    reconnector.onReply("n2", nanos(101));
+    missHeartbeats("n2", 102, 120);
+    assertThat(losses()).hasSize(2);
+  }
+
+  @Test
+  void onNoReply_memberNeverSeen_getsTimeToStart() {
+    missHeartbeats("n2", 1, 31);
+    assertThat(losses()).isEmpty();
+
+    missHeartbeats("n2", 32, 40);
+    assertThat(losses()).hasSize(1);
+  }
+
+  private List<String> losses() {
+    synchronized (log) { // the lock under which the appender adds events
+      return log.list.stream()
+          .map(ILoggingEvent::getFormattedMessage)
+          .filter(line -> line.startsWith("event=member_lost "))
+          .toList();
+    }
   }
 
   private void missHeartbeats(String member, int from, int to) {
