@@ -1,9 +1,15 @@
 package bindery.admin;
 
+import bindery.feed.SessionRegistry;
+import bindery.log.v1.Source;
 import bindery.model.DaemonThreads;
 import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.StoreView;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the report that a node sends with its peer heartbeats, twice a second. It has its own
- * thread, so that a slow disk does not delay the heartbeats.
+ * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness and
+ * the state of the feeders. It has its own thread, so that a slow disk does not delay the
+ * heartbeats.
+ *
+ * <p>While the node is cut off from the cluster, it also makes long-running feeders fail over.
  */
 public final class NodeReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeReporter.class);
@@ -22,15 +31,18 @@ public final class NodeReporter implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("node-report"));
   private final Replica replica;
   private final Readiness readiness;
+  private final SessionRegistry sessions;
+  private final FeederTracker feeders = new FeederTracker(System.nanoTime());
 
-  private NodeReporter(Replica replica, Readiness readiness) {
+  private NodeReporter(Replica replica, Readiness readiness, SessionRegistry sessions) {
     this.replica = replica;
     this.readiness = readiness;
+    this.sessions = sessions;
   }
 
   /** Starts reporting. Close the reporter before the replica. */
-  public static NodeReporter start(Replica replica, Readiness readiness) {
-    NodeReporter reporter = new NodeReporter(replica, readiness);
+  public static NodeReporter start(Replica replica, Readiness readiness, SessionRegistry sessions) {
+    NodeReporter reporter = new NodeReporter(replica, readiness, sessions);
     var unused =
         reporter.scheduler.scheduleWithFixedDelay(
             reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -43,7 +55,8 @@ public final class NodeReporter implements AutoCloseable {
       readiness.readinessChecks().stream()
           .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
           .forEach(check -> report.addFailedChecks(check.type().label()));
-      replica.publishReport(report.setReady(report.getFailedChecksCount() == 0).build());
+      report.setReady(report.getFailedChecksCount() == 0).addAllSources(trackFeeders());
+      replica.publishReport(report.build());
     } catch (RuntimeException e) {
       if (!scheduler.isShutdown()) {
         LOG.warn(
@@ -52,6 +65,22 @@ public final class NodeReporter implements AutoCloseable {
             e.toString());
       }
     }
+  }
+
+  private List<SourceReport> trackFeeders() {
+    List<Source> sources;
+    try (StoreView view = replica.store().view()) {
+      sources = view.sources();
+    }
+    ReplicaStatus status = replica.status();
+    long now = System.nanoTime();
+    List<SourceReport> reports =
+        feeders.update(
+            sources, sessions.poll(now), status.members(), !status.leader().isEmpty(), now);
+    if (feeders.isCutOff(now)) {
+      sessions.failOverLongRunning();
+    }
+    return reports;
   }
 
   @Override

@@ -28,8 +28,9 @@ public final class ReplicaHealthChecks {
     return List.of(quorum(status), readBarrier(status), applyLag(status));
   }
 
-  public static List<HealthCheck> advisoryChecks(ReplicaStatus status, StoreView view) {
-    return List.of(disk(status), feed(view), clock(status));
+  public static List<HealthCheck> advisoryChecks(
+      ReplicaStatus status, StoreView view, FeederActivity activity) {
+    return List.of(disk(status), feed(view, activity), clock(status));
   }
 
   private static HealthCheck quorum(ReplicaStatus status) {
@@ -118,8 +119,8 @@ public final class ReplicaHealthChecks {
                 disk.syncMillis()));
   }
 
-  private static HealthCheck feed(StoreView view) {
-    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+  private static HealthCheck feed(StoreView view, FeederActivity activity) {
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     if (warnings.isEmpty()) {
       int sources = view.sources().size();
       return HealthCheck.ok(

@@ -30,16 +30,22 @@ final class SourceDiagnostics {
           + " (--reconcile-every)";
 
   private final StoreView view;
+  private final FeederActivity activity;
   private final List<SourceWarning> warnings = new ArrayList<>();
 
-  private SourceDiagnostics(StoreView view) {
+  private SourceDiagnostics(StoreView view, FeederActivity activity) {
     this.view = view;
+    this.activity = activity;
   }
 
-  /** Returns the per-source warnings, then the conflicts, then the held sweeps. */
-  static List<SourceWarning> warningsFor(StoreView view) {
-    SourceDiagnostics diagnostics = new SourceDiagnostics(view);
+  /**
+   * Returns the disconnected sources first, because a health check shows only a few warnings. The
+   * other per-source warnings, the conflicts and the held sweeps follow.
+   */
+  static List<SourceWarning> warningsFor(StoreView view, FeederActivity activity) {
+    SourceDiagnostics diagnostics = new SourceDiagnostics(view, activity);
     List<Source> sources = view.sources();
+    sources.forEach(diagnostics::checkConnection);
     sources.forEach(diagnostics::checkSource);
     diagnostics.checkConflicts(sources);
     diagnostics.checkHeldSweeps();
@@ -66,6 +72,19 @@ final class SourceDiagnostics {
                 + " bindery source accept-sweep "
                 + name);
       }
+    }
+  }
+
+  private void checkConnection(Source source) {
+    if (activity.isDisconnected(source)) {
+      add(
+          SourceWarning.Kind.DISCONNECTED,
+          source.getName(),
+          "is disconnected: none of its long-running feeders is connected to a node, so new leases"
+              + " are missing from answers. Start the feeder, or check its log and its network. If"
+              + " the DHCP server is retired, remove the source and its leases: bindery source"
+              + " remove "
+              + source.getName());
     }
   }
 

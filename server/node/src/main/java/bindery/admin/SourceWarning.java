@@ -28,6 +28,8 @@ record SourceWarning(Kind kind, List<String> sources, String text) {
     UNREPORTED("unreported"),
     /** A source with a continuously running feeder has stopped sending. */
     SILENT("silent"),
+    /** None of the source's long-running feeders is connected to a node. */
+    DISCONNECTED("disconnected"),
     /** A resync would remove so many leases that it needs an operator's approval. */
     SWEEP_HELD("sweep-held");
 

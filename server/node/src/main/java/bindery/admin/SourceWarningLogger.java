@@ -1,6 +1,7 @@
 package bindery.admin;
 
 import bindery.model.DaemonThreads;
+import bindery.raft.Replica;
 import bindery.store.StoreView;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,17 +12,16 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Logs each source warning when it appears, hourly while it persists, and when it clears. A
- * flapping warning is logged at most every ten minutes.
+ * flapping warning is logged at most every ten minutes, but every disconnection is logged.
  */
 public final class SourceWarningLogger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceWarningLogger.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   static final Duration REPEAT_INTERVAL = Duration.ofHours(1);
 
@@ -44,21 +44,21 @@ public final class SourceWarningLogger implements AutoCloseable {
   /** When a warning was last logged, and whether it has been active since. */
   private record LastLogged(long nanos, boolean isActive) {}
 
-  /** Starts polling. Closes each view that it gets from {@code views}. */
-  public static SourceWarningLogger start(Supplier<StoreView> views) {
+  /** Starts polling. Close the logger before the replica. */
+  public static SourceWarningLogger start(Replica replica) {
     SourceWarningLogger logger = new SourceWarningLogger();
     var unused =
         logger.scheduler.scheduleWithFixedDelay(
-            () -> logger.poll(views),
+            () -> logger.poll(replica),
             POLL_INTERVAL.toMillis(),
             POLL_INTERVAL.toMillis(),
             TimeUnit.MILLISECONDS);
     return logger;
   }
 
-  private void poll(Supplier<StoreView> views) {
-    try (StoreView view = views.get()) {
-      update(SourceDiagnostics.warningsFor(view), System.nanoTime());
+  private void poll(Replica replica) {
+    try (StoreView view = replica.store().view()) {
+      update(SourceDiagnostics.warningsFor(view, FeederActivity.of(replica)), System.nanoTime());
     } catch (RuntimeException e) {
       LOG.warn(
           "event=source_watch_failed {}; the periodic check for source warnings failed and"
@@ -79,6 +79,7 @@ public final class SourceWarningLogger implements AutoCloseable {
       active.add(key);
       LastLogged last = logged.get(key);
       if (last == null
+          || (!last.isActive() && warning.kind() == SourceWarning.Kind.DISCONNECTED)
           || nanos - last.nanos()
               >= (last.isActive() ? REPEAT_INTERVAL : FLAP_INTERVAL).toNanos()) {
         logged.put(key, new LastLogged(nanos, true));

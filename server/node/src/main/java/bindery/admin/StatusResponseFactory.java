@@ -34,7 +34,7 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
               + " applies updates too slowly, so the feed does not wait for it (check its CPU, disk"
               + " and network)");
     }
-    describeStore(status, replica.store());
+    describeStore(status, replica.store(), FeederActivity.of(replica));
     return status.build();
   }
 
@@ -77,7 +77,8 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
     }
   }
 
-  private void describeStore(StatusResponse.Builder status, BindingStore store) {
+  private void describeStore(
+      StatusResponse.Builder status, BindingStore store, FeederActivity activity) {
     try (StoreView view = store.view()) {
       status
           .setRevision(Math.max(0, view.revision()))
@@ -90,9 +91,9 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
           .setBindingsEstimate(BindingCounter.count(view))
           .setStoreBytes(store.sizeBytes());
       view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
-      List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+      List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
       for (Source source : view.sources()) {
-        status.addSources(sourceStatus(source, view.isSilent(source), warnings));
+        status.addSources(sourceStatus(source, view.isSilent(source), activity, warnings));
         if (source.getPartlyFed()) {
           status.addWarnings(
               "source "
@@ -117,7 +118,7 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
   }
 
   private static SourceStatus sourceStatus(
-      Source source, boolean isSilent, List<SourceWarning> warnings) {
+      Source source, boolean isSilent, FeederActivity activity, List<SourceWarning> warnings) {
     SourceStatus.Builder status =
         SourceStatus.newBuilder()
             .setName(source.getName())
@@ -125,7 +126,9 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
             .setFed(source.getFed())
             .setPartlyFed(source.getPartlyFed())
             .setAhead(source.getAhead())
-            .setSilent(isSilent);
+            .setSilent(isSilent)
+            .setDisconnected(activity.isDisconnected(source));
+    activity.sync(source).ifPresent(status::setSync);
     warnings.stream()
         .filter(warning -> warning.sources().contains(source.getName()))
         .forEach(warning -> status.addWarnings(warning.kind().label()));

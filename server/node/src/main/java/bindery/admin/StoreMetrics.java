@@ -18,16 +18,20 @@ import java.util.function.ToLongFunction;
 /** Exports the store's bindings, sources and jobs as Prometheus metrics, read at scrape time. */
 public final class StoreMetrics {
   private final Supplier<StoreView> views;
+  private final Supplier<FeederActivity> activity;
   private final CallbackMetrics own;
 
-  private StoreMetrics(PrometheusRegistry registry, Supplier<StoreView> views) {
+  private StoreMetrics(
+      PrometheusRegistry registry, Supplier<StoreView> views, Supplier<FeederActivity> activity) {
     own = new CallbackMetrics(registry, "bindery_");
     this.views = views;
+    this.activity = activity;
   }
 
   /** Registers the metrics. Closes each view that it gets from {@code views}. */
-  public static void register(PrometheusRegistry registry, Supplier<StoreView> views) {
-    StoreMetrics metrics = new StoreMetrics(registry, views);
+  public static void register(
+      PrometheusRegistry registry, Supplier<StoreView> views, Supplier<FeederActivity> activity) {
+    StoreMetrics metrics = new StoreMetrics(registry, views, activity);
     metrics.gauge(
         "cluster_time_seconds",
         "Cluster time (the latest timestamp in the applied Raft log), in Unix seconds.",
@@ -78,6 +82,7 @@ public final class StoreMetrics {
         "Leases that the source assigned while another source had them valid for a different"
             + " client, since this node opened its store.",
         SourceObservation::takeovers);
+    metrics.registerDisconnected();
     metrics.registerWarnings();
     metrics.registerJobs();
   }
@@ -124,6 +129,22 @@ public final class StoreMetrics {
         });
   }
 
+  private void registerDisconnected() {
+    own.gauges(
+        "source_disconnected",
+        "1 if the source has had a long-running feeder and none is connected to any node, otherwise"
+            + " 0.",
+        List.of("source"),
+        callback -> {
+          FeederActivity feeders = activity.get();
+          try (StoreView view = views.get()) {
+            for (Source source : view.sources()) {
+              callback.call(feeders.isDisconnected(source) ? 1 : 0, source.getName());
+            }
+          }
+        });
+  }
+
   private void registerWarnings() {
     own.gauges(
         "source_warning",
@@ -131,7 +152,7 @@ public final class StoreMetrics {
         List.of("source", "warning"),
         callback -> {
           try (StoreView view = views.get()) {
-            List<SourceWarning> found = SourceDiagnostics.warningsFor(view);
+            List<SourceWarning> found = SourceDiagnostics.warningsFor(view, activity.get());
             for (Source source : view.sources()) {
               for (SourceWarning.Kind kind : SourceWarning.Kind.values()) {
                 boolean isActive =

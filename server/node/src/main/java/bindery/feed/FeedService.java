@@ -40,14 +40,19 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
   private volatile boolean closed;
 
   FeedService(
-      PriorityProposer proposer, LinkHandler links, FeedLimits limits, FeedMetrics metrics) {
+      PriorityProposer proposer,
+      LinkHandler links,
+      FeedLimits limits,
+      FeedMetrics metrics,
+      SessionRegistry registry) {
     this.links = links;
     changeLinksHandler = new ChangeLinksHandler(proposer, links);
     this.proposer = proposer;
-    context = FeedContext.of(proposer, limits, metrics);
+    context = FeedContext.of(proposer, limits, metrics, registry);
   }
 
-  public static FeedService of(Replica replica, PrometheusRegistry registry) {
+  public static FeedService of(
+      Replica replica, SessionRegistry sessions, PrometheusRegistry registry) {
     PriorityProposer proposer = replica::propose;
     FeedMetrics metrics = new FeedMetrics(registry);
     FeedService feed =
@@ -55,7 +60,8 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
             proposer,
             new LinkHandler(proposer, replica::barrier, replica.store()::view),
             FeedLimits.DEFAULT,
-            metrics);
+            metrics,
+            sessions);
     metrics.registerPendingBytes(feed::pendingBytes);
     return feed;
   }

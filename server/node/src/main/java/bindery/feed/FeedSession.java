@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.base.Plural;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.ApiCaller;
+import bindery.grpc.ApiServer;
 import bindery.grpc.GrpcErrors;
 import bindery.grpc.Proposer;
 import bindery.grpc.RequestMessageGuard;
@@ -58,6 +59,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final ByteBudget budget;
   private final FeedLimits limits;
   private final FeedMetrics metrics;
+  private final SessionRegistry registry;
   private final ApiCaller caller;
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
@@ -65,23 +67,35 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final LineLimit warningLogLimit =
       new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
 
-  @GuardedBy("this") private State state = State.NEW;
+  @GuardedBy("this")
+  private State state = State.NEW;
 
-  @GuardedBy("this") private @Nullable SessionQueue queue;
+  @GuardedBy("this")
+  private @Nullable SessionQueue queue;
 
-  @GuardedBy("this") private long nextSequence;
+  @GuardedBy("this")
+  private @Nullable SessionActivity activity;
 
-  @GuardedBy("this") private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
+  @GuardedBy("this")
+  private long nextSequence;
 
-  @GuardedBy("this") private final Deque<PendingBatch> pending = new ArrayDeque<>();
+  @GuardedBy("this")
+  private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
 
-  @GuardedBy("this") private long pendingBytes;
+  @GuardedBy("this")
+  private final Deque<PendingBatch> pending = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isMessageRequested; // a message was requested and has not arrived
+  @GuardedBy("this")
+  private long pendingBytes;
 
-  @GuardedBy("this") private boolean isWaitingForBudget;
+  @GuardedBy("this")
+  private boolean isMessageRequested; // a message was requested and has not arrived
 
-  @GuardedBy("this") private boolean halfClosed;
+  @GuardedBy("this")
+  private boolean isWaitingForBudget;
+
+  @GuardedBy("this")
+  private boolean halfClosed;
 
   /**
    * Creates the handler of a new stream.
@@ -98,6 +112,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     budget = context.budget();
     limits = context.limits();
     metrics = context.metrics();
+    registry = context.registry();
     this.caller = caller;
     this.feeder = feeder;
     this.onClose = onClose;
@@ -209,7 +224,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                         OpenSession.newBuilder()
                             .setSource(open.getSource())
                             .setFeeder(open.getFeeder())
-                            .setEpoch(open.getEpoch()))
+                            .setEpoch(open.getEpoch())
+                            .setLongRunning(open.getMode() == Open.Mode.LONG_RUNNING))
                     .build())
             .whenComplete((result, error) -> onOpened(open, result, error));
   }
@@ -239,6 +255,13 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                 open.getSource(), open.getFeeder(), result.getOpen().getSession(), this);
         nextSequence = result.getOpen().getLastSequence() + 1;
         priorityTracker = new StreamPriorityTracker(result.getOpen().getSyncOpen());
+        activity =
+            new SessionActivity(
+                open,
+                result.getOpen().getSession(),
+                result.getOpen().getSyncOpen(),
+                System.nanoTime());
+        registry.add(open, activity, this::close);
         feeder.onNext(
             FeedResponse.newBuilder()
                 .setOpened(
@@ -301,12 +324,13 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     String source;
     synchronized (this) {
       SessionQueue target = queue;
-      if (state != State.OPEN || target == null) {
+      if (state != State.OPEN || target == null || activity == null) {
         return;
       }
       expected = nextSequence;
       source = target.source();
       if (first <= expected) {
+        activity.observe(batch, expected, System.nanoTime());
         nextSequence = Math.max(expected, first + count);
         pending.add(new PendingBatch(first, count, bytes, mapped));
         pendingBytes += bytes;
@@ -392,7 +416,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     }
   }
 
-  @GuardedBy("this") private void completeIfDone() {
+  @GuardedBy("this")
+  private void completeIfDone() {
     if (halfClosed && state == State.OPEN && pending.isEmpty()) {
       close(Status.OK);
     }
@@ -407,6 +432,10 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         return;
       }
       state = State.CLOSED;
+      if (activity != null) {
+        boolean wasSilent = status.equals(RequestMessageGuard.CLIENT_SILENT);
+        activity.end(System.nanoTime() - (wasSilent ? ApiServer.CLIENT_SILENCE_MAX.toNanos() : 0));
+      }
       closedQueue = queue;
       released = pendingBytes;
       pending.clear();

@@ -1,5 +1,6 @@
 package bindery.node;
 
+import bindery.admin.FeederActivity;
 import bindery.admin.HealthCheck;
 import bindery.admin.HealthCheck.CheckType;
 import bindery.admin.Readiness;
@@ -68,7 +69,7 @@ final class NodeHealth implements Readiness {
     ReplicaStatus status = running.status();
     List<HealthCheck> checks = new ArrayList<>();
     try (StoreView view = running.store().view()) {
-      checks.addAll(ReplicaHealthChecks.advisoryChecks(status, view));
+      checks.addAll(ReplicaHealthChecks.advisoryChecks(status, view, FeederActivity.of(running)));
     }
     NodeTls nodeTls = tls;
     if (nodeTls != null) {

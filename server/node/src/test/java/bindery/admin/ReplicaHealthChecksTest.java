@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.admin.HealthCheck.CheckType;
 import bindery.admin.HealthCheck.Verdict;
 import bindery.model.Member;
+import bindery.peer.v1.NodeReport;
 import bindery.query.QueryStoreFixture;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;
@@ -70,7 +71,9 @@ final class ReplicaHealthChecksTest {
   private HealthCheck advisoryCheck(CheckType type, Path directory) {
     try (QueryStoreFixture store = QueryStoreFixture.open(directory);
         StoreView view = store.view()) {
-      return ReplicaHealthChecks.advisoryChecks(status(), view).stream()
+      return ReplicaHealthChecks.advisoryChecks(
+              status(), view, new FeederActivity(NodeReport.getDefaultInstance()))
+          .stream()
           .filter(check -> check.type() == type)
           .findFirst()
           .orElseThrow();

@@ -68,6 +68,16 @@ final class SourceWarningLoggerTest {
   }
 
   @Test
+  void update_secondDisconnection_isLoggedAtOnce() {
+    SourceWarning disconnected = warning(SourceWarning.Kind.DISCONNECTED, "gone");
+    update(Duration.ZERO, disconnected);
+    update(Duration.ofMinutes(1));
+
+    assertThat(update(Duration.ofMinutes(2), disconnected)).hasSize(1);
+    assertThat(update(Duration.ofMinutes(3), disconnected)).isEmpty();
+  }
+
+  @Test
   void update_flappingWarning_isLoggedEveryTenMinutes() {
     update(Duration.ZERO, CLOCK);
     update(Duration.ofMinutes(1));

@@ -6,6 +6,8 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Exchange;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.SourceReport;
 import bindery.query.QueryStoreFixture;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -24,11 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoreMetricsTest {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private QueryStoreFixture store;
+  private NodeReport report = NodeReport.getDefaultInstance();
 
   @BeforeEach
   void open(@TempDir Path directory) {
     store = QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of());
-    StoreMetrics.register(registry, store::view);
+    StoreMetrics.register(registry, store::view, () -> new FeederActivity(report));
   }
 
   @AfterEach
@@ -55,6 +58,21 @@ final class StoreMetricsTest {
         .contains("bindery_source_quiet_seconds{source=\"kea\"} 1000.0")
         .contains("bindery_jobs{kind=\"sweep_held\"} 0.0")
         .contains("bindery_jobs{kind=\"rehome\"} 0.0");
+  }
+
+  @Test
+  void scrape_disconnectedSource_isReportedAndNotSilent() throws IOException {
+    store.feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 60, 60))).heartbeat();
+    assertThat(scrape()).contains("bindery_source_disconnected{source=\"kea\"} 0.0");
+    report =
+        NodeReport.newBuilder()
+            .addSources(SourceReport.newBuilder().setId(1).setDisconnected(true))
+            .build();
+
+    assertThat(scrape())
+        .contains("bindery_source_disconnected{source=\"kea\"} 1.0")
+        .contains("bindery_source_warning{source=\"kea\",warning=\"disconnected\"} 1.0")
+        .contains("bindery_source_silent{source=\"kea\"} 0.0");
   }
 
   @Test

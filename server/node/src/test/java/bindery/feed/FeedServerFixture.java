@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class FeedServerFixture implements AutoCloseable {
   private final FeedService feed;
   private final ApiServer server;
+  private final SessionRegistry sessions = new SessionRegistry();
   private final PrometheusRegistry metrics = new PrometheusRegistry();
 
   private FeedServerFixture(PriorityProposer proposer, FeedLimits limits, Optional<ApiTls> tls)
@@ -30,7 +31,7 @@ final class FeedServerFixture implements AutoCloseable {
             () -> {
               throw new IllegalStateException("no store here");
             });
-    feed = new FeedService(proposer, links, limits, new FeedMetrics(metrics));
+    feed = new FeedService(proposer, links, limits, new FeedMetrics(metrics), sessions);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -66,6 +67,10 @@ final class FeedServerFixture implements AutoCloseable {
 
   HostPort address() {
     return new HostPort("127.0.0.1", server.port());
+  }
+
+  SessionRegistry sessions() {
+    return sessions;
   }
 
   void setReady(boolean isReady) {

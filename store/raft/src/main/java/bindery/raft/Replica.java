@@ -231,6 +231,10 @@ public final class Replica implements AutoCloseable {
     parts.progress.setReport(report);
   }
 
+  public NodeReport publishedReport() {
+    return parts.progress.report();
+  }
+
   /**
    * Returns whether a node is a voter or learner in this node's newest Raft configuration.
    *

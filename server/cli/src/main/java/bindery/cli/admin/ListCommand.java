@@ -8,6 +8,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -33,6 +34,11 @@ abstract class ListCommand<T> implements Callable<Integer> {
 
   abstract Stream<String> toJsonLines(T response);
 
+  /** Returns lines for standard error that follow the table. */
+  List<String> notes(T response) {
+    return List.of();
+  }
+
   @Override
   public final Integer call() throws CommandException, InterruptedException {
     T response;
@@ -47,6 +53,11 @@ abstract class ListCommand<T> implements Callable<Integer> {
       case json -> toJsonLines(response).forEach(out::println);
     }
     out.flush();
+    if (output.format() == OutputFormat.table) {
+      PrintWriter err = spec.commandLine().getErr();
+      notes(response).forEach(err::println);
+      err.flush();
+    }
     return ExitCode.OK.number();
   }
 }

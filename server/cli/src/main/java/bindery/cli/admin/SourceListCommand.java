@@ -3,12 +3,14 @@ package bindery.cli.admin;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.Plural;
 import bindery.command.Durations;
 import bindery.command.TableWriter;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
+import bindery.v1.SyncProgress;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
@@ -26,7 +28,9 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists the sources. Shows each source's feeders (NAME@last sequence number), last contact,"
-          + " clock offset, warnings (explained by bindery status) and resync state."
+          + " clock offset, warnings (explained by bindery status) and resync state. A"
+          + " disconnected source, and the progress of a resync, are also reported on standard"
+          + " error."
     },
     footer = {"", "Example: bindery source list --server n1"},
     mixinStandardHelpOptions = true)
@@ -61,6 +65,43 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
                 state(status, source)));
       }
     }
+  }
+
+  // Scripts compare the STATE column with its known values, so these details are not part of it.
+  @Override
+  List<String> notes(StatusResponse status) {
+    List<String> notes = new ArrayList<>();
+    for (SourceStatus source : status.getSourcesList()) {
+      if (source.getDisconnected()) {
+        notes.add(
+            "Warning: source "
+                + source.getName()
+                + " is disconnected, so its new leases are missing; start its feeder");
+      }
+      if (source.hasSync()) {
+        notes.add(
+            "source "
+                + source.getName()
+                + (source.getFed() ? ": resync: " : ": first sync: ")
+                + describe(source.getSync()));
+      }
+    }
+    return notes;
+  }
+
+  private static String describe(SyncProgress sync) {
+    StringBuilder text = new StringBuilder(Plural.of(sync.getLeases(), "lease"));
+    if (sync.hasPermille()) {
+      text.append(" (").append(sync.getPermille() / 10).append("%)");
+    }
+    text.append(
+        sync.getLeasesPerSecond() == 0
+            ? ", waiting for the feeder"
+            : ", " + sync.getLeasesPerSecond() + " per second");
+    if (sync.hasSecondsLeft()) {
+      text.append(", about ").append(Durations.format(sync.getSecondsLeft())).append(" left");
+    }
+    return text.toString();
   }
 
   static String lastSeen(SourceStatus source, long clusterTimeMillis) {

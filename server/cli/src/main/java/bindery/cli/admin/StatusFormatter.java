@@ -7,6 +7,7 @@ import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
+import bindery.v1.SyncProgress;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -181,7 +182,8 @@ final class StatusFormatter {
   private static String state(StatusResponse status, SourceStatus source) {
     return SourceListCommand.state(status, source)
         + ", last contact "
-        + SourceListCommand.lastSeen(source, status.getClusterTimeMillis());
+        + SourceListCommand.lastSeen(source, status.getClusterTimeMillis())
+        + (source.getDisconnected() ? ", disconnected" : "");
   }
 
   private static String feeders(SourceStatus source) {
@@ -264,12 +266,27 @@ final class StatusFormatter {
     object.put("self", member.getSelf());
   }
 
+  private static void put(ObjectNode object, SyncProgress sync) {
+    object.put("leases", sync.getLeases());
+    object.put("leases_per_second", sync.getLeasesPerSecond());
+    if (sync.hasPermille()) {
+      object.put("permille", sync.getPermille());
+    }
+    if (sync.hasSecondsLeft()) {
+      object.put("seconds_left", sync.getSecondsLeft());
+    }
+  }
+
   static void put(ObjectNode object, SourceStatus source) {
     object.put("name", source.getName());
     object.put("last_item_millis", source.getLastItemMillis());
     object.put("fed", source.getFed());
     object.put("partly_fed", source.getPartlyFed());
     object.put("silent", source.getSilent());
+    object.put("disconnected", source.getDisconnected());
+    if (source.hasSync()) {
+      put(object.putObject("sync"), source.getSync());
+    }
     object.put("ahead", source.getAhead());
     if (source.hasSkewMillis()) {
       object.put("skew_millis", source.getSkewMillis());

@@ -8,6 +8,7 @@ import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
+import bindery.v1.SyncProgress;
 import io.grpc.Status;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,44 @@ final class SourceCommandsTest {
     assertThat(source("list", "-o", "json").lines().get(3))
         .contains("\"name\":\"held\"")
         .contains("\"state\":\"sweep held back: 3000 of 4000 would end\"");
+  }
+
+  @Test
+  void list_disconnectedSource_warnsAndKeepsItsStateWord() {
+    node.setStatus(
+        StatusResponse.newBuilder()
+            .addSources(kea("kea1").setDisconnected(true).addWarnings("disconnected"))
+            .build());
+
+    CommandRun run = source("list");
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.lines().get(1)).endsWith("disconnected  fed");
+    assertThat(run.err()).startsWith("Warning: source kea1 is disconnected");
+    assertThat(source("list", "-o", "json").out())
+        .contains("\"disconnected\":true")
+        .contains("\"state\":\"fed\"");
+  }
+
+  @Test
+  void list_syncsInProgress_showsWhatIsKnown() {
+    SyncProgress.Builder sync = SyncProgress.newBuilder().setLeases(120_000);
+    node.setStatus(
+        StatusResponse.newBuilder()
+            .addSources(kea("stalled").setSync(sync))
+            .addSources(kea("pipe").setSync(sync.setLeasesPerSecond(9_500)))
+            .addSources(kea("file").setFed(false).setSync(sync.setPermille(309).setSecondsLeft(95)))
+            .build());
+
+    assertThat(source("list").err().lines())
+        .containsExactly(
+            "source stalled: resync: 120000 leases, waiting for the feeder",
+            "source pipe: resync: 120000 leases, 9500 per second",
+            "source file: first sync: 120000 leases (30%), 9500 per second, about 1m 35s left");
+    assertThat(source("list", "-o", "json").lines().get(2))
+        .contains(
+            "\"sync\":{\"leases\":120000,\"leases_per_second\":9500,\"permille\":309,"
+                + "\"seconds_left\":95}");
   }
 
   @Test

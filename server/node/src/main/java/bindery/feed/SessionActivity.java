@@ -1,0 +1,126 @@
+package bindery.feed;
+
+import bindery.v1.Batch;
+import bindery.v1.Item;
+import bindery.v1.Open;
+import bindery.v1.SyncProgress;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Records when one feeder session ended and how far its resync has come. Times are by {@link
+ * System#nanoTime}. Thread-safe.
+ */
+final class SessionActivity {
+  private static final int WHOLE_PERMILLE = 1_000;
+  private static final int UNKNOWN = -1;
+
+  private final Open open;
+  private final long session;
+
+  @GuardedBy("this")
+  private OptionalLong endNanos = OptionalLong.empty();
+
+  @GuardedBy("this")
+  private boolean hasSentHeartbeat;
+
+  @GuardedBy("this")
+  private boolean isSyncOpen;
+
+  @GuardedBy("this")
+  private boolean isSyncResumed;
+
+  @GuardedBy("this")
+  private long syncStartNanos;
+
+  @GuardedBy("this")
+  private long leases;
+
+  @GuardedBy("this")
+  private int startPermille = UNKNOWN;
+
+  @GuardedBy("this")
+  private int permille = UNKNOWN;
+
+  SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
+    this.open = open;
+    this.session = session;
+    this.isSyncOpen = isSyncOpen;
+    isSyncResumed = isSyncOpen;
+    syncStartNanos = nowNanos;
+  }
+
+  /** Counts the batch's items from {@code nextSequence} on; the earlier ones were resent. */
+  synchronized void observe(Batch batch, long nextSequence, long nowNanos) {
+    for (long i = nextSequence - batch.getFirstSequence(); i < batch.getItemsCount(); i++) {
+      Item item = batch.getItems((int) i);
+      switch (item.getKindCase()) {
+        case BEGIN_SYNC -> beginSync(nowNanos);
+        case END_SYNC -> isSyncOpen = false;
+        case EXCHANGE -> leases += item.getExchange().getLeasesCount();
+        case ALIVE -> hasSentHeartbeat = true;
+        case KIND_NOT_SET -> {}
+      }
+    }
+    if (batch.hasSyncPermille()) {
+      permille = (int) Math.min(WHOLE_PERMILLE, Integer.toUnsignedLong(batch.getSyncPermille()));
+      if (startPermille == UNKNOWN) {
+        startPermille = permille;
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private void beginSync(long nowNanos) {
+    isSyncOpen = true;
+    isSyncResumed = false;
+    syncStartNanos = nowNanos;
+    leases = 0;
+    startPermille = 0;
+    permille = UNKNOWN;
+  }
+
+  synchronized void end(long lastContactNanos) {
+    endNanos = OptionalLong.of(lastContactNanos);
+  }
+
+  /** Returns true if the feeder reconnects for as long as it takes, instead of giving up. */
+  synchronized boolean isLongRunning() {
+    return open.getMode() == Open.Mode.LONG_RUNNING || hasSentHeartbeat;
+  }
+
+  long session() {
+    return session;
+  }
+
+  synchronized SessionSnapshot snapshot(long nowNanos) {
+    return new SessionSnapshot(
+        open.getSource(),
+        open.getFeeder(),
+        session,
+        open.getMode(),
+        endNanos,
+        isSyncOpen ? Optional.of(progress(nowNanos)) : Optional.empty(),
+        isSyncResumed);
+  }
+
+  @GuardedBy("this")
+  private SyncProgress progress(long nowNanos) {
+    // The first batches arrive at once, so a shorter time would exaggerate the rate.
+    long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));
+    SyncProgress.Builder progress =
+        SyncProgress.newBuilder()
+            .setLeases(leases)
+            .setLeasesPerSecond((long) Math.ceil(leases * 1e3 / millis));
+    if (permille != UNKNOWN) {
+      progress.setPermille(permille);
+      if (permille > startPermille) {
+        progress.setSecondsLeft(
+            millis * (WHOLE_PERMILLE - permille) / (permille - startPermille) / 1_000);
+      }
+    }
+    return progress.build();
+  }
+}
