@@ -27,7 +27,7 @@ BATCH_ITEMS_MAX = 1_000
 BATCH_OCTETS_MAX = 96 << 10  # the API accepts 128 KiB, or 256 KiB for a single item
 ANSWER_SECONDS_MAX = 20.0  # response timeout; the next node is then tried
 PAUSE_SECONDS_MAX = 2.0
-CHANNEL = [("grpc.keepalive_time_ms", 15_000), ("grpc.keepalive_timeout_ms", 10_000), ("grpc.http2.max_pings_without_data", 0)]
+CHANNEL = [("grpc.keepalive_time_ms", 15_000), ("grpc.keepalive_timeout_ms", 5_000), ("grpc.http2.max_pings_without_data", 0)]
 CODE = grpc.StatusCode
 # Errors that a retry does not fix. FAILED_PRECONDITION means that this feeder is fenced: another process now uses its name.
 # The exception is when the held epoch is ours: then one of our own earlier Open requests arrived late.
@@ -275,7 +275,8 @@ class Stream:
 
     def _requests(self, call: Call) -> Iterator[pb.FeedRequest]:
         """Yields the requests to send. gRPC takes the next one only after flow control has accepted the previous one."""
-        yield pb.FeedRequest(open=pb.Open(source=self.source, feeder=self.feeder, epoch=self.state.epoch))
+        mode = pb.Open.LONG_RUNNING if self.is_service or self.alive else pb.Open.ONE_TIME
+        yield pb.FeedRequest(open=pb.Open(source=self.source, feeder=self.feeder, epoch=self.state.epoch, mode=mode))
         while True:
             with self.changed:
                 while not (call.over or self.closed or (call.opened and call.sent < len(self.held))):

@@ -76,7 +76,7 @@ final class ArchitectureTest {
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base store raft metric grpc"),
           uses("watch", "model store grpc"),
-          uses("admin", "model base store raft metric http grpc leasequery"),
+          uses("admin", "model base store raft metric http grpc leasequery feed"),
           uses(
               "node",
               "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),

@@ -67,15 +67,20 @@ public final class ServerList implements AutoCloseable {
   private final boolean isLocalNode;
   private final Diagnoser diagnoser;
 
-  @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
+  @GuardedBy("this")
+  private final @Nullable ManagedChannel[] channels;
 
-  @GuardedBy("this") private @Nullable EventLoopGroup loops;
+  @GuardedBy("this")
+  private @Nullable EventLoopGroup loops;
 
-  @GuardedBy("this") private final @Nullable ClientTls tls;
+  @GuardedBy("this")
+  private final @Nullable ClientTls tls;
 
-  @GuardedBy("this") private int current;
+  @GuardedBy("this")
+  private int current;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   public ServerList(List<HostPort> addresses) {
     this(addresses, null);
@@ -193,8 +198,9 @@ public final class ServerList implements AutoCloseable {
               .channelType(NioSocketChannel.class, InetSocketAddress.class)
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
               .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, ADDRESS_TIMEOUT_MILLIS)
-              .keepAliveTime(20, TimeUnit.SECONDS)
-              .keepAliveTimeout(10, TimeUnit.SECONDS);
+              // A feeder must leave a frozen node before its source counts as disconnected.
+              .keepAliveTime(10, TimeUnit.SECONDS)
+              .keepAliveTimeout(5, TimeUnit.SECONDS);
       if (isLocalNode) {
         builder.proxyDetector(target -> null);
       }
@@ -216,7 +222,8 @@ public final class ServerList implements AutoCloseable {
   }
 
   // Running calls continue on the old connections.
-  @GuardedBy("this") private void reconnect() {
+  @GuardedBy("this")
+  private void reconnect() {
     Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 

@@ -151,8 +151,8 @@ public final class Commands {
     commands.add(
         "settings",
         () -> new CommandLine(new SettingsGroup()).addSubcommand(new SettingsSetCommand()));
-    commands.add("status", () -> new CommandLine(new StatusCommand()));
-    commands.add("health", () -> new CommandLine(new HealthCommand()));
+    commands.add("status", () -> new CommandLine(new StatusCommand(invocation)));
+    commands.add("health", () -> new CommandLine(new HealthCommand(invocation)));
     commands.add("cert", CertCommands::group);
     commands.add("hash", () -> new CommandLine(new HashCommand()));
     commands.add(

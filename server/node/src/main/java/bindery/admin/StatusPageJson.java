@@ -134,8 +134,8 @@ public final class StatusPageJson {
     return member.member().isLearner() ? "learner" : "follower";
   }
 
-  private static void putSources(ObjectNode root, StoreView view) {
-    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view);
+  private void putSources(ObjectNode root, StoreView view) {
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, FeederActivity.of(replica));
     ArrayNode sources = root.putArray("sources");
     for (Source source : view.sources()) {
       long last = source.getLastItemMillis();

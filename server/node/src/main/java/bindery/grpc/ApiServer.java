@@ -49,6 +49,13 @@ public final class ApiServer implements AutoCloseable {
   /** The longest that {@link #close} takes: a graceful wait, then a forced one. */
   public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2 * STOP_TIMEOUT_SECONDS);
 
+  // gRPC allows no shorter time.
+  private static final Duration KEEPALIVE_TIME = Duration.ofSeconds(10);
+  private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(8);
+
+  /** A connection is closed when the client has sent nothing, not even a ping reply, this long. */
+  public static final Duration CLIENT_SILENCE_MAX = KEEPALIVE_TIME.plus(KEEPALIVE_TIMEOUT);
+
   private static final long IDLE_SECONDS_MAX = 10;
 
   private final Server server;
@@ -146,8 +153,8 @@ public final class ApiServer implements AutoCloseable {
         .maxInboundMessageSize(Integer.MAX_VALUE) // enforced by {@link RequestMessageGuard}
         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
         .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
-        .keepAliveTime(30, TimeUnit.SECONDS)
-        .keepAliveTimeout(20, TimeUnit.SECONDS)
+        .keepAliveTime(KEEPALIVE_TIME.toSeconds(), TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .permitKeepAliveTime(10, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
         .maxRstFramesPerWindow(200, 30);

@@ -39,6 +39,11 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
       Metadata.Key.of(NodeApi.MESSAGE_LIMIT_TRAILER, Metadata.ASCII_STRING_MARSHALLER);
   private static final Status CLIENT_DISCONNECTED =
       Status.CANCELLED.withDescription("the client disconnected");
+
+  /** The {@link #cancellationStatus} of a call whose client froze or whose host vanished. */
+  public static final Status CLIENT_SILENT =
+      Status.CANCELLED.withDescription("the client did not answer a keepalive ping");
+
   private static final long RESET_FACTOR = 8;
 
   private final int bytesMax;
@@ -49,6 +54,9 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
 
   public static Status cancellationStatus() {
     SizeTracer tracer = TRACER.get();
+    if (tracer != null && tracer.isClientSilent) {
+      return CLIENT_SILENT;
+    }
     GuardedCall<?, ?> call = tracer == null ? null : tracer.call;
     return call == null ? CLIENT_DISCONNECTED : call.refusal();
   }
@@ -110,6 +118,7 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
   private static final class SizeTracer extends ServerStreamTracer {
     private final int bytesMax;
     private volatile @Nullable GuardedCall<?, ?> call; // null until the service is called
+    private volatile boolean isClientSilent;
     private long bytesRead; // of the current request
 
     SizeTracer(int bytesMax) {
@@ -119,6 +128,12 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
     @Override
     public Context filterContext(Context context) {
       return context.withValue(TRACER, this);
+    }
+
+    // gRPC reports the cause only here, and only as text.
+    @Override
+    public void streamClosed(Status status) {
+      isClientSilent = String.valueOf(status.getDescription()).startsWith("Keepalive failed");
     }
 
     @Override
@@ -225,9 +240,11 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
 
   /** A call that a thread other than the service's can close. */
   private static final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    @GuardedBy("this") private boolean closed;
+    @GuardedBy("this")
+    private boolean closed;
 
-    @GuardedBy("this") private @Nullable Status refusal;
+    @GuardedBy("this")
+    private @Nullable Status refusal;
 
     GuardedCall(ServerCall<Q, R> original) {
       super(original);

@@ -2,9 +2,11 @@ package bindery.node;
 
 import bindery.admin.AdminHttpServer;
 import bindery.admin.AdminService;
+import bindery.admin.FeederActivity;
 import bindery.admin.HealthMetrics;
 import bindery.admin.MetricHistory;
 import bindery.admin.NodeInfo;
+import bindery.admin.NodeReporter;
 import bindery.admin.ReadinessMonitor;
 import bindery.admin.ReplicaMetrics;
 import bindery.admin.SourceWarningLogger;
@@ -14,6 +16,7 @@ import bindery.admin.StoreMetrics;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
 import bindery.feed.FeedService;
+import bindery.feed.SessionRegistry;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
 import bindery.kea.ha.HaConnector;
@@ -90,6 +93,7 @@ public final class Node implements AutoCloseable {
   private final AtomicReference<@Nullable String> fatalError = new AtomicReference<>();
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
   private final StatusPage statusPage = new StatusPage();
+  private final SessionRegistry feederSessions = new SessionRegistry();
   private final NodeHealth health = new NodeHealth(state::get);
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable LeasequeryServer leasequeryServer;
@@ -181,9 +185,10 @@ public final class Node implements AutoCloseable {
     Replica replica = add(Replica.start(ComponentOptions.replica(config, nodeTls), this::fail));
     health.monitor(replica);
     nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
+    add(NodeReporter.start(replica, health, feederSessions));
     ReplicaMetrics.register(metrics, replica);
-    StoreMetrics.register(metrics, replica.store()::view);
-    add(SourceWarningLogger.start(replica.store()::view));
+    StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
+    add(SourceWarningLogger.start(replica));
     return replica;
   }
 
@@ -232,7 +237,7 @@ public final class Node implements AutoCloseable {
         add(
             ApiServer.start(
                 config.api(),
-                FeedService.of(replica, metrics),
+                FeedService.of(replica, feederSessions, metrics),
                 List.of(admin, watch),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * feeder, if that has been silent for an hour. A removed feeder that returns is treated as new.
  */
 public final class FeederSessions {
+  private static final int LEVEL_OF_LONG_RUNNING = 5;
   private static final long SILENT_DAYS_MAX = 90;
   private static final long SILENT_MILLIS_MAX = TimeUnit.DAYS.toMillis(SILENT_DAYS_MAX);
   private static final long SILENT_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
@@ -119,6 +120,10 @@ public final class FeederSessions {
       feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
     }
     feeder.setSession(index);
+    if (request.getLongRunning()
+        && MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= LEVEL_OF_LONG_RUNNING) {
+      source.setLongRunning(true);
+    }
     OpenResult.Builder result =
         OpenResult.newBuilder()
             .setSession(index)
