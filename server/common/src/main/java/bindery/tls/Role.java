@@ -13,7 +13,17 @@ public enum Role {
   /** Has all permissions. */
   OPERATOR,
   /** Has read-only access. */
-  VIEWER;
+  VIEWER,
+  /** May save snapshots, and nothing else. */
+  BACKUP;
+
+  /** Returns whether this role may send leasequeries over TLS. */
+  public boolean mayQuery() {
+    return switch (this) {
+      case NODE, OPERATOR, VIEWER -> true;
+      case FEEDER, BACKUP -> false;
+    };
+  }
 
   /** Returns the name used in certificates, options and messages. */
   public String text() {

@@ -13,13 +13,15 @@ import java.util.stream.Collectors;
 
 /** Defines the permission that each API call requires, and the roles that have it. */
 enum ApiPermission {
-  /** Status, health and the list of links; granted to every role. */
+  /** Status, health and the list of links; granted to every role except backup. */
   VIEW_STATUS,
   /** Other read access. */
   READ,
   /** Feeding and maintaining links. The service checks the source. */
   FEED,
-  /** Other changes, and saving snapshots. */
+  /** Downloading a snapshot of the whole store. */
+  SAVE_SNAPSHOT,
+  /** Other changes. */
   OPERATE;
 
   // Unlisted calls require OPERATE, so a new call is restricted by default.
@@ -32,6 +34,7 @@ enum ApiPermission {
           Map.entry(AdminGrpc.getStatusMethod().getFullMethodName(), VIEW_STATUS),
           Map.entry(HealthGrpc.getCheckMethod().getFullMethodName(), VIEW_STATUS),
           Map.entry(HealthGrpc.getWatchMethod().getFullMethodName(), VIEW_STATUS),
+          Map.entry(AdminGrpc.getSaveSnapshotMethod().getFullMethodName(), SAVE_SNAPSHOT),
           Map.entry(WatchGrpc.getWatchMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getProveMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getBeginHashMethod().getFullMethodName(), READ),
@@ -48,6 +51,7 @@ enum ApiPermission {
       case NODE, OPERATOR -> true;
       case FEEDER -> this == VIEW_STATUS || this == FEED;
       case VIEWER -> this == VIEW_STATUS || this == READ;
+      case BACKUP -> this == SAVE_SNAPSHOT;
     };
   }
 
