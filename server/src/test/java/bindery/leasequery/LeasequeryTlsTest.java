@@ -246,6 +246,12 @@ final class LeasequeryTlsTest {
   }
 
   @Test
+  void backupCertificate_isRefused() throws Exception {
+    assertRefused(
+        edge.client("nightly", Role.BACKUP), "backup nightly is not allowed to send leasequeries");
+  }
+
+  @Test
   void nonMemberNodeCertificate_isRefused() throws Exception {
     assertRefused(edge.node("n9", "127.0.0.1"), "node n9 is not a member of cluster edge");
   }

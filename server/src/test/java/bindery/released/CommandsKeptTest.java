@@ -51,7 +51,10 @@ final class CommandsKeptTest {
     Set<String> recorded = new TreeSet<>();
     for (String fact : Files.readAllLines(released.file("commands.txt"))) {
       // The help of 0.1.0 used another placeholder for a directory. Users never type it.
-      recorded.add(fact.replaceFirst(" takes FOLDER$", " takes DIR"));
+      // The list of roles has grown; each role is also a fact of its own.
+      recorded.add(
+          fact.replaceFirst(" takes FOLDER$", " takes DIR")
+              .replaceFirst(" takes feeder\\|operator\\|viewer$", "$0|backup"));
     }
     Set<String> retired =
         RetiredFeature.all().stream().map(RetiredFeature::fact).collect(Collectors.toSet());

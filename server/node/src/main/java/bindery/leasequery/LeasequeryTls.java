@@ -5,7 +5,6 @@ import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.ReloadingTls;
-import bindery.tls.Role;
 import bindery.tls.TlsRejectionLog;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
@@ -76,7 +75,7 @@ final class LeasequeryTls {
   Optional<String> rejectionReason(SSLSession session) {
     try {
       CertificatePrincipal principal = authenticator.authenticate(session);
-      return principal.role() == Role.FEEDER
+      return !principal.role().mayQuery()
           ? Optional.of(
               principal
                   + " is not allowed to send leasequeries (expected a viewer, operator or node"
