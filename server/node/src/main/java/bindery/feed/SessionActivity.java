@@ -20,29 +20,21 @@ final class SessionActivity {
   private final Open open;
   private final long session;
 
-  @GuardedBy("this")
-  private OptionalLong endNanos = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong endNanos = OptionalLong.empty();
 
-  @GuardedBy("this")
-  private boolean hasSentHeartbeat;
+  @GuardedBy("this") private boolean hasSentHeartbeat;
 
-  @GuardedBy("this")
-  private boolean isSyncOpen;
+  @GuardedBy("this") private boolean isSyncOpen;
 
-  @GuardedBy("this")
-  private boolean isSyncResumed;
+  @GuardedBy("this") private boolean isSyncResumed;
 
-  @GuardedBy("this")
-  private long syncStartNanos;
+  @GuardedBy("this") private long syncStartNanos;
 
-  @GuardedBy("this")
-  private long leases;
+  @GuardedBy("this") private long leases;
 
-  @GuardedBy("this")
-  private int startPermille = UNKNOWN;
+  @GuardedBy("this") private int startPermille = UNKNOWN;
 
-  @GuardedBy("this")
-  private int permille = UNKNOWN;
+  @GuardedBy("this") private int permille = UNKNOWN;
 
   SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
     this.open = open;
@@ -72,8 +64,7 @@ final class SessionActivity {
     }
   }
 
-  @GuardedBy("this")
-  private void beginSync(long nowNanos) {
+  @GuardedBy("this") private void beginSync(long nowNanos) {
     isSyncOpen = true;
     isSyncResumed = false;
     syncStartNanos = nowNanos;
@@ -106,8 +97,7 @@ final class SessionActivity {
         isSyncResumed);
   }
 
-  @GuardedBy("this")
-  private SyncProgress progress(long nowNanos) {
+  @GuardedBy("this") private SyncProgress progress(long nowNanos) {
     // The first batches arrive at once, so a shorter time would exaggerate the rate.
     long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));
     SyncProgress.Builder progress =
