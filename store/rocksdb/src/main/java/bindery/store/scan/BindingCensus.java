@@ -1,64 +1,128 @@
 package bindery.store.scan;
 
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bindings by link and by relay-ID at one revision.
+ * Counts the bindings by link and by relay at one revision.
  *
- * @param isPartial true if counting stopped at the limit on rows, links or relays
+ * @param bindings including those whose leases have all expired; likewise {@code byLink}
+ * @param isPartial true if counting reached the limit on rows, links or relays
  * @param byLink by link id; 0 for bindings without a link
- * @param byRelay by the relay-ID of the newest relayed exchange; omits bindings without one
+ * @param byRelay the bindings with a live lease, by the relay-IDs of the newest relayed exchange
+ * @param byLinkAddress the relayed bindings with a live lease and no relay-ID, by the innermost
+ *     link-address that is set
  */
 public record BindingCensus(
     long revision,
     long bindings,
     boolean isPartial,
     Map<Integer, Long> byLink,
-    Map<Duid, Long> byRelay) {
-  public static final int GROUPS_MAX = 10_000;
+    Map<Duid, Long> byRelay,
+    Map<Ipv6Address, Long> byLinkAddress) {
+  public static final int GROUPS_MAX = 100_000;
+
+  // The sizes of a RELAY-FORW header and an option header (RFC 8415 9 and 21.1).
+  private static final int HOP_HEADER_SIZE = 34;
+  private static final int OPTION_HEADER_SIZE = 4;
+  private static final int LINK_ADDRESS_OFFSET = 2;
 
   public BindingCensus {
     byLink = Map.copyOf(byLink);
     byRelay = Map.copyOf(byRelay);
+    byLinkAddress = Map.copyOf(byLinkAddress);
   }
 
   /**
-   * Counts the bindings. Blocks while it reads up to {@code rowsMax} keys, twice.
+   * Counts the bindings. Blocks while it reads up to {@code rowsMax} rows, twice.
    *
    * @param pinned held by the caller during the call
+   * @param now seconds since 2000
+   * @param onRow called for each row that is read
    */
-  public static BindingCensus take(PinnedSnapshot pinned, long revision, long rowsMax) {
+  public static BindingCensus take(
+      PinnedSnapshot pinned, long revision, long now, long rowsMax, Runnable onRow) {
     Map<Integer, Long> byLink = new HashMap<>();
     Map<Duid, Long> byRelay = new HashMap<>();
+    Map<Ipv6Address, Long> byLinkAddress = new HashMap<>();
+    EncodedClientData row = new EncodedClientData();
+    byte[] relayData = new byte[0xffff];
     long bindings = 0;
-    boolean isPartial = false;
-    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
-      while (!isPartial && scan.next()) {
-        isPartial = !increment(byLink, BindingKey.parse(scan.copyKey(), 0).link());
-        isPartial |= ++bindings >= rowsMax;
-      }
-    }
     long relayed = 0;
-    boolean isRelayPartial = false;
-    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.RELAY)) {
-      while (!isRelayPartial && scan.next()) {
-        isRelayPartial = !increment(byRelay, Keys.parseRelay(scan.copyKey()).relay());
-        isRelayPartial |= ++relayed >= rowsMax;
+    boolean hasOverflow = false;
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
+      for (; bindings < rowsMax && scan.next(); bindings++) {
+        onRow.run();
+        hasOverflow |= !increment(byLink, BindingKey.parse(scan.copyKey(), 0).link());
+        if (readIsLive(scan, row, now)) {
+          Ipv6Address linkAddress =
+              linkAddressWithoutRelayId(relayData, row.copyRelayData(relayData, 0));
+          hasOverflow |= linkAddress != null && !increment(byLinkAddress, linkAddress);
+        }
       }
     }
-    return new BindingCensus(revision, bindings, isPartial || isRelayPartial, byLink, byRelay);
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.RELAY)) {
+      for (; relayed < rowsMax && scan.next(); relayed++) {
+        onRow.run();
+        if (readIsLive(scan, row, now)) {
+          hasOverflow |= !increment(byRelay, Keys.parseRelay(scan.copyKey()).relay());
+        }
+      }
+    }
+    boolean isPartial = hasOverflow || bindings >= rowsMax || relayed >= rowsMax;
+    return new BindingCensus(revision, bindings, isPartial, byLink, byRelay, byLinkAddress);
+  }
+
+  private static boolean readIsLive(RangeScan scan, EncodedClientData row, long now) {
+    int size = scan.readValue();
+    row.wrap(scan.value(), 0, size);
+    return row.isLive(now);
+  }
+
+  /**
+   * Returns the innermost link-address that is set, or {@code ::} if none is. Returns null if there
+   * is no relay, or a relay sent a valid relay-ID.
+   */
+  private static @Nullable Ipv6Address linkAddressWithoutRelayId(byte[] relayData, int size) {
+    Ipv6Address found = null;
+    int offset = Ipv6Address.SIZE;
+    boolean hasHop = true;
+    while (hasHop && offset + HOP_HEADER_SIZE <= size) {
+      Ipv6Address linkAddress = Ipv6Address.of(relayData, offset + LINK_ADDRESS_OFFSET);
+      found = found == null || !linkAddress.isUnspecified() ? linkAddress : found;
+      offset += HOP_HEADER_SIZE;
+      // The store keeps the nested relay message as a hop's last option.
+      hasHop = false;
+      while (!hasHop && offset + OPTION_HEADER_SIZE <= size) {
+        int code = readUnsignedShort(relayData, offset);
+        int length = readUnsignedShort(relayData, offset + 2);
+        if (code == OptionCode.RELAY_ID && Duid.isValidSize(length)) {
+          return null;
+        }
+        hasHop = code == OptionCode.RELAY_MESSAGE;
+        offset += OPTION_HEADER_SIZE + (hasHop ? 0 : length);
+      }
+    }
+    return found;
+  }
+
+  private static int readUnsignedShort(byte[] data, int offset) {
+    return (data[offset] & 0xff) << 8 | (data[offset + 1] & 0xff);
   }
 
   /** Returns false if the key is new and the map is full. */
   private static <K> boolean increment(Map<K, Long> counts, K key) {
-    if (!counts.containsKey(key) && counts.size() >= GROUPS_MAX) {
+    if (counts.size() >= GROUPS_MAX && !counts.containsKey(key)) {
       return false;
     }
     counts.merge(key, 1L, Long::sum);

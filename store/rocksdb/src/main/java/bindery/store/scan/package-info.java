@@ -1,4 +1,4 @@
-/** Reads the bindings that match a {@code BindingSelector} from a snapshot. */
+/** Reads bindings from a snapshot, for leasequery answers and for operators' searches. */
 @NullMarked
 package bindery.store.scan;
 

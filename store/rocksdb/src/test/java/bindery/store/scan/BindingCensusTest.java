@@ -33,7 +33,7 @@ final class BindingCensusTest {
     try (ApplyFixture store = new ApplyFixture(temp);
         StoreView view = store.view()) {
       assertThat(view.census(ALL))
-          .isEqualTo(new BindingCensus(view.revision(), 0, false, Map.of(), Map.of()));
+          .isEqualTo(new BindingCensus(view.revision(), 0, false, Map.of(), Map.of(), Map.of()));
     }
   }
 

@@ -1,0 +1,111 @@
+package bindery.lookup;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
+import bindery.model.RemoteId;
+import bindery.store.scan.BindingDetails;
+import bindery.v1.LeaseHolder;
+import bindery.wire.DhcpOption;
+import bindery.wire.MalformedMessageException;
+import bindery.wire.RelayData;
+import bindery.wire.RelayHop;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Extracts the identifiers of a client and its access line from the stored DUID and relay data. */
+final class ClientIdentifiers {
+  // The link-layer address follows the type, the hardware type and, in a DUID-LLT, the time (RFC
+  // 8415 11.2 and 11.4). In option 79 it follows the hardware type (RFC 6939 4).
+  private static final int DUID_LLT = 1;
+  private static final int DUID_LL = 3;
+  private static final int DUID_LLT_ADDRESS_OFFSET = 8;
+  private static final int DUID_LL_ADDRESS_OFFSET = 4;
+  private static final int OPTION_ADDRESS_OFFSET = 2;
+
+  private final Duid client;
+  private final Bytes hardwareAddress;
+  private final List<RelayHop> innermostFirst = new ArrayList<>();
+
+  /**
+   * Parses the relay data.
+   *
+   * @param hardwareAddress as reported by the server; may be empty
+   * @param relayData the data of OPTION_LQ_RELAY_DATA; may be empty
+   */
+  ClientIdentifiers(Duid client, Bytes hardwareAddress, Bytes relayData) {
+    this.client = client;
+    this.hardwareAddress = hardwareAddress;
+    innermostFirst.addAll(parseHops(relayData));
+    Collections.reverse(innermostFirst);
+  }
+
+  static ClientIdentifiers of(BindingDetails binding) {
+    return new ClientIdentifiers(
+        binding.key().client(), binding.hardwareAddress(), binding.relayData());
+  }
+
+  private static List<RelayHop> parseHops(Bytes relayData) {
+    Bytes message = IdentifierText.from(relayData, Ipv6Address.SIZE);
+    try {
+      return message.isEmpty() ? List.of() : new RelayData(Ipv6Address.UNSPECIFIED, message).hops();
+    } catch (MalformedMessageException e) {
+      return List.of(); // the feed stores only valid relay data, and the lease matters more
+    }
+  }
+
+  /** Returns the data of a relay option, starting with the relay nearest to the client. */
+  List<Bytes> relayOptions(int code) {
+    List<Bytes> values = new ArrayList<>();
+    for (RelayHop hop : innermostFirst) {
+      for (DhcpOption option : hop.options()) {
+        if (option.code() == code) {
+          values.add(option.data());
+        }
+      }
+    }
+    return values;
+  }
+
+  /** Returns the known hardware addresses, the most reliable first. */
+  List<Bytes> hardwareAddresses() {
+    List<Bytes> addresses = new ArrayList<>();
+    addresses.add(hardwareAddress);
+    for (Bytes option : relayOptions(OptionCode.CLIENT_LINKLAYER_ADDRESS)) {
+      addresses.add(IdentifierText.from(option, OPTION_ADDRESS_OFFSET));
+    }
+    Bytes duid = client.octets();
+    int type = duid.at(0) << 8 | duid.at(1);
+    if (type == DUID_LL || type == DUID_LLT) {
+      addresses.add(
+          IdentifierText.from(
+              duid, type == DUID_LL ? DUID_LL_ADDRESS_OFFSET : DUID_LLT_ADDRESS_OFFSET));
+    }
+    addresses.removeIf(Bytes::isEmpty);
+    return addresses;
+  }
+
+  /** Formats these identifiers and the given ones. The caller adds the link and the host name. */
+  LeaseHolder.Builder format(List<Duid> relayIds, List<RemoteId> remoteIds) {
+    LeaseHolder.Builder holder = LeaseHolder.newBuilder().setClient(client.toString());
+    List<Bytes> hardwareAddresses = hardwareAddresses();
+    if (!hardwareAddresses.isEmpty()) {
+      holder.setHardwareAddress(IdentifierText.formatHardwareAddress(hardwareAddresses.get(0)));
+    }
+    for (RelayHop hop : innermostFirst) {
+      if (!hop.linkAddress().isUnspecified()) {
+        holder.setLinkAddress(hop.linkAddress().toString());
+        break;
+      }
+    }
+    relayIds.forEach(id -> holder.addRelayIds(id.toString()));
+    remoteIds.forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
+    relayOptions(OptionCode.INTERFACE_ID)
+        .forEach(id -> holder.addInterfaceIds(IdentifierText.format(id)));
+    relayOptions(OptionCode.SUBSCRIBER_ID)
+        .forEach(id -> holder.addSubscriberIds(IdentifierText.format(id)));
+    return holder;
+  }
+}

@@ -1,0 +1,126 @@
+package bindery.lookup;
+
+import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
+import bindery.store.row.BindingKey;
+import bindery.store.row.StoredLease;
+import bindery.store.scan.BindingDetails;
+import bindery.store.scan.BindingDetails.LeaseDetails;
+import bindery.v1.FoundLease;
+import bindery.v1.LeaseHolder;
+import bindery.v1.LeaseKind;
+import bindery.v1.LeasesResponse;
+import bindery.v1.ScanProgress;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Formats the leases of one search or export, and sends them in responses of bounded size. */
+final class LeaseBatcher {
+  private static final int BATCH_BYTES = 64 << 10;
+
+  private final Consumer<LeasesResponse> out;
+  private final long limit;
+  private final boolean includesExpired;
+  private LeasesResponse.Builder batch = LeasesResponse.newBuilder();
+  private int batchBytes;
+  private long count;
+  private long expiredOmitted;
+  private boolean isTruncated;
+
+  // The leases of a binding arrive together and share most of their text.
+  private @Nullable BindingKey lastBinding;
+  private LeaseHolder lastHolder = LeaseHolder.getDefaultInstance();
+
+  LeaseBatcher(Consumer<LeasesResponse> out, long limit, boolean includesExpired) {
+    this.out = out;
+    this.limit = limit;
+    this.includesExpired = includesExpired;
+  }
+
+  /** Adds a lease; returns false if it exceeds the limit. */
+  boolean add(LookupSnapshot snapshot, BindingDetails binding, LeaseDetails details) {
+    StoredLease lease = details.stored();
+    boolean isExpired = lease.validEnd() <= snapshot.now();
+    if (isExpired && !includesExpired) {
+      expiredOmitted++;
+      return true;
+    }
+    if (count == limit) {
+      isTruncated = true;
+      return false;
+    }
+    if (!binding.key().equals(lastBinding)) {
+      lastBinding = binding.key();
+      lastHolder =
+          ClientIdentifiers.of(binding)
+              .format(binding.relayIds(), binding.remoteIds())
+              .setLink(snapshot.linkName(binding.key().link()))
+              .build();
+    }
+    if (!lastHolder.getHostname().equals(lease.hostname())) {
+      lastHolder = lastHolder.toBuilder().setHostname(lease.hostname()).build();
+    }
+    FoundLease.Builder found =
+        FoundLease.newBuilder()
+            .setKind(kind(lease.key()))
+            .setLease(format(lease.key()))
+            .setHolder(lastHolder)
+            .setIaid(details.iaid())
+            .setCltt(DhcpTime.toUnixSeconds(lease.cltt()))
+            .setExpired(isExpired)
+            .addAllSources(snapshot.sourceNames(details.sources()));
+    if (lease.preferredEnd() != Long.MAX_VALUE) {
+      found.setPreferredEnd(DhcpTime.toUnixSeconds(lease.preferredEnd()));
+    }
+    if (lease.validEnd() != Long.MAX_VALUE) {
+      found.setValidEnd(DhcpTime.toUnixSeconds(lease.validEnd()));
+    }
+    FoundLease built = found.build();
+    batch.addLeases(built);
+    count++;
+    batchBytes += built.getSerializedSize();
+    if (batchBytes >= BATCH_BYTES) {
+      flush();
+    }
+    return true;
+  }
+
+  static LeaseKind kind(LeaseKey lease) {
+    return lease.kind() == LeaseKey.Kind.ADDRESS ? LeaseKind.ADDRESS : LeaseKind.PREFIX;
+  }
+
+  static String format(LeaseKey lease) {
+    return lease.kind() == LeaseKey.Kind.ADDRESS
+        ? lease.prefix().address().toString()
+        : lease.prefix().toString();
+  }
+
+  long count() {
+    return count;
+  }
+
+  /** Sends the progress together with the leases found so far. */
+  void sendProgress(ScanProgress progress) {
+    batch.setProgress(progress);
+    flush();
+  }
+
+  /** Sends the last response. */
+  void finish(LookupSnapshot snapshot) {
+    batch.setSummary(
+        snapshot
+            .summary()
+            .setResults(count)
+            .setTruncated(isTruncated)
+            .setExpiredOmitted(expiredOmitted)
+            .addAllWarnings(snapshot.warnings()));
+    flush();
+  }
+
+  private void flush() {
+    LeasesResponse response = batch.build();
+    batch = LeasesResponse.newBuilder();
+    batchBytes = 0;
+    out.accept(response);
+  }
+}

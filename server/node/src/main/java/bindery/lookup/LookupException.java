@@ -1,0 +1,56 @@
+package bindery.lookup;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when a lookup is refused or cannot finish. The message is written for the user. It is
+ * unchecked because it aborts scans from within callbacks.
+ */
+public final class LookupException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** Classifies the failure. */
+  public enum Kind {
+    /** The request cannot be parsed. */
+    INVALID,
+    /** There is no quorum, or the node is stopping. */
+    UNAVAILABLE,
+    /** Too many other lookups are running. */
+    BUSY,
+    TIMED_OUT,
+    CANCELLED
+  }
+
+  private final Kind kind;
+
+  LookupException(Kind kind, String message) {
+    this(kind, message, null);
+  }
+
+  LookupException(Kind kind, String message, @Nullable Throwable cause) {
+    super(message, cause);
+    this.kind = kind;
+  }
+
+  static LookupException invalid(String message) {
+    return new LookupException(Kind.INVALID, message);
+  }
+
+  static LookupException cancelled() {
+    return new LookupException(Kind.CANCELLED, "the lookup was cancelled");
+  }
+
+  static LookupException stopping() {
+    return new LookupException(Kind.UNAVAILABLE, "this node is stopping; connect to another node");
+  }
+
+  /** Returns the exception for an interrupted wait, and restores the thread's interrupt flag. */
+  static LookupException interrupted() {
+    Thread.currentThread().interrupt();
+    return stopping();
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+}

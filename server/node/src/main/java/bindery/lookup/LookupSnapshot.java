@@ -1,0 +1,133 @@
+package bindery.lookup;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Link;
+import bindery.log.v1.Source;
+import bindery.model.DhcpTime;
+import bindery.model.FutureFailure;
+import bindery.query.ReadRefusedException;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
+import bindery.store.SyncState;
+import bindery.store.model.Topology;
+import bindery.v1.LookupSummary;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+
+/** Holds the snapshot that one lookup reads, with its time and its link and source names. */
+final class LookupSnapshot implements AutoCloseable {
+  private final StoreView view;
+  private final String node;
+  private final long now;
+  private final Topology topology;
+  private final List<Source> sources;
+  private final Map<Integer, String> sourceNames = new HashMap<>();
+
+  private LookupSnapshot(StoreView view, String node, long barrierMillis) {
+    this.view = view;
+    this.node = node;
+    // The snapshot may contain entries that are later than the barrier.
+    now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
+    topology = view.topology();
+    sources = view.sources();
+    sources.forEach(source -> sourceNames.put(source.getId(), source.getName()));
+  }
+
+  /**
+   * Waits for a read barrier and pins a snapshot, which the caller closes.
+   *
+   * @throws LookupException if the barrier fails
+   */
+  static LookupSnapshot open(LookupContext context) {
+    ReadPoint point;
+    try {
+      point = context.barrier().barrier().toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      Throwable cause = FutureFailure.cause(e);
+      throw new LookupException(
+          LookupException.Kind.UNAVAILABLE,
+          (cause instanceof ReadRefusedException ? "" : "this node cannot reach a quorum: ")
+              + cause.getMessage()
+              + "; run bindery health",
+          cause);
+    } catch (InterruptedException e) {
+      throw LookupException.interrupted();
+    }
+    return pin(context, point.clusterTimeMillis());
+  }
+
+  /** Pins a snapshot without a barrier, so it may lack recent updates. The caller closes it. */
+  static LookupSnapshot openLocal(LookupContext context) {
+    return pin(context, 0);
+  }
+
+  private static LookupSnapshot pin(LookupContext context, long barrierMillis) {
+    StoreView view = context.views().get();
+    try {
+      return new LookupSnapshot(view, context.node(), barrierMillis);
+    } catch (RuntimeException e) {
+      view.close();
+      throw e;
+    }
+  }
+
+  StoreView view() {
+    return view;
+  }
+
+  /** Returns the cluster time in seconds since 2000. */
+  long now() {
+    return now;
+  }
+
+  /** Returns the link's name; empty if the link is unknown. */
+  String linkName(int id) {
+    return topology.byId(id).map(Link::getName).orElse("");
+  }
+
+  /** Returns the names of those sources that still exist. */
+  List<String> sourceNames(List<Integer> ids) {
+    return ids.stream().filter(sourceNames::containsKey).map(sourceNames::get).toList();
+  }
+
+  LookupSummary.Builder summary() {
+    return LookupSummary.newBuilder()
+        .setNode(node)
+        .setRevision(view.revision())
+        .setTime(DhcpTime.toUnixSeconds(now));
+  }
+
+  /** Returns the reasons why leases may be missing from this snapshot. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    SyncState state = view.syncState();
+    if (state == SyncState.NEVER_FED) {
+      warnings.add("no source has sent all its leases yet; start a feeder (bindery feed)");
+    }
+    for (Source source : sources) {
+      String name = "source " + source.getName();
+      boolean isLoading = state != SyncState.FED && !source.getFed();
+      if (isLoading && source.getFeedersList().stream().anyMatch(Feeder::getSyncOpen)) {
+        warnings.add(name + " is in its first resync, so some of its leases are missing");
+      } else if (isLoading && source.getPartlyFed()) {
+        warnings.add("the first resync of " + name + " was incomplete, so leases may be missing");
+      } else if (view.isSilent(source)) {
+        warnings.add(
+            name
+                + " has been silent since "
+                + Instant.ofEpochSecond(source.getLastItemMillis() / 1_000)
+                + ", so later grants and renewals are missing");
+      }
+    }
+    return warnings;
+  }
+
+  @Override
+  public void close() {
+    view.close();
+  }
+}

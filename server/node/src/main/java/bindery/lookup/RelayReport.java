@@ -1,0 +1,79 @@
+package bindery.lookup;
+
+import bindery.model.FutureFailure;
+import bindery.store.scan.BindingCensus;
+import bindery.v1.ListRelaysResponse;
+import bindery.v1.RelaySummary;
+import bindery.v1.RequestorQuery;
+import bindery.v1.UnreachableNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** Builds the result of ListRelays from a census and the nodes' last queries. */
+final class RelayReport {
+  private RelayReport() {}
+
+  /** Builds the last response. Blocks until every node has replied or failed. */
+  static ListRelaysResponse build(
+      CensusCache.Count count, Map<String, CompletableFuture<List<RequestorQuery>>> replies) {
+    List<RelaySummary> relays = relays(count.census());
+    ListRelaysResponse.Builder response =
+        ListRelaysResponse.newBuilder()
+            .addAllRelays(relays)
+            .setSummary(
+                count.summary().toBuilder()
+                    .setResults(relays.size())
+                    .setTruncated(count.census().isPartial()));
+    List<RequestorQuery> queries = new ArrayList<>();
+    new TreeMap<>(replies)
+        .forEach(
+            (node, reply) -> {
+              try {
+                reply.get().forEach(query -> queries.add(query.toBuilder().setNode(node).build()));
+              } catch (ExecutionException e) {
+                String reason = String.valueOf(FutureFailure.cause(e).getMessage());
+                response.addUnreachableNodes(
+                    UnreachableNode.newBuilder().setNode(node).setReason(reason));
+              } catch (InterruptedException e) {
+                throw LookupException.interrupted();
+              }
+            });
+    queries.sort(Comparator.comparingLong(RequestorQuery::getEndMillis).reversed());
+    Set<String> requestors = new HashSet<>();
+    for (RequestorQuery query : queries) {
+      if (requestors.add(query.getRequestor())) {
+        response.addLastQueries(query);
+      }
+    }
+    return response.build();
+  }
+
+  private static List<RelaySummary> relays(BindingCensus census) {
+    List<RelaySummary> relays = new ArrayList<>();
+    new TreeMap<>(census.byRelay())
+        .forEach(
+            (id, bindings) ->
+                relays.add(
+                    RelaySummary.newBuilder()
+                        .setRelayId(id.toString())
+                        .setBindings(bindings)
+                        .build()));
+    new TreeMap<>(census.byLinkAddress())
+        .forEach(
+            (address, bindings) ->
+                relays.add(
+                    RelaySummary.newBuilder()
+                        .setLinkAddress(address.toString())
+                        .setBindings(bindings)
+                        .build()));
+    relays.sort(Comparator.comparingLong(RelaySummary::getBindings).reversed());
+    return relays;
+  }
+}

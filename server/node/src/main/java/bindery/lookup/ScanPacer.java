@@ -1,0 +1,137 @@
+package bindery.lookup;
+
+import bindery.v1.ScanProgress;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Keeps one lookup at low priority, reports its progress, and aborts it when it is cancelled or
+ * takes too long. The lookup calls {@link #onRow} on its own thread.
+ *
+ * <p>Linux ignores Java's thread priorities, so the pacer sleeps instead: while the node is busy, a
+ * lookup uses at most a quarter of one CPU.
+ */
+final class ScanPacer {
+  private static final int ROWS_PER_CLOCK_READ = 64;
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final int PAUSE_PER_SLICE = 3;
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final Clock clock;
+  private final Duration timeout;
+  private final BooleanSupplier isBusy;
+  private final Runnable checkCancelled;
+  private final Consumer<ScanProgress> onProgress;
+  private final long startNanos;
+  private long sliceStartNanos;
+  private long lastProgressNanos;
+  private long rows;
+  private long rowsTotal;
+
+  /** Reads and waits for the monotonic time. */
+  interface Clock {
+    Clock SYSTEM =
+        new Clock() {
+          @Override
+          public long nanos() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public void sleep(long nanos) {
+            LockSupport.parkNanos(nanos);
+          }
+        };
+
+    long nanos();
+
+    void sleep(long nanos);
+  }
+
+  /**
+   * Starts the timeout.
+   *
+   * @param checkCancelled throws if the lookup must stop
+   */
+  ScanPacer(
+      Clock clock,
+      Duration timeout,
+      BooleanSupplier isBusy,
+      Runnable checkCancelled,
+      Consumer<ScanProgress> onProgress) {
+    this.clock = clock;
+    this.timeout = timeout;
+    this.isBusy = isBusy;
+    this.checkCancelled = checkCancelled;
+    this.onProgress = onProgress;
+    startNanos = clock.nanos();
+    sliceStartNanos = startNanos;
+    lastProgressNanos = startNanos;
+  }
+
+  /**
+   * Waits for a permit, which the caller must release. Reports that the lookup is queued meanwhile.
+   *
+   * @throws LookupException if none becomes free within {@code waitMax}
+   */
+  void acquire(Semaphore permits, Duration waitMax) {
+    try {
+      while (!permits.tryAcquire(PROGRESS_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
+        checkCancelled.run();
+        if (clock.nanos() - startNanos >= waitMax.toNanos()) {
+          throw new LookupException(
+              LookupException.Kind.BUSY,
+              "this node was busy with other scans for "
+                  + waitMax.toSeconds()
+                  + " s; try again, or connect to another node");
+        }
+        onProgress.accept(ScanProgress.newBuilder().setQueued(true).build());
+      }
+    } catch (InterruptedException e) {
+      throw LookupException.interrupted();
+    }
+  }
+
+  /** Sets the estimated number of rows to read. */
+  void expectRows(long estimate) {
+    rowsTotal = estimate;
+  }
+
+  void onRow() {
+    if (++rows % ROWS_PER_CLOCK_READ != 0) {
+      return;
+    }
+    long now = clock.nanos();
+    long sliceNanos = now - sliceStartNanos;
+    if (sliceNanos < SLICE_NANOS) {
+      return;
+    }
+    checkCancelled.run();
+    if (now - startNanos > timeout.toNanos()) {
+      throw new LookupException(
+          LookupException.Kind.TIMED_OUT,
+          "the lookup did not finish within "
+              + timeout.toMinutes()
+              + " minutes, so the node released its snapshot; read the results faster, or connect"
+              + " to a node with less load");
+    }
+    if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+      lastProgressNanos = now;
+      onProgress.accept(
+          ScanProgress.newBuilder()
+              .setRowsScanned(rows)
+              .setRowsTotal(Math.max(rows, rowsTotal))
+              .build());
+    }
+    if (isBusy.getAsBoolean()) {
+      // The cap applies when the slice was spent waiting for the disk or the client.
+      clock.sleep(Math.min(PAUSE_PER_SLICE * sliceNanos, PAUSE_NANOS_MAX));
+    }
+    sliceStartNanos = clock.nanos();
+  }
+}

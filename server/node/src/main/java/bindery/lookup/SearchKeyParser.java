@@ -1,0 +1,215 @@
+package bindery.lookup;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.OptionCode;
+import bindery.model.RemoteId;
+import bindery.v1.FindLeasesRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses what a person typed into every search key that it may mean. Methods throw {@link
+ * LookupException} if there is none.
+ */
+final class SearchKeyParser {
+  /** Enough for the longest remote-ID in hexadecimal with separators. */
+  private static final int TEXT_LENGTH_MAX = 4_096;
+
+  private static final int BARE_REMOTE_ID_SIZE_MAX = RemoteId.SIZE_MAX - Integer.BYTES;
+  private static final int DUID_TYPE_MAX = 4;
+
+  // EUI-64 and InfiniBand. Other sizes would turn every search for an unusual DUID into a scan.
+  private static final Set<Integer> LONG_HARDWARE_ADDRESS_SIZES = Set.of(8, 20);
+
+  private static final Pattern IPV4 =
+      Pattern.compile("(?i)(::ffff:)?\\d{1,3}(\\.\\d{1,3}){3}([/:]\\d+)?");
+
+  // An address as it appears in logs and in the output of ip.
+  private static final Pattern BRACKETED = Pattern.compile("\\[(.*)](:\\d+)?");
+  private static final Pattern ADDRESS = Pattern.compile("([^%/]+)(?:%[^/]+)?(?:/(\\d{1,3}))?");
+
+  private static final Pattern WIDE_GROUP = Pattern.compile("\\p{XDigit}{3}");
+  private static final Pattern ENTERPRISE = Pattern.compile("(0|[1-9]\\d{0,9}|\\*):(.+)");
+
+  private SearchKeyParser() {}
+
+  /** Returns the distinct keys, at least one. */
+  static List<SearchKey> parse(FindLeasesRequest request) {
+    List<SearchKey> keys =
+        switch (request.getKeyCase()) {
+          case VALUE -> parseValue(clean(request.getValue(), "value"));
+          case REMOTE_ID -> remoteIds(clean(request.getRemoteId(), "remote-ID"));
+          case INTERFACE_ID -> interfaceIds(clean(request.getInterfaceId(), "interface-id"));
+          case SUBSCRIBER_ID -> subscriberIds(clean(request.getSubscriberId(), "subscriber-id"));
+          case HOSTNAME -> hostnames(clean(request.getHostname(), "host name"));
+          case ANY -> parseAny(clean(request.getAny(), "value"));
+          case KEY_NOT_SET ->
+              throw LookupException.invalid("the request has nothing to search for");
+        };
+    if (keys.isEmpty()) {
+      throw LookupException.invalid(
+          "invalid "
+              + (request.hasHostname()
+                  ? "host name \".\" (expected for example pc7.example.net)"
+                  : "remote-ID: it is too long (expected at most "
+                      + BARE_REMOTE_ID_SIZE_MAX
+                      + " octets after the enterprise number)"));
+    }
+    return keys.stream().distinct().toList();
+  }
+
+  /** Parses an address or a prefix; an address has length 128. */
+  static Ipv6Prefix parseAddress(String typed) {
+    String text = clean(typed, "address");
+    refuseIpv4(text);
+    return findPrefix(text)
+        .orElseThrow(
+            () ->
+                LookupException.invalid(
+                    "not an IPv6 address or prefix: \""
+                        + text
+                        + "\" (expected for example 2001:db8::1 or 2001:db8:100::/56)"));
+  }
+
+  private static String clean(String typed, String name) {
+    if (typed.length() > TEXT_LENGTH_MAX) {
+      throw LookupException.invalid(
+          "the "
+              + name
+              + " has "
+              + typed.length()
+              + " characters (expected at most "
+              + TEXT_LENGTH_MAX
+              + ")");
+    }
+    String text = IdentifierText.strip(typed);
+    if (text.isEmpty()) {
+      throw LookupException.invalid("the " + name + " to search for is empty");
+    }
+    return text;
+  }
+
+  private static List<SearchKey> parseValue(String text) {
+    refuseIpv4(text);
+    List<SearchKey> keys = addressesAndClients(text);
+    if (keys.isEmpty()) {
+      throw LookupException.invalid(
+          "not an IPv6 address, prefix, DUID or MAC address: \""
+              + text
+              + "\" (expected for example 2001:db8::1, 2001:db8:100::/56, 00030001020000000001 or"
+              + " 02:00:00:00:00:01); to search for text, use --hostname, --remote-id,"
+              + " --interface-id or --subscriber-id");
+    }
+    return keys;
+  }
+
+  private static void refuseIpv4(String text) {
+    if (IPV4.matcher(text).matches()) {
+      throw LookupException.invalid(
+          text + " is an IPv4 address, but Bindery stores only DHCPv6 leases");
+    }
+  }
+
+  private static List<SearchKey> parseAny(String text) {
+    List<SearchKey> keys =
+        IPV4.matcher(text).matches() ? new ArrayList<>() : addressesAndClients(text);
+    if (keys.size() == 1 && keys.get(0) instanceof SearchKey.ByPrefix) {
+      return keys;
+    }
+    keys.addAll(hostnames(text));
+    keys.addAll(remoteIds(text));
+    keys.addAll(interfaceIds(text));
+    keys.addAll(subscriberIds(text));
+    return keys;
+  }
+
+  private static List<SearchKey> addressesAndClients(String text) {
+    List<SearchKey> keys = new ArrayList<>();
+    findPrefix(text).ifPresent(prefix -> keys.add(new SearchKey.ByPrefix(prefix)));
+    // Eight single octets with colons are both an address and a DUID or EUI-64.
+    if (!keys.isEmpty() && WIDE_GROUP.matcher(text).find()) {
+      return keys;
+    }
+    Bytes octets = IdentifierText.parseHex(text).orElse(Bytes.EMPTY);
+    if (Duid.isValidSize(octets.size())) {
+      boolean hasDuidType = octets.at(0) == 0 && octets.at(1) >= 1 && octets.at(1) <= DUID_TYPE_MAX;
+      if (octets.size() == SearchKey.ByHardwareAddress.MAC_SIZE
+          || (!hasDuidType && LONG_HARDWARE_ADDRESS_SIZES.contains(octets.size()))) {
+        keys.add(new SearchKey.ByHardwareAddress(octets));
+      }
+      keys.add(new SearchKey.ByClient(new Duid(octets)));
+    }
+    return keys;
+  }
+
+  private static Optional<Ipv6Prefix> findPrefix(String text) {
+    Matcher bracketed = BRACKETED.matcher(text);
+    Matcher parts = ADDRESS.matcher(bracketed.matches() ? bracketed.group(1) : text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    int length = parts.group(2) == null ? 128 : Integer.parseInt(parts.group(2));
+    if (length > 128) {
+      return Optional.empty();
+    }
+    try {
+      Ipv6Address address = Ipv6Address.parse(parts.group(1));
+      // With host bits, such as 2001:db8::5/64, it is an interface's address and not a prefix.
+      return Optional.of(
+          new Ipv6Prefix(address, address.masked(length).equals(address) ? length : 128));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<SearchKey> remoteIds(String text) {
+    List<SearchKey> keys = new ArrayList<>();
+    Matcher parts = ENTERPRISE.matcher(text);
+    if (parts.matches()) {
+      for (Bytes id : bareRemoteIds(parts.group(2))) {
+        if (parts.group(1).equals("*")) {
+          keys.add(new SearchKey.ByBareRemoteId(id));
+        } else if (Long.parseLong(parts.group(1)) <= 0xffff_ffffL) {
+          keys.add(new SearchKey.ByRemoteId(RemoteId.parse(parts.group(1) + ":" + id.hex())));
+        }
+      }
+    }
+    bareRemoteIds(text).forEach(id -> keys.add(new SearchKey.ByBareRemoteId(id)));
+    // Kea's lease files have the whole option in hexadecimal.
+    IdentifierText.parseHex(text)
+        .filter(whole -> whole.size() >= RemoteId.SIZE_MIN && whole.size() <= RemoteId.SIZE_MAX)
+        .ifPresent(whole -> keys.add(new SearchKey.ByRemoteId(new RemoteId(whole))));
+    return keys;
+  }
+
+  private static List<Bytes> bareRemoteIds(String text) {
+    return IdentifierText.parseTextOrHex(text).stream()
+        .filter(id -> id.size() <= BARE_REMOTE_ID_SIZE_MAX)
+        .toList();
+  }
+
+  private static List<SearchKey> interfaceIds(String text) {
+    return relayOptions("interface-id", OptionCode.INTERFACE_ID, text);
+  }
+
+  private static List<SearchKey> subscriberIds(String text) {
+    return relayOptions("subscriber-id", OptionCode.SUBSCRIBER_ID, text);
+  }
+
+  private static List<SearchKey> relayOptions(String name, int code, String text) {
+    return IdentifierText.parseTextOrHex(text).stream()
+        .<SearchKey>map(data -> new SearchKey.ByRelayOption(name, code, data))
+        .toList();
+  }
+
+  private static List<SearchKey> hostnames(String text) {
+    return text.equals(".") ? List.of() : List.of(new SearchKey.ByHostname(text));
+  }
+}

@@ -1,0 +1,60 @@
+package bindery.store.scan;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.RemoteId;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.StoredLease;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds the fields of a binding that an operator can search for and see.
+ *
+ * @param hardwareAddress empty if the server reported none
+ * @param relayData the data of OPTION_LQ_RELAY_DATA; empty after a direct exchange
+ * @param leases including expired ones
+ */
+public record BindingDetails(
+    BindingKey key,
+    Bytes hardwareAddress,
+    Bytes relayData,
+    List<Duid> relayIds,
+    List<RemoteId> remoteIds,
+    List<LeaseDetails> leases) {
+  /**
+   * Holds one lease of the binding.
+   *
+   * @param sources the ids of the sources that hold it
+   */
+  public record LeaseDetails(StoredLease stored, int iaid, List<Integer> sources) {}
+
+  static BindingDetails decode(BindingKey key, byte[] row) {
+    BindingRecord binding = BindingCodec.decode(key, row);
+    List<LeaseDetails> leases = new ArrayList<>(binding.leases().size());
+    for (LeaseRecord lease : binding.leases().values()) {
+      leases.add(
+          new LeaseDetails(
+              new StoredLease(
+                  lease.key(),
+                  lease.preferredEnd(),
+                  lease.validEnd(),
+                  lease.cltt(),
+                  lease.poolId(),
+                  lease.hostname()),
+              lease.iaid(),
+              lease.holders().stream().map(HoldingSource::source).toList()));
+    }
+    return new BindingDetails(
+        key,
+        binding.hardwareAddress(),
+        binding.relayData(),
+        List.copyOf(binding.relayIds()),
+        List.copyOf(binding.remoteIds()),
+        leases);
+  }
+}

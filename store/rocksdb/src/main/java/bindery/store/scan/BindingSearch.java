@@ -1,0 +1,247 @@
+package bindery.store.scan;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.KeyRange;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.scan.BindingDetails.LeaseDetails;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Searches a snapshot for an operator, through an index or by scanning all bindings. Expired leases
+ * are included.
+ *
+ * <p>Methods block, and return false if the visitor stopped the search. Range reads bypass the
+ * block cache. Not thread-safe.
+ */
+public final class BindingSearch {
+  // An iterator pins memtables and files, and a visitor may wait for a slow client.
+  private static final int VISITS_PER_ITERATOR = 4_096;
+
+  // A remote-ID key starts with the space and the size, followed by the enterprise number.
+  private static final int ENTERPRISE_OFFSET = 4;
+  private static final long ENTERPRISE_MAX = 0xffff_ffffL;
+
+  private final PinnedSnapshot pinned;
+  private final RowReader reader;
+  private final Runnable onRow;
+
+  /** Receives the leases that a search finds. */
+  @FunctionalInterface
+  public interface Visitor {
+    /** Returns false to stop the search. */
+    boolean visit(BindingDetails binding, LeaseDetails lease);
+  }
+
+  /**
+   * Searches a snapshot that the caller holds.
+   *
+   * @param onRow called for each row that is read; may pause the search, or throw to abort it
+   */
+  public BindingSearch(PinnedSnapshot pinned, Runnable onRow) {
+    this.pinned = pinned;
+    this.reader = pinned.reader();
+    this.onRow = onRow;
+  }
+
+  /** Visits every lease. */
+  public boolean all(Visitor visitor) {
+    return scan((row, size) -> true, visitor);
+  }
+
+  /**
+   * Visits the leases of each binding whose row may contain one of the patterns. A row contains the
+   * client's DUID, the hardware address, the relay data and the host names in their plain form.
+   */
+  public boolean containing(List<BytePattern> patterns, Visitor visitor) {
+    BytePattern[] array = patterns.toArray(BytePattern[]::new);
+    return scan(
+        (row, size) -> {
+          for (BytePattern pattern : array) {
+            if (pattern.occursIn(row, size)) {
+              return true;
+            }
+          }
+          return false;
+        },
+        visitor);
+  }
+
+  private interface RowFilter {
+    boolean accepts(byte[] row, int size);
+  }
+
+  private boolean scan(RowFilter filter, Visitor visitor) {
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
+      long visits = 0;
+      while (scan.next()) {
+        onRow.run();
+        int size = scan.readValue();
+        if (filter.accepts(scan.value(), size)) {
+          BindingKey key = BindingKey.parse(scan.copyKey(), 0);
+          if (!visitLeases(
+              BindingDetails.decode(key, Arrays.copyOf(scan.value(), size)), visitor)) {
+            return false;
+          }
+          if (++visits % VISITS_PER_ITERATOR == 0) {
+            scan.suspend();
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Visits the client's leases on all links. */
+  public boolean byClient(Duid client, Visitor visitor) {
+    return visitIndex(
+        ColumnFamily.CLIENT,
+        Keys.clientPrefix(Keys.GLOBAL_SPACE, client),
+        key -> Keys.parseClient(key).binding(),
+        visitor);
+  }
+
+  /** Visits the leases of the bindings with this remote-ID. */
+  public boolean byRemoteId(RemoteId remote, Visitor visitor) {
+    return visitIndex(
+        ColumnFamily.REMOTE,
+        Keys.remotePrefix(Keys.GLOBAL_SPACE, remote),
+        key -> Keys.parseRemote(key).binding(),
+        visitor);
+  }
+
+  /**
+   * Returns the remote-IDs that the store may have for an ID without its enterprise number. Takes
+   * one seek for each enterprise number in use.
+   *
+   * @param id 1..1,020 octets
+   */
+  public List<RemoteId> withEachEnterprise(Bytes id) {
+    byte[] first = Keys.remotePrefix(Keys.GLOBAL_SPACE, remoteId(0, id));
+    byte[] target = Arrays.copyOf(first, ENTERPRISE_OFFSET + Integer.BYTES);
+    List<RemoteId> candidates = new ArrayList<>();
+    try (RangeScan scan = openRange(ColumnFamily.REMOTE, Arrays.copyOf(first, ENTERPRISE_OFFSET))) {
+      long enterprise = -1;
+      while (enterprise < ENTERPRISE_MAX) {
+        ByteBuffer.wrap(target).putInt(ENTERPRISE_OFFSET, (int) (enterprise + 1));
+        if (!scan.seek(target)) {
+          break;
+        }
+        onRow.run();
+        enterprise = Keys.parseRemote(scan.copyKey()).remote().enterprise();
+        candidates.add(remoteId(enterprise, id));
+      }
+    }
+    return candidates;
+  }
+
+  private static RemoteId remoteId(long enterprise, Bytes id) {
+    ByteBuffer octets = ByteBuffer.allocate(Integer.BYTES + id.size());
+    return new RemoteId(Bytes.wrap(octets.putInt((int) enterprise).put(id.toArray()).array()));
+  }
+
+  /** Visits the leases that contain the prefix, and those that it contains. */
+  public boolean overlapping(Ipv6Prefix prefix, Visitor visitor) {
+    if (!visitContained(prefix, LeaseKey.ofAddress(prefix.address()), visitor)) {
+      return false;
+    }
+    for (int length : reader.database().bounds().prefixLengths()) {
+      Ipv6Prefix first = new Ipv6Prefix(prefix.address().masked(length), length);
+      Ipv6Prefix range = length < prefix.length() ? first : prefix;
+      if (!visitContained(range, LeaseKey.ofPrefix(first), visitor)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Visits the leases in the range that have the kind and length of {@code first}. */
+  private boolean visitContained(Ipv6Prefix range, LeaseKey first, Visitor visitor) {
+    byte[] from = Keys.lease(Keys.GLOBAL_SPACE, first);
+    byte[] common = Arrays.copyOf(from, from.length - Ipv6Address.SIZE + range.length() / 8);
+    try (RangeScan scan = openRange(ColumnFamily.LEASE, common)) {
+      BindingDetails binding = null;
+      for (boolean hasRow = scan.seek(from); hasRow; hasRow = scan.next()) {
+        onRow.run();
+        LeaseKey key = Keys.parseLease(scan.copyKey());
+        if (!range.contains(key.prefix())) {
+          break;
+        }
+        int size = scan.readValue();
+        BindingKey owner = LeaseOwnerRow.decode(Arrays.copyOf(scan.value(), size)).owner();
+        if (owner == null) {
+          continue;
+        }
+        if (binding == null || !binding.key().equals(owner)) {
+          binding = read(owner);
+        }
+        for (LeaseDetails lease : binding.leases()) {
+          if (lease.stored().key().equals(key) && !visitor.visit(binding, lease)) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Counts the bindings; see {@link BindingCensus#take}.
+   *
+   * @param now seconds since 2000
+   */
+  public BindingCensus census(long revision, long now, long rowsMax) {
+    return BindingCensus.take(pinned, revision, now, rowsMax, onRow);
+  }
+
+  private boolean visitIndex(
+      ColumnFamily index, byte[] prefix, Function<byte[], BindingKey> parser, Visitor visitor) {
+    try (RangeScan scan = openRange(index, prefix)) {
+      while (scan.next()) {
+        onRow.run();
+        if (!visitLeases(read(parser.apply(scan.copyKey())), visitor)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private RangeScan openRange(ColumnFamily family, byte[] prefix) {
+    return new RangeScan(pinned, family, true, 0, KeyRange.of(prefix, List.of()));
+  }
+
+  private BindingDetails read(BindingKey key) {
+    byte[] row = reader.get(ColumnFamily.BINDING, key.toBytes());
+    if (row == null) {
+      throw Keys.corrupt(
+          "index: it points to the missing binding",
+          key.toBytes(),
+          "a row in column family binding");
+    }
+    return BindingDetails.decode(key, row);
+  }
+
+  private static boolean visitLeases(BindingDetails binding, Visitor visitor) {
+    for (LeaseDetails lease : binding.leases()) {
+      if (!visitor.visit(binding, lease)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
