@@ -76,12 +76,13 @@ final class ArchitectureTest {
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base store raft metric grpc"),
           uses("watch", "model store grpc"),
-          uses("admin", "model base store raft metric http grpc leasequery feed"),
+          uses("lookup", "model base store wire tls query grpc"),
+          uses("admin", "model base store raft metric http grpc leasequery feed lookup"),
           uses(
               "node",
-              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch admin"),
+              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch lookup admin"),
           // server/cli
-          uses("bench", "model base store wire feed client apiclient feeder argument"),
+          uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(
               "cli",
               "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd node bench"));
@@ -94,7 +95,7 @@ final class ArchitectureTest {
           "routes routes.command",
           "kea kea.ha",
           "node.config node",
-          "cli.api cli.print cli.query cli.feed cli.admin cli.cert cli.node cli");
+          "cli.api cli.print cli.query cli.lookup cli.feed cli.admin cli.cert cli.node cli");
 
   private static Map.Entry<String, List<String>> uses(String name, String used) {
     return entry(name, words(used));

@@ -3,6 +3,7 @@ package bindery.grpc;
 import bindery.tls.Role;
 import bindery.v1.AdminGrpc;
 import bindery.v1.FeedGrpc;
+import bindery.v1.LookupGrpc;
 import bindery.v1.WatchGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
@@ -36,6 +37,10 @@ enum ApiPermission {
           Map.entry(HealthGrpc.getWatchMethod().getFullMethodName(), VIEW_STATUS),
           Map.entry(AdminGrpc.getSaveSnapshotMethod().getFullMethodName(), SAVE_SNAPSHOT),
           Map.entry(WatchGrpc.getWatchMethod().getFullMethodName(), READ),
+          Map.entry(LookupGrpc.getFindLeasesMethod().getFullMethodName(), READ),
+          Map.entry(LookupGrpc.getExportLeasesMethod().getFullMethodName(), READ),
+          Map.entry(LookupGrpc.getListRelaysMethod().getFullMethodName(), READ),
+          Map.entry(LookupGrpc.getGetLeaseHistoryMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getProveMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getBeginHashMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getHashMethod().getFullMethodName(), READ),

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class LeasequeryStats {
   private final QueryCounts queries = new QueryCounts();
+  private final LastQueries lastQueries = new LastQueries();
   private final UdpStats udp = new UdpStats();
   private final Map<LeasequeryCounter, LongAdder> counts = new EnumMap<>(LeasequeryCounter.class);
   private final AtomicInteger deferred = new AtomicInteger();
@@ -113,6 +114,10 @@ public final class LeasequeryStats {
 
   void snapshotReleased() {
     snapshots.decrementAndGet();
+  }
+
+  public LastQueries lastQueries() {
+    return lastQueries;
   }
 
   public QueryCounts queries() {

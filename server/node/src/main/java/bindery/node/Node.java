@@ -25,6 +25,10 @@ import bindery.leasequery.LeasequeryMetrics;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;
+import bindery.leasequery.LeasequeryStats;
+import bindery.lookup.LeaseLookup;
+import bindery.lookup.LookupContext;
+import bindery.lookup.LookupService;
 import bindery.model.FutureFailure;
 import bindery.node.config.ConfigReloader;
 import bindery.node.config.ConfigSource;
@@ -230,6 +234,7 @@ public final class Node implements AutoCloseable {
             health,
             this::warnings,
             config.feed().explicit());
+    LeaseLookup lookup = add(newLookup(replica, leasequery.stats()));
     startStatusPage(nodeInfo, replica, leasequery);
     AdminService admin = add(new AdminService(replica, nodeInfo));
     WatchService watch = add(new WatchService(replica.store(), replica.store()::view));
@@ -238,10 +243,21 @@ public final class Node implements AutoCloseable {
             ApiServer.start(
                 config.api(),
                 FeedService.of(replica, feederSessions, metrics),
-                List.of(admin, watch),
+                List.of(admin, watch, add(new LookupService(lookup))),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));
     add(ReadinessMonitor.start(health, api::setReady));
+  }
+
+  private LeaseLookup newLookup(Replica replica, LeasequeryStats stats) {
+    replica.setLastQueries(stats.lastQueries()::list);
+    return new LeaseLookup(
+        new LookupContext(
+            config.identity().node(),
+            replica.store()::view,
+            new ReplicaReadBarrier(replica),
+            () -> stats.answersInProgress() > 0 || replica.applyLag().entries() > 0,
+            replica::collectLastQueries));
   }
 
   private void startKeaConnector(Optional<NodeTls> nodeTls) throws IOException {

@@ -15,7 +15,8 @@ final class AnswerSizeEstimatorTest {
   private static final Duid RELAY = Duid.parse("0003000102005e1000aa");
 
   private static BindingCensus census(boolean isPartial) {
-    return new BindingCensus(9, 60, isPartial, Map.of(0, 10L, 1, 20L, 2, 30L), Map.of(RELAY, 25L));
+    return new BindingCensus(
+        9, 60, isPartial, Map.of(0, 10L, 1, 20L, 2, 30L), Map.of(RELAY, 25L), Map.of());
   }
 
   @Test

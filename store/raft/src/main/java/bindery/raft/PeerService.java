@@ -22,6 +22,7 @@ import bindery.peer.v1.ReconfigureRequest;
 import bindery.peer.v1.ReleaseCheckpoint;
 import bindery.peer.v1.Released;
 import bindery.raft.member.MemberChangeExecutor;
+import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerConnectivity;
@@ -61,6 +62,7 @@ final class PeerService implements GrpcServices.Customizer {
   private final MemberClocks clocks;
   private final PeerSecurity security;
   private final boolean isJoining;
+  private final LastQueriesExchange lastQueries = new LastQueriesExchange();
   private volatile @Nullable ProposalDispatcher proposer;
   private volatile @Nullable MemberChangeExecutor changeExecutor;
   private volatile @Nullable Supplier<Optional<ReadIndexReply>> readIndexResponder;
@@ -92,6 +94,10 @@ final class PeerService implements GrpcServices.Customizer {
     connectivity = newConnectivity;
   }
 
+  LastQueriesExchange lastQueries() {
+    return lastQueries;
+  }
+
   @Override
   public NettyServerBuilder customize(NettyServerBuilder server, EnumSet<GrpcServices.Type> types) {
     if (!types.contains(GrpcServices.Type.SERVER)) {
@@ -113,6 +119,7 @@ final class PeerService implements GrpcServices.Customizer {
         .addMethod(PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(this::openCheckpoint))
         .addMethod(PeerMethods.FETCH_CHUNK, ServerCalls.asyncUnaryCall(this::fetchChunk))
         .addMethod(PeerMethods.RELEASE_CHECKPOINT, ServerCalls.asyncUnaryCall(this::release))
+        .addMethod(PeerMethods.LAST_QUERIES, ServerCalls.asyncUnaryCall(lastQueries::serve))
         .addMethod(PeerMethods.INVITE, ServerCalls.asyncUnaryCall(this::invite))
         .addMethod(PeerMethods.RECONFIGURE, ServerCalls.asyncUnaryCall(this::reconfigure))
         .build();
@@ -147,9 +154,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -228,7 +237,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();

@@ -6,6 +6,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.member.LeadershipTransfer;
+import bindery.raft.model.ApplyLag;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.FlowControlStatus;
 import bindery.raft.model.MemberChange;
@@ -14,6 +15,7 @@ import bindery.raft.model.ProposalPriority;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaStats;
 import bindery.raft.model.ReplicaStatus;
+import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.ProposalDispatcher;
 import bindery.raft.storage.SnapshotFile;
@@ -24,16 +26,20 @@ import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.StoreException;
+import bindery.v1.RequestorQuery;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs this node's replica of the Raft group (log, state machine and store), and offers proposals,
@@ -246,6 +252,20 @@ public final class Replica implements AutoCloseable {
   public boolean isMember(String node) {
     return ReplicaStatusCollector.configuredMembers(parts).stream()
         .anyMatch(member -> member.name().equals(node));
+  }
+
+  public ApplyLag applyLag() {
+    return parts.applyLag.lag();
+  }
+
+  /** Sets the supplier of the last leasequeries that this node reports to other members. */
+  public void setLastQueries(Supplier<List<RequestorQuery>> queries) {
+    parts.lastQueries.setLocal(queries);
+  }
+
+  /** Requests every member's last leasequeries; see {@link LastQueriesExchange#collect}. */
+  public Map<String, CompletableFuture<List<RequestorQuery>>> collectLastQueries() {
+    return parts.lastQueries.collect(parts.peers);
   }
 
   public FlowControlStatus flowControl() {

@@ -12,6 +12,7 @@ import bindery.raft.member.MemberChangeExecutor;
 import bindery.raft.member.MemberChangeRouter;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerConnectivity;
@@ -102,6 +103,7 @@ public final class ReplicaAssembly {
   public final LeadershipTransfer leadershipTransfer;
   final MemberChangeRouter changes;
   final LocalProgress progress;
+  final LastQueriesExchange lastQueries;
 
   private final PeerReconnector reconnector;
   private final ResourceCloser closer;
@@ -208,6 +210,7 @@ public final class ReplicaAssembly {
     PeerSecurity security = peers.security();
     PeerService service =
         new PeerService(admission, checkpoints, progress, clocks, security, identity.isJoining());
+    lastQueries = service.lastQueries();
     ratis = RatisServer.create(options, directory, stateMachine, service, security, commitNotifier);
     closer.add(files.metadataRepair()::run);
     closer.add(ratis::close);

@@ -39,6 +39,7 @@ import bindery.store.row.MetaKey;
 import bindery.store.scan.AddressSearch;
 import bindery.store.scan.BindingCensus;
 import bindery.store.scan.BindingCursor;
+import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
 import bindery.store.scan.StoredBinding;
 import java.util.List;
@@ -221,17 +222,27 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Counts the bindings by link and by relay-ID. Blocks while it reads the keys.
+   * Counts the bindings by link and by relay. Blocks while it reads the rows.
    *
    * @param rowsMax the maximum number of bindings to count
    */
   public BindingCensus census(long rowsMax) {
     PinnedSnapshot snapshot = pin();
     try {
-      return BindingCensus.take(snapshot, revision(), rowsMax);
+      return BindingCensus.take(snapshot, revision(), time.second(), rowsMax, () -> {});
     } finally {
       snapshot.release();
     }
+  }
+
+  /**
+   * Returns a search for operators' lookups, which is valid until this view is closed.
+   *
+   * @param onRow called for each row that is read; may pause the search, or throw to abort it
+   */
+  public synchronized BindingSearch search(Runnable onRow) {
+    checkOpen();
+    return new BindingSearch(pinned, onRow);
   }
 
   /**

@@ -7,6 +7,8 @@ import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.InviteReply;
 import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.LastQueriesReply;
+import bindery.peer.v1.LastQueriesRequest;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
@@ -121,6 +123,10 @@ public final class PeerClient implements AutoCloseable {
     var unused =
         ClientCalls.asyncBidiStreamingCall(
             channel.newCall(PeerMethods.PROPOSE, CallOptions.DEFAULT), observer);
+  }
+
+  CompletableFuture<LastQueriesReply> lastQueries(Duration timeout) {
+    return unary(PeerMethods.LAST_QUERIES, LastQueriesRequest.getDefaultInstance(), timeout);
   }
 
   public CompletableFuture<ReadIndexReply> readIndex(ReadIndexRequest request, Duration timeout) {

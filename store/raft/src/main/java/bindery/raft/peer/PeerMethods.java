@@ -7,6 +7,8 @@ import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.InviteReply;
 import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.LastQueriesReply;
+import bindery.peer.v1.LastQueriesRequest;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
@@ -49,6 +51,10 @@ public final class PeerMethods {
   public static final MethodDescriptor<ReconfigureRequest, ReconfigureReply> RECONFIGURE =
       method(
           "Reconfigure", MethodType.UNARY, ReconfigureRequest.parser(), ReconfigureReply.parser());
+
+  public static final MethodDescriptor<LastQueriesRequest, LastQueriesReply> LAST_QUERIES =
+      method(
+          "LastQueries", MethodType.UNARY, LastQueriesRequest.parser(), LastQueriesReply.parser());
 
   private PeerMethods() {}
 
