@@ -149,6 +149,25 @@ final class MutualTlsIT {
   }
 
   @Test
+  @Order(2)
+  void backupCertificate_savesVerifiedSnapshots_andChangesNothing() {
+    String pki = cluster.caDirectory().toString();
+    program.runSuccessfully("cert", "client", "nightly", "--role", "backup", "--dir", pki);
+    String backups = directory.resolve("backups").toString();
+    String node = cluster.apiAddress(2);
+
+    PackagedProgram.CommandResult saved =
+        cluster.run("", "nightly", "snapshot", "save", backups, "--keep", "1", "--server", node);
+    PackagedProgram.CommandResult refused =
+        cluster.run("", "nightly", "source", "remove", "kea1", "--server", node);
+
+    assertThat(saved.exitCode()).as(saved.err()).isZero();
+    assertThat(Path.of(backups)).isDirectoryContaining("glob:**/bindery-*Z.snapshot");
+    assertThat(refused.exitCode()).isEqualTo(5);
+    assertThat(refused.err()).contains("backup nightly is not allowed to call");
+  }
+
+  @Test
   @Order(3)
   void feeder_linkInsideAnotherSourcesPrefix_isRejectedUntilOperatorCreatesIt() {
     String[] otherSourceLink = {"b", "2001:db8:b::/64", "--subnet", "kea2:1"};

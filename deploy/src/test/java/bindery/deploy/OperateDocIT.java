@@ -85,7 +85,9 @@ final class OperateDocIT {
       program.runSuccessfully("cert", "node", "n3", "--dir", caDirectory);
       List<String> outputs = new ArrayList<>();
       for (DocCommands.Step block : DocCommands.read(DOC)) {
-        assertThat(block.target()).as(block.commands()).isIn("cluster", "systemd", "stopped");
+        assertThat(block.target())
+            .as(block.commands())
+            .isIn("cluster", "systemd", "stopped", "backup", "exporter");
         if (!block.target().equals("cluster")) {
           continue;
         }

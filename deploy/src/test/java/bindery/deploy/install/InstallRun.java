@@ -66,11 +66,14 @@ final class InstallRun {
     run.checkKeaGuide(docs.resolve("kea.md"));
     run.feedTestBinding();
     run.checkSystemdService(DocCommands.read(docs.resolve("operate.md")));
+    BackupHost backups = new BackupHost(run.machine("admin"));
+    backups.followGuide(DocCommands.read(docs.resolve("operate.md")));
+    backups.checkRotationAndFailure();
     run.checkReinstall();
     run.checkRollingUpgrade(
         guide.stream().filter(step -> step.target().equals("upgrade")).findFirst().orElseThrow());
     run.checkRelayPackage();
-    run.checkKeaFeeders();
+    run.checkKeaFeeders(backups);
     run.checkPurge();
   }
 
@@ -303,17 +306,19 @@ final class InstallRun {
     relay.purge();
   }
 
-  // Tests the Kea feeder services, before and after an upgrade.
-  private void checkKeaFeeders() {
+  // Tests the Kea feeder services and the backup timer, before and after an upgrade.
+  private void checkKeaFeeders(BackupHost backups) {
     KeaHost kea = new KeaHost(machine("admin"));
     kea.start();
     kea.addLease("3fff:0:a00::");
     await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:a00::/56"));
     kea.checkSystemdServices();
     kea.checkUpgrade(NEXT);
+    backups.checkTimerIsActive();
     kea.addLease("3fff:0:b00::");
     await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:b00::/56"));
     kea.checkPurge();
+    backups.checkPurged();
   }
 
   private void checkPurge() {

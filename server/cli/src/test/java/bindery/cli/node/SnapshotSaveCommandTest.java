@@ -1,4 +1,4 @@
-package bindery.cli.admin;
+package bindery.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,195 @@
+package bindery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.cli.CommandRun;
+import bindery.cli.StubApiNode;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests {@code bindery snapshot save --keep} against a real node, and against stubs that send a
+ * damaged snapshot.
+ */
+final class BackupTest {
+  private static final String OLDEST = "bindery-20200101T000000Z.snapshot";
+  private static final String OLDER = "bindery-20200102T000000Z.snapshot";
+  private static final String FUTURE = "bindery-29990101T000000Z.snapshot";
+  private static final String UNREACHABLE = "127.0.0.1:1";
+
+  private static SingleNodeCluster node;
+
+  @TempDir private Path directory = Path.of("");
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws Exception {
+    node = SingleNodeCluster.start(data);
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private Path backups() {
+    return directory.resolve("backups");
+  }
+
+  private Path metrics() {
+    return directory.resolve("backup.prom");
+  }
+
+  private CommandRun backUp(int keep, String... servers) {
+    return CommandRun.of(
+        "snapshot",
+        "save",
+        backups().toString(),
+        "--keep=" + keep,
+        "--metrics-file=" + metrics(),
+        "--server=" + String.join(",", servers));
+  }
+
+  private void create(String... names) throws IOException {
+    for (String name : names) {
+      Files.createDirectories(backups().resolve(name).getParent());
+      Files.writeString(backups().resolve(name), "old");
+    }
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(backups())) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !name.equals(".bindery-lock"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+
+  @Test
+  void firstBackups_arePrivateAndVerified_andMetricsArePublic() throws IOException {
+    assertThat(backUp(7, node.apiAddress()).exit()).isZero();
+    assertThat(backUp(7, node.apiAddress()).exit()).isZero();
+
+    assertThat(names()).hasSize(2);
+    Path snapshot = backups().resolve(names().get(1));
+    assertThat(CommandRun.of("snapshot", "verify", snapshot.toString()).exit()).isZero();
+    assertThat(List.of(mode(backups()), mode(snapshot), mode(metrics())))
+        .containsExactly("rwx------", "rw-------", "rw-r--r--");
+    assertThat(metrics())
+        .content()
+        .contains("\nbindery_backup_failed 0\n", "size_bytes " + Files.size(snapshot) + "\n")
+        .containsPattern("\nbindery_backup_last_success_timestamp_seconds \\d{10}\n");
+  }
+
+  @Test
+  void rotation_deletesOnlyItsOldestSnapshots_andLeftoversOfAKilledRun() throws IOException {
+    List<String> foreign =
+        List.of("bindery.snapshot", OLDEST + ".gpg", "bindery-20190231T000000Z.snapshot", "notes");
+    create(foreign.toArray(String[]::new));
+    create(OLDEST, OLDER, ".bindery-unfinished/snapshot", "bindery-20180101T000000Z.snapshot/x");
+    Path link = backups().resolve("bindery-20170101T000000Z.snapshot");
+    Files.createSymbolicLink(link, Path.of("notes"));
+
+    CommandRun run = backUp(2, node.apiAddress());
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(run.err()).contains("deleted " + backups().resolve(OLDEST));
+    assertThat(link).isSymbolicLink();
+    assertThat(names())
+        .containsAll(foreign)
+        .contains(OLDER, "bindery-20180101T000000Z.snapshot")
+        .doesNotContain(OLDEST, ".bindery-unfinished")
+        .hasSize(foreign.size() + 4);
+  }
+
+  @Test
+  void rotation_afterTheClockWasSetBack_keepsTheNewSnapshot() throws IOException {
+    create(FUTURE);
+
+    assertThat(backUp(1, node.apiAddress()).exit()).isZero();
+
+    assertThat(names()).hasSize(1).doesNotContain(FUTURE);
+  }
+
+  @Test
+  void damagedSnapshot_isDiscarded_andNothingIsRotatedOut() throws IOException {
+    create(OLDEST, OLDER, FUTURE);
+    try (StubApiNode damaged = StubApiNode.start()) {
+      CommandRun run = backUp(1, UNREACHABLE, damaged.address());
+
+      assertThat(run.exit()).isEqualTo(3);
+      assertThat(run.err())
+          .contains(UNREACHABLE, damaged.address() + ": cannot verify the snapshot");
+    }
+    assertThat(names()).containsExactly(OLDEST, OLDER, FUTURE);
+    assertThat(metrics())
+        .content()
+        .contains("\nbindery_backup_failed 1\n", "timestamp_seconds 1577923200\n");
+  }
+
+  @Test
+  void nodesThatFailInAnyWay_areSkipped() throws IOException {
+    try (StubApiNode damaged = StubApiNode.start();
+        StubApiNode interrupted = StubApiNode.start()) {
+      interrupted.refuseWith(Status.UNAVAILABLE);
+
+      CommandRun run =
+          backUp(1, UNREACHABLE, damaged.address(), interrupted.address(), node.apiAddress());
+
+      assertThat(run.exit()).as(run.err()).isZero();
+      assertThat(run.err().lines().filter(line -> line.startsWith("Warning: "))).hasSize(3);
+    }
+    assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void secondRunAtTheSameTime_isRefused_andLeavesTheFirstAlone() throws IOException {
+    create(".bindery-lock", ".bindery-unfinished/snapshot");
+    try (FileChannel lock =
+        FileChannel.open(backups().resolve(".bindery-lock"), StandardOpenOption.WRITE)) {
+      var unused = lock.lock();
+
+      assertThat(backUp(1, node.apiAddress()).err()).contains("another backup to");
+    }
+    assertThat(backups().resolve(".bindery-unfinished/snapshot")).exists();
+  }
+
+  @Test
+  void unwritableMetricsFile_isAWarning() throws IOException {
+    Files.createDirectories(metrics().resolve("in-the-way"));
+
+    CommandRun run = backUp(1, node.apiAddress());
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err()).contains("Warning: cannot write " + metrics());
+  }
+
+  @Test
+  void invalidOptions_areReported_alsoInTheMetrics() throws IOException {
+    CommandRun none = backUp(0, node.apiAddress());
+    assertThat(none.exit()).isEqualTo(2);
+    assertThat(none.err()).contains("--keep is 0 (expected 1 or more)");
+    assertThat(metrics()).content().contains("failed 1\n", "timestamp_seconds 0\n");
+
+    Files.createFile(backups());
+    assertThat(backUp(1, node.apiAddress()).err()).contains("is a file (expected a directory");
+    assertThat(CommandRun.of("snapshot", "save", "-", "--keep=1").exit()).isEqualTo(2);
+    assertThat(CommandRun.of("snapshot", "save", "-", "--metrics-file=x").exit()).isEqualTo(2);
+  }
+}
