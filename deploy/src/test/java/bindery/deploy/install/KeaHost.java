@@ -98,7 +98,7 @@ final class KeaHost {
     }
   }
 
-  /** Tests how systemd handles feeders that are killed, misconfigured and stopped. */
+  /** Tests how systemd handles feeders that are reloaded, killed, misconfigured and stopped. */
   void checkSystemdServices() {
     await()
         .atMost(TIMEOUT)
@@ -111,6 +111,12 @@ final class KeaHost {
       assertThat(machine.runChecked("ps -o user= -p " + killed).strip()).isEqualTo("bindery");
       assertThat(machine.runChecked("grep CapEff /proc/" + killed + "/status"))
           .contains("0000000000000000");
+      machine.runChecked("systemctl reload " + feeder);
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> machine.runChecked("journalctl -o cat -u " + feeder).contains("was requested"));
+      assertThat(property(feeder, "MainPID")).isEqualTo(killed);
       machine.runChecked("kill -9 " + killed);
       await().atMost(TIMEOUT).until(() -> property(feeder, "NRestarts").equals("1"));
       await().atMost(TIMEOUT).until(() -> property(feeder, "ActiveState").equals("active"));

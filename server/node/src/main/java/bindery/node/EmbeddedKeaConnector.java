@@ -103,6 +103,14 @@ final class EmbeddedKeaConnector implements AutoCloseable {
     connector.close();
   }
 
+  /** Starts a reconciliation as soon as possible; returns false if the connector has stopped. */
+  boolean requestReconciliation() {
+    if (failure.isEmpty()) {
+      connector.requestReconciliation();
+    }
+    return failure.isEmpty();
+  }
+
   /** Returns why the connector stopped; empty while it runs. */
   Optional<String> failure() {
     return Optional.of(failure).filter(text -> !text.isEmpty());

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ final class DelegationSync implements AutoCloseable {
   private final ScopeFilter filter;
   private final RelaySubscriptions subscriptions;
   private final QuerySubjectStates subjects = new QuerySubjectStates();
+  private final AtomicBoolean isResyncRequested = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
@@ -141,7 +143,7 @@ final class DelegationSync implements AutoCloseable {
   }
 
   private void findDue(long now) {
-    if (now - resyncNanos >= RESYNC_NANOS) {
+    if (isResyncRequested.getAndSet(false) || now - resyncNanos >= RESYNC_NANOS) {
       resyncNanos = now;
       subjects.makeDue(subjects.all());
     }
@@ -282,6 +284,11 @@ final class DelegationSync implements AutoCloseable {
           options.pollInterval().toSeconds(),
           hasBaseTime ? subscriptions.lastError() : "the server sends no base-time");
     }
+  }
+
+  /** Makes the next round query all subjects. Any thread may call this. */
+  void requestResync() {
+    isResyncRequested.set(true);
   }
 
   int subscribedCount() {

@@ -2,6 +2,7 @@ package bindery.routes;
 
 import bindery.metric.CallbackMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
@@ -13,7 +14,8 @@ final class RouteMetrics {
       PrometheusRegistry registry,
       RoutePlan plan,
       DelegationTracker delegations,
-      DoubleSupplier subscribedCount) {
+      DoubleSupplier subscribedCount,
+      BooleanSupplier isKernelFailing) {
     CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_routes_");
     Function<Function<RoutePlan.Stats, Number>, Double> read =
         stat -> stat.apply(plan.stats()).doubleValue();
@@ -59,6 +61,10 @@ final class RouteMetrics {
         "answered",
         "1 if a leasequery server answers this relay's queries, 0 otherwise.",
         () -> delegations.unavailableReason().isEmpty() ? 1 : 0);
+    metrics.gauge(
+        "kernel_failing",
+        "1 if the kernel's routes cannot be read or changed, 0 otherwise.",
+        () -> isKernelFailing.getAsBoolean() ? 1 : 0);
     metrics.gauge(
         "followed",
         "Links and relay-IDs with a working active leasequery subscription.",

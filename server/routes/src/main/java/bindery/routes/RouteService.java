@@ -162,7 +162,8 @@ public final class RouteService implements AutoCloseable {
 
   private PageServer listen(InetSocketAddress address) throws IOException {
     PrometheusRegistry registry = new PrometheusRegistry();
-    RouteMetrics.register(registry, plan, delegations, delegationSync::subscribedCount);
+    RouteMetrics.register(
+        registry, plan, delegations, delegationSync::subscribedCount, () -> isKernelFailing);
     try {
       return PageServer.start(
           address,
@@ -220,6 +221,12 @@ public final class RouteService implements AutoCloseable {
     var unusedRefusals =
         new DryRunRoutes(kernel, out, options.protocol()).change(plan::takeChanges);
     return round.answered.isEmpty() ? round.failure() : Optional.empty();
+  }
+
+  /** Makes the service query all links and relay-IDs again. Any thread may call this. */
+  public void requestResync() {
+    LOG.info("event=routes_resync_requested querying all links and relay-IDs again");
+    delegationSync.requestResync();
   }
 
   /** Requests a stop without waiting for it. Any thread may call this. */

@@ -15,6 +15,7 @@ import bindery.kea.ha.HaSecurity;
 import bindery.kea.ha.KeaHaOption;
 import bindery.model.HostPort;
 import bindery.model.ListenAddress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
           + " role backup (see docs/kea.md). Runs until stopped.",
       "Each update is acknowledged to Kea once it is committed, or after --ack-within at the"
           + " latest. Missed updates are repaired by reconciliation with Kea: at startup, after"
-          + " each gap, and periodically."
+          + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the listener shows the last result."
     },
     footer = {
       "",
@@ -81,6 +82,17 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
           "Allows listening on a non-loopback address without HTTPS. Anyone on the network can then"
               + " read and change leases.")
   private boolean isInsecure;
+
+  @Option(
+      names = "--http",
+      paramLabel = "HOST:PORT",
+      description =
+          "Serves /metrics (for Prometheus), /status and /livez on this address, without"
+              + " authentication. Default: disabled.")
+  private @Nullable String http;
+
+  // Null until it has started. It then reconciles anyway, so an earlier SIGHUP is not needed.
+  private volatile @Nullable HaConnector runningConnector;
 
   private FeedKeaHaCommand(Invocation invocation) {
     this.invocation = invocation;
@@ -122,17 +134,22 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     HaOptions options = options();
+    Optional<InetSocketAddress> httpAddress = Optional.ofNullable(http).map(this::httpAddress);
     PrintWriter err = spec.commandLine().getErr();
     CompletableFuture<Optional<ApiException>> termination = new CompletableFuture<>();
     return LongRunningCommand.run(
-        () -> runConnector(options, termination, err),
+        () -> runConnector(options, httpAddress, termination, err),
         () -> termination.complete(Optional.empty()),
+        () -> Optional.ofNullable(runningConnector).ifPresent(HaConnector::requestReconciliation),
         STOP_TIMEOUT,
         err);
   }
 
   private Integer runConnector(
-      HaOptions options, CompletableFuture<Optional<ApiException>> termination, PrintWriter err)
+      HaOptions options,
+      Optional<InetSocketAddress> httpAddress,
+      CompletableFuture<Optional<ApiException>> termination,
+      PrintWriter err)
       throws CommandException, IOException, InterruptedException, ExecutionException {
     Optional<ApiException> failure;
     try (ServerList servers = arguments.api().servers();
@@ -143,6 +160,8 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
                 servers,
                 auxiliaryServers,
                 reason -> termination.complete(Optional.of(reason)))) {
+      runningConnector = connector;
+      Closeable pages = httpAddress.isEmpty() ? () -> {} : servePages(connector, httpAddress.get());
       err.println(
           "listening for Kea on "
               + connector.address().getAddress().getHostAddress()
@@ -151,7 +170,9 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
               + "; feeding source "
               + options.source());
       err.flush();
-      failure = termination.get();
+      try (pages) {
+        failure = termination.get();
+      }
     }
     if (failure.isEmpty()) {
       return ExitCode.OK.number();
@@ -167,6 +188,23 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
                     + "; stop one of them, or use a different --feeder)"
                 : ""),
         failure.get());
+  }
+
+  private InetSocketAddress httpAddress(String text) {
+    try {
+      return ListenAddress.of(HostPort.parse(text));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidOptionsException(spec.commandLine(), List.of("--http: " + e.getMessage()));
+    }
+  }
+
+  private Closeable servePages(HaConnector connector, InetSocketAddress address)
+      throws IOException {
+    try {
+      return connector.servePages(address);
+    } catch (IOException e) {
+      throw new IOException("--http: cannot listen on " + http + ": " + e.getMessage(), e);
+    }
   }
 
   private HaOptions options() {

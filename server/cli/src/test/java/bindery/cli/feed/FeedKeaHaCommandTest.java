@@ -51,6 +51,11 @@ final class FeedKeaHaCommandTest {
   }
 
   @Test
+  void http_invalidAddress_isUsageError() {
+    assertUsageError(run("--http", "nonsense"), "Error: --http: ");
+  }
+
+  @Test
   void options_outOfRange_reportLimits() {
     assertUsageError(run("--ack-within", "9s"), "9000 ms", "at most 8 s");
     assertUsageError(run("--reconcile-every", "10ms"), "10 ms", "1 s or more");

@@ -6,32 +6,35 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.HeartbeatInterval;
+import bindery.feeder.SweepCount;
 import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
+import bindery.http.PageResponse;
+import bindery.http.PageServer;
 import bindery.kea.FileConfigProvider;
 import bindery.kea.FileOrServerConfigProvider;
 import bindery.kea.KeaConfigProvider;
 import bindery.kea.KeaLinkSync;
 import bindery.kea.LinkImporter;
 import bindery.kea.ServerConfigProvider;
-import bindery.metric.PrometheusTextFormatter;
 import bindery.model.LineLimit;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Feeds Kea's lease updates to the cluster by acting as a backup server in Kea's high availability
- * (HA) setup. It also reconciles the cluster with Kea at startup, after each gap and periodically.
+ * (HA) setup. It also reconciles the cluster with Kea at startup, after each gap, periodically and
+ * on request.
  *
  * <p>{@link #close} is thread-safe and idempotent, and waits a few seconds for updates in flight.
  * Memory is bounded by the feed window, one page of leases and Kea's pending requests.
@@ -50,6 +53,7 @@ public final class HaConnector implements AutoCloseable {
       "(to import links, set --kea-config to Kea's configuration file or --control-socket to its"
           + " control socket; on a node, set kea-ha.config or kea-ha.control-socket)";
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SWEEP_COUNT_TIMEOUT = Duration.ofMinutes(30);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
 
@@ -60,8 +64,10 @@ public final class HaConnector implements AutoCloseable {
   private final PrometheusRegistry registry;
   private final GapTracker gaps;
   private final LeaseTrackers trackers;
+  private final ReconciliationReporter reporter;
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -70,7 +76,8 @@ public final class HaConnector implements AutoCloseable {
       HaEndpoint endpoint,
       PrometheusRegistry registry,
       GapTracker gaps,
-      LeaseTrackers trackers) {
+      LeaseTrackers trackers,
+      ReconciliationReporter reporter) {
     this.feed = feed;
     this.maintenanceLoop = maintenanceLoop;
     this.linkSync = linkSync;
@@ -78,6 +85,7 @@ public final class HaConnector implements AutoCloseable {
     this.registry = registry;
     this.gaps = gaps;
     this.trackers = trackers;
+    this.reporter = reporter;
   }
 
   /**
@@ -126,18 +134,19 @@ public final class HaConnector implements AutoCloseable {
     HaCommandHandler commands =
         new HaCommandHandler(
             feed, trackers, gaps, metrics, options.feeder(), InstantSource.system());
-    Supplier<String> metricsPage = () -> PrometheusTextFormatter.format(registry.scrape());
+    AdminClient admin = new AdminClient(adminServers, CALL_TIMEOUT);
+    ReconciliationReporter reporter =
+        new ReconciliationReporter(
+            metrics,
+            () -> SweepCount.await(admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
     HaMaintenanceLoop maintenanceLoop =
         new HaMaintenanceLoop(
             new KeaServerMonitor(
                 new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock),
-            new HeartbeatSender(
-                feed,
-                gaps,
-                trackers.unreported(),
-                new HeartbeatInterval(new AdminClient(adminServers, CALL_TIMEOUT))),
+            new HeartbeatSender(feed, gaps, trackers.unreported(), new HeartbeatInterval(admin)),
             new LeaseRechecker(trackers, feed, gaps, metrics, clock),
-            new KeaReconciler(feed, options.pageLeases(), limits.ended(), clock, metrics, trackers),
+            new KeaReconciler(
+                feed, options.pageLeases(), limits.ended(), clock, reporter, trackers),
             gaps,
             feed,
             options.reconcileEvery(),
@@ -146,7 +155,8 @@ public final class HaConnector implements AutoCloseable {
     HaEndpoint endpoint;
     try {
       feed.awaitOpen(); // Kea treats a response as a commit
-      endpoint = listen(options, commands, metricsPage, gaps);
+      endpoint =
+          listen(options, commands, new HaPages(registry, maintenanceLoop, reporter, gaps), gaps);
     } catch (IOException | RuntimeException e) {
       feed.close();
       trackers.close();
@@ -162,11 +172,12 @@ public final class HaConnector implements AutoCloseable {
     }
     maintenanceLoop.start();
     linkSync.start();
-    return new HaConnector(feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers);
+    return new HaConnector(
+        feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers, reporter);
   }
 
   private static HaEndpoint listen(
-      HaOptions options, HaCommandHandler commands, Supplier<String> metricsPage, GapTracker gaps)
+      HaOptions options, HaCommandHandler commands, HaPages pages, GapTracker gaps)
       throws IOException {
     LineLimit refusalLogLimit = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
     KeaRequestValidator validator =
@@ -178,7 +189,7 @@ public final class HaConnector implements AutoCloseable {
             new HaEndpoint.Handlers(
                 new KeaRequestFilter(
                     validator, options.security().requiredCredentials(), refusalLogLimit, gaps),
-                new HaHttpHandler(commands, metricsPage, refusalLogLimit, gaps, connectionId)),
+                new HaHttpHandler(commands, pages::find, refusalLogLimit, gaps, connectionId)),
         gaps);
   }
 
@@ -217,6 +228,31 @@ public final class HaConnector implements AutoCloseable {
         System::nanoTime);
   }
 
+  /** Starts a reconciliation as soon as possible, without waiting for it. Thread-safe. */
+  public void requestReconciliation() {
+    LOG.info(
+        "event=kea_reconcile_requested a reconciliation was requested; it starts once Kea and the"
+            + " cluster respond");
+    maintenanceLoop.requestReconciliation();
+  }
+
+  /**
+   * Serves the read-only pages on another address, without authentication. Prometheus then needs no
+   * access to the listener that accepts lease updates.
+   *
+   * @return the server, which the caller closes
+   * @throws IOException if the address cannot be bound
+   */
+  public Closeable servePages(InetSocketAddress address) throws IOException {
+    HaPages pages = new HaPages(registry, maintenanceLoop, reporter, gaps);
+    PageServer server =
+        PageServer.start(
+            address,
+            (path, query) -> pages.find(path).orElse(PageResponse.NOT_FOUND),
+            PageServer.REQUEST_TIMEOUT);
+    return server::close;
+  }
+
   public MetricSnapshots metrics() {
     return registry.scrape();
   }
@@ -234,6 +270,7 @@ public final class HaConnector implements AutoCloseable {
     isClosed = true;
     endpoint.stopListening();
     maintenanceLoop.close();
+    reporter.close();
     linkSync.close();
     feed.close(); // before the endpoint, so that Kea gets its responses
     endpoint.close();

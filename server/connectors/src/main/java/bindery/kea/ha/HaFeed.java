@@ -59,23 +59,34 @@ final class HaFeed implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("kea-ha-timer"));
 
-  @GuardedBy("this") private @Nullable FeedStream stream;
+  @GuardedBy("this")
+  private @Nullable FeedStream stream;
 
-  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this") private long generation;
+  @GuardedBy("this")
+  private long generation;
 
-  @GuardedBy("this") private int syncItemsInFlight;
+  @GuardedBy("this")
+  private int syncItemsInFlight;
 
-  @GuardedBy("this") private boolean isLagging;
+  @GuardedBy("this")
+  private boolean isLagging;
 
-  @GuardedBy("this") private long laggingThrough;
+  @GuardedBy("this")
+  private long laggingThrough;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private long revision;
+
+  @GuardedBy("this")
+  private boolean closed;
 
   // Accessed only by the stream thread.
   private long epoch;
@@ -83,7 +94,7 @@ final class HaFeed implements AutoCloseable {
   /**
    * Creates the feed without starting it.
    *
-   * @param metrics counts items rejected after their caller got a result
+   * @param metrics counts leases rejected after their caller got a result
    * @param onRestored called when the cluster has lost its data
    * @param onFatalError called once if this feeder is fenced or refused
    */
@@ -165,14 +176,16 @@ final class HaFeed implements AutoCloseable {
     entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this") private void markLagging(String reason) {
+  @GuardedBy("this")
+  private void markLagging(String reason) {
     isLagging = true;
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason);
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this")
+  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -211,6 +224,11 @@ final class HaFeed implements AutoCloseable {
   /** Returns whether callers currently get their result before the commit. */
   synchronized boolean isLagging() {
     return isLagging || stream == null;
+  }
+
+  /** Returns the revision of the last acknowledgement. */
+  synchronized long revision() {
+    return revision;
   }
 
   /** Waits for an open stream without a backlog and returns its generation, for use in a resync. */
@@ -254,7 +272,8 @@ final class HaFeed implements AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this") private void sendProbes() {
+  @GuardedBy("this")
+  private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -266,7 +285,8 @@ final class HaFeed implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this")
+  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation");
@@ -280,6 +300,7 @@ final class HaFeed implements AutoCloseable {
       if (streamGeneration != generation) {
         return; // from an old stream, whose sequences no longer apply
       }
+      revision = items.revision();
       PendingItems.assignResults(pending, items.results());
       while (!pending.isEmpty() && pending.element().lastSequence <= items.throughSequence()) {
         PendingItems entry = pending.remove();
@@ -308,7 +329,7 @@ final class HaFeed implements AutoCloseable {
     if (!entry.delivery.complete(
         new DeliveryResult(
             DeliveryResult.State.COMMITTED, entry.rejects, entry.stale, entry.overLimit))) {
-      metrics.countLeases("rejected", entry.rejects.size());
+      metrics.countLeases("rejected", entry.rejectedLeaseCount());
       entry
           .rejects
           .values()

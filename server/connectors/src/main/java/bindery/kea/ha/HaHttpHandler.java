@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.http.PageResponse;
 import bindery.kea.JsonText;
 import bindery.model.LineLimit;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -22,7 +23,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the HTTP requests of one connection from Kea, strictly one at a time. Also serves {@code
- * GET /metrics} in Prometheus format.
+ * Handles the HTTP requests of one connection from Kea, strictly one at a time. Also serves the
+ * {@link HaPages}.
  */
 // Nothing needs to wait for a channel to close.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -43,7 +46,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
   private final HaCommandHandler commands;
-  private final Supplier<String> metrics;
+  private final Function<String, Optional<PageResponse>> pages;
   private final LineLimit refusalLogLimit;
   private final GapTracker gaps;
   private final long connectionId;
@@ -55,18 +58,18 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /**
    * Creates a handler.
    *
-   * @param metrics supplies the Prometheus page
+   * @param pages finds a read-only page by its path
    * @param refusalLogLimit limits log lines about refused requests, across all connections
    * @param gaps notified when an unreadable request may have carried an update
    */
   HaHttpHandler(
       HaCommandHandler commands,
-      Supplier<String> metrics,
+      Function<String, Optional<PageResponse>> pages,
       LineLimit refusalLogLimit,
       GapTracker gaps,
       long connectionId) {
     this.commands = commands;
-    this.metrics = metrics;
+    this.pages = pages;
     this.refusalLogLimit = refusalLogLimit;
     this.gaps = gaps;
     this.connectionId = connectionId;
@@ -90,15 +93,17 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       gaps.open("received a request that is not valid HTTP");
       return () -> completedResponse(HttpResponseStatus.BAD_REQUEST, "text/plain", "not HTTP\n");
     }
-    if (request.method().equals(HttpMethod.GET) && request.uri().equals("/metrics")) {
-      return () -> completedResponse(HttpResponseStatus.OK, "text/plain", metrics.get());
+    Optional<PageResponse> page =
+        request.method().equals(HttpMethod.GET) ? pages.apply(request.uri()) : Optional.empty();
+    if (page.isPresent()) {
+      return () -> completedResponse(HttpResponseStatus.OK, page.get().type(), page.get().body());
     }
     if (!request.method().equals(HttpMethod.POST)) {
       return () ->
           completedResponse(
               HttpResponseStatus.METHOD_NOT_ALLOWED,
               "text/plain",
-              "method not allowed (expected POST with a Kea command, or GET /metrics)\n");
+              "method not allowed (expected POST with a Kea command, GET /metrics or GET /status)\n");
     }
     byte[] body = ByteBufUtil.getBytes(request.content());
     return () ->

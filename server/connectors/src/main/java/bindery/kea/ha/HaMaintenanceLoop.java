@@ -3,6 +3,7 @@ package bindery.kea.ha;
 import bindery.kea.ha.KeaServerPoller.PollResult;
 import bindery.model.Backoff;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the HA connector's periodic work on one thread: polls the Kea servers every ten seconds, and
- * starts heartbeats, lease rechecks and reconciliations when they are due. Closing interrupts the
- * thread without waiting for it.
+ * starts heartbeats, lease rechecks and reconciliations when they are due or requested. Closing
+ * interrupts the thread without waiting for it.
  */
 final class HaMaintenanceLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HaMaintenanceLoop.class);
@@ -32,6 +33,8 @@ final class HaMaintenanceLoop implements AutoCloseable {
   private final Duration reconcileEvery;
   private final BooleanSupplier isReady;
   private final Thread thread;
+  private final AtomicBoolean isRequested = new AtomicBoolean();
+  private final AtomicBoolean isPollRequested = new AtomicBoolean();
 
   private @Nullable Long lastPollNanos;
   private @Nullable Long lastSuccessNanos;
@@ -40,6 +43,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
   // The gap's cause count when a reconciliation failed in a way that an early retry cannot fix.
   private long stalledCauseCount = NONE;
   private Duration retryDelay = RETRY_DELAY_MIN;
+  private volatile boolean isRunning;
   private volatile boolean closed;
 
   /**
@@ -73,6 +77,28 @@ final class HaMaintenanceLoop implements AutoCloseable {
     thread.start();
   }
 
+  /**
+   * Makes a reconciliation start without the usual pauses, once Kea and the cluster respond. If one
+   * is running, another follows it. Thread-safe.
+   */
+  void requestReconciliation() {
+    isPollRequested.set(true); // Kea may have just been started
+    isRequested.set(true);
+  }
+
+  /** Describes when the next reconciliation runs. Thread-safe. */
+  String describeNext() {
+    if (isRunning) {
+      return "running";
+    }
+    if (isRequested.get()) {
+      return "requested; starts once Kea and the cluster respond";
+    }
+    return gaps.currentGap().isPresent()
+        ? "pending, because of the gap"
+        : reconciler.interval().toSeconds() + " s after the last complete one";
+  }
+
   private void run() {
     try {
       while (!closed) {
@@ -94,7 +120,8 @@ final class HaMaintenanceLoop implements AutoCloseable {
   }
 
   private void tick() throws InterruptedException {
-    if (isDue(lastPollNanos, POLL_INTERVAL)) {
+    boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
+    if (isPollRequested.getAndSet(false) || isDue(lastPollNanos, POLL_INTERVAL)) {
       lastPollNanos = System.nanoTime();
       if (monitor.poll()) {
         retryDelay = RETRY_DELAY_MIN;
@@ -114,10 +141,9 @@ final class HaMaintenanceLoop implements AutoCloseable {
     // If leases were refused or a server is unreachable, retrying early is useless until something
     // changes.
     Duration delay = gaps.causeCount() == stalledCauseCount ? reconcileEvery : retryDelay;
-    if (isNeeded
-        && isReady.getAsBoolean()
-        && isDue(lastAttemptEndNanos, minimumPause)
-        && isDue(lastAttemptEndNanos, delay)) {
+    boolean isScheduled =
+        isNeeded && isDue(lastAttemptEndNanos, minimumPause) && isDue(lastAttemptEndNanos, delay);
+    if ((wasRequested || isScheduled) && isReady.getAsBoolean()) {
       reconcile(pollResult);
     }
   }
@@ -126,15 +152,19 @@ final class HaMaintenanceLoop implements AutoCloseable {
     return lastNanos == null || System.nanoTime() - lastNanos >= interval.toNanos();
   }
 
-  // Always pause between runs: Kea serves no clients while it reads a page.
+  // Pause between scheduled runs: Kea serves no clients while it reads a page.
   private void reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = System.nanoTime();
     long causeCount = gaps.causeCount();
     KeaReconciler.Outcome outcome;
     long now;
+    isRunning = true;
     try {
-      outcome = reconciler.run(pollResult, gaps.currentGap().isPresent());
+      // A request usually follows an administrator's commands, for which Kea sends no updates.
+      boolean mayLackUpdates = isRequested.getAndSet(false) || gaps.currentGap().isPresent();
+      outcome = reconciler.run(pollResult, mayLackUpdates);
     } finally {
+      isRunning = false;
       now = System.nanoTime();
       lastAttemptEndNanos = now;
       minimumPause = Duration.ofNanos(now - startNanos).multipliedBy(PAUSE_FACTOR);

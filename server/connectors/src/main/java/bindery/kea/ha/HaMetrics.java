@@ -5,12 +5,16 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Registers and updates the Prometheus metrics of the Kea HA connector. Thread-safe. */
 final class HaMetrics {
+  private static final String UPDATED = "updated";
+  private static final String REMOVED = "removed";
+
   private final PrometheusRegistry registry;
   private final Counter requests;
   private final Counter leases;
@@ -18,7 +22,12 @@ final class HaMetrics {
   private final Counter reconciliations;
   private final Counter rechecks;
   private final Counter unreported;
+  private final Counter corrected;
+  private final Gauge lastEnded;
+  private final Gauge lastFailed;
+  private final Gauge lastCorrected;
   private final Gauge keaUp;
+  private final Gauge unreachableServers;
   private final Gauge keaSkew;
 
   HaMetrics(PrometheusRegistry registry) {
@@ -50,6 +59,33 @@ final class HaMetrics {
         counter(
             "bindery_kea_unreported_leases",
             "Leases that Kea granted without sending an update, found by reconciliation.");
+    corrected =
+        counter(
+            "bindery_kea_corrected_leases",
+            "Leases that reconciliations corrected, by change: updated (added or changed), removed.",
+            "change");
+    lastEnded =
+        gauge(
+            "bindery_kea_last_reconciliation_timestamp_seconds",
+            "Unix time at which the last reconciliation ended; 0 if none has since startup.");
+    lastFailed =
+        gauge(
+            "bindery_kea_last_reconciliation_failed",
+            "1 if the last reconciliation was not complete and so removed no leases, otherwise 0.");
+    lastCorrected =
+        gauge(
+            "bindery_kea_last_reconciliation_corrected_leases",
+            "Leases that the last reconciliation corrected, by change: updated (added or changed),"
+                + " removed (NaN until the cluster has counted them).",
+            "change");
+    for (String change : List.of(UPDATED, REMOVED)) {
+      corrected.initLabelValues(change);
+      lastCorrected.initLabelValues(change);
+    }
+    unreachableServers =
+        gauge(
+            "bindery_kea_unreachable_servers",
+            "Kea servers that cannot be read and may hold leases that no other server has.");
     keaUp =
         gauge(
             "bindery_kea_up",
@@ -62,8 +98,8 @@ final class HaMetrics {
     return Counter.builder().name(name).help(help).labelNames(labels).register(registry);
   }
 
-  private Gauge gauge(String name, String help) {
-    return Gauge.builder().name(name).help(help).register(registry);
+  private Gauge gauge(String name, String help, String... labels) {
+    return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
   }
 
   void registerGapAge(Supplier<Optional<Instant>> since) {
@@ -91,8 +127,23 @@ final class HaMetrics {
     gaps.inc();
   }
 
-  void countReconciliation(KeaReconciler.Outcome outcome) {
+  void recordReconciliation(KeaReconciler.Outcome outcome, Instant ended, long updated) {
+    lastEnded.set(ended.toEpochMilli() / 1e3);
+    lastFailed.set(outcome == KeaReconciler.Outcome.WHOLE ? 0 : 1);
+    lastCorrected.labelValues(UPDATED).set((double) updated);
+    lastCorrected.labelValues(REMOVED).set(Double.NaN);
+    corrected.labelValues(UPDATED).inc(updated);
     reconciliations.labelValues(outcome.name().toLowerCase(Locale.ROOT)).inc();
+  }
+
+  /** Records how many leases the last reconciliation removed. */
+  void recordRemoved(long count) {
+    lastCorrected.labelValues(REMOVED).set((double) count);
+    corrected.labelValues(REMOVED).inc(count);
+  }
+
+  void setUnreachableServers(int count) {
+    unreachableServers.set(count);
   }
 
   void countRecheck() {

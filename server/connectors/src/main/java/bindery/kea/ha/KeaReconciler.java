@@ -42,7 +42,7 @@ final class KeaReconciler {
   private final int pageLeases;
   private final int endedMax;
   private final InstantSource keaClock;
-  private final HaMetrics metrics;
+  private final ReconciliationReporter reporter;
   private final ReorderDetector reorderDetector;
   private final LeaseRollbackDetector rollbackDetector;
   private final UnreportedLeaseDetector unreported;
@@ -50,6 +50,8 @@ final class KeaReconciler {
   private final StaleLeaseProbe staleProbe;
   private final RecentGrantTracker recentGrants;
   private long longestLifetimeSeconds;
+  // Counted by the feed's thread as the acknowledgements arrive.
+  private final AtomicLong updatedLeases = new AtomicLong();
 
   /**
    * Creates a reconciler.
@@ -62,13 +64,13 @@ final class KeaReconciler {
       int pageLeases,
       int endedMax,
       InstantSource keaClock,
-      HaMetrics metrics,
+      ReconciliationReporter reporter,
       LeaseTrackers trackers) {
     this.feed = feed;
     this.pageLeases = pageLeases;
     this.endedMax = endedMax;
     this.keaClock = keaClock;
-    this.metrics = metrics;
+    this.reporter = reporter;
     reorderDetector = trackers.reorderDetector();
     rollbackDetector = trackers.rollbackDetector();
     unreported = trackers.unreported();
@@ -125,13 +127,23 @@ final class KeaReconciler {
    */
   enum Outcome {
     /** Every lease was fed, so the cluster matches Kea. */
-    WHOLE,
+    WHOLE("complete"),
     /** All servers were read, but some leases were refused. */
-    REFUSED,
+    REFUSED("failed, because some leases were refused"),
     /** One server was read, but another that may hold leases was not. */
-    INCOMPLETE,
+    INCOMPLETE("failed, because a Kea server could not be read"),
     /** No server was read, or the feed stream ended. */
-    BROKEN_OFF
+    BROKEN_OFF("failed, because Kea could not be read or the cluster was unreachable");
+
+    private final String description;
+
+    Outcome(String description) {
+      this.description = description;
+    }
+
+    String description() {
+      return description;
+    }
   }
 
   /** Returns the time from one reconciliation to the next scheduled one. Thread-safe. */
@@ -153,6 +165,7 @@ final class KeaReconciler {
     List<String> serverSummaries = new ArrayList<>();
     List<String> incompleteReasons = pollResult.incompleteReasons();
     longestLifetimeSeconds = 0;
+    updatedLeases.set(0);
     unreported.begin(keaClock.instant().getEpochSecond(), isAfterGap);
     rollbackDetector.begin();
     recentGrants.begin();
@@ -211,7 +224,6 @@ final class KeaReconciler {
       recentGrants.end();
       unreported.end();
     }
-    metrics.countReconciliation(outcome);
     long millis = (System.nanoTime() - startNanos) / 1_000_000;
     log(
         outcome,
@@ -219,6 +231,7 @@ final class KeaReconciler {
         String.join("; ", incompleteReasons),
         failures.count(),
         millis);
+    reporter.report(outcome, updatedLeases.get());
     return outcome;
   }
 
@@ -420,6 +433,7 @@ final class KeaReconciler {
           result -> {
             failures.recordRejects(address, held, result);
             if (isCopy && result.isAllNew()) {
+              updatedLeases.incrementAndGet();
               unreported.recordNewLease(address, parsed.cltt());
             }
           });

@@ -46,6 +46,7 @@ final class KeaServerMonitor {
   boolean poll() throws InterruptedException {
     lastResult = poller.poll();
     lastResult.changes().forEach(gaps::open);
+    metrics.setUnreachableServers(lastResult.unreachable().size());
     boolean hasChanged = logUnreachableChange() || !lastResult.changes().isEmpty();
     ActiveServer active = lastResult.active();
     if (active != null) {

@@ -67,6 +67,13 @@ final class PendingItems {
     }
   }
 
+  /** Returns the number of leases in the rejected items. */
+  int rejectedLeaseCount() {
+    return rejects.keySet().stream()
+        .mapToInt(index -> items.get(index).getExchange().getLeasesCount())
+        .sum();
+  }
+
   /**
    * Returns the probe for a resync item whose acknowledgement was lost; empty if the outcome is
    * known or does not matter.

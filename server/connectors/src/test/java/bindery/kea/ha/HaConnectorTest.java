@@ -162,10 +162,73 @@ class HaConnectorTest {
     cluster.pauseAcks();
     fixture.sendUpdate(List.of(), List.of(FakeKeaHaServer.lease(1)));
     // answered immediately, before the commit
-    fixture.sendUpdate(List.of(), List.of(FakeKeaHaServer.lease(0xbad)));
+    ObjectNode rejected = FakeKeaHaServer.lease(0xbad);
+    ObjectNode ofSameExchange = rejected.deepCopy().put("ip-address", FakeKeaHaServer.address(2));
+    fixture.sendUpdate(List.of(), List.of(rejected, ofSameExchange));
     cluster.resumeAcks();
 
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> fixture.leaseCount("rejected") == 1);
+    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> fixture.leaseCount("rejected") == 2);
+  }
+
+  private void awaitPage(String path, String... fragments) {
+    await()
+        .atMost(HaConnectorFixture.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(send("GET " + path + " HTTP/1.1\r\nConnection: close", ""))
+                    .contains(fragments));
+  }
+
+  @Test
+  void requestedReconciliation_correctsLeases_andReportsTheResult() throws Exception {
+    kea.addLease(1);
+    kea.addLease(2);
+    kea.addLease(3);
+    connectAndReconcile();
+    kea.leases.remove(FakeKeaHaServer.address(1));
+    kea.leases.put(
+        FakeKeaHaServer.address(2),
+        FakeKeaHaServer.lease(2).put("cltt", System.currentTimeMillis() / 1_000 + 1));
+    kea.addLease(4);
+
+    fixture.connector().requestReconciliation();
+
+    awaitPage(
+        "/metrics",
+        "bindery_kea_reconciliations_total{outcome=\"whole\"} 2.0",
+        "bindery_kea_last_reconciliation_failed 0.0",
+        "bindery_kea_last_reconciliation_corrected_leases{change=\"updated\"} 2.0",
+        "bindery_kea_corrected_leases_total{change=\"updated\"} 5.0",
+        "bindery_kea_gaps_total 1.0");
+    awaitPage("/status", "last reconciliation: complete\n", "added or changed: 2\n", "gap: none");
+    assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(2, 3, 4);
+  }
+
+  @Test
+  void requestedReconciliation_afterARefusedLease_doesNotWaitForTheNextInterval() throws Exception {
+    kea.addLease(0xbad);
+    connect(Optional.empty());
+    awaitPage("/status", "failed, because some leases were refused", "gap: since ");
+    awaitPage("/metrics", "bindery_kea_last_reconciliation_failed 1.0");
+    kea.leases.clear();
+
+    fixture.connector().requestReconciliation();
+
+    awaitPage("/status", "last reconciliation: complete\n", "gap: none");
+  }
+
+  @Test
+  void requestedReconciliation_whileKeaIsDown_runsWhenItReturns() throws Exception {
+    connectAndReconcile();
+    kea.setFailing(true);
+
+    fixture.connector().requestReconciliation();
+
+    awaitPage("/metrics", "bindery_kea_up 0.0", "bindery_kea_unreachable_servers 1.0");
+    awaitPage("/status", "next reconciliation: requested");
+    kea.addLease(1);
+    kea.setFailing(false);
+    awaitPage("/status", "added or changed: 1\n");
   }
 
   @Test

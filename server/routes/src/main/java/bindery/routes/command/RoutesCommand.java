@@ -235,6 +235,7 @@ public final class RoutesCommand implements Callable<Integer> {
             return ExitCode.OK.number();
           },
           service::close,
+          service::requestResync,
           STOP_TIMEOUT,
           err);
     }

@@ -1,0 +1,45 @@
+package bindery.feeder;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.v1.JobStatus;
+import bindery.v1.StatusResponse;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Reads how many leases the sweep after a resync removes. The leader pauses for about a second
+ * after it has counted them, and the count is deleted with the job.
+ */
+public final class SweepCount {
+  private static final long POLL_MILLIS = 100;
+
+  private SweepCount() {}
+
+  /**
+   * Waits until the cluster has counted the source's sweep, and returns that job.
+   *
+   * @param revision the revision at which the resync ended, or a later one
+   * @return empty on timeout, if no node responds, or if the sweep has already finished
+   */
+  public static Optional<JobStatus> await(
+      AdminClient admin, String source, long revision, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (System.nanoTime() - deadline < 0) {
+        StatusResponse status = admin.status();
+        Optional<JobStatus> sweep =
+            status.getJobsList().stream().filter(job -> job.getSource().equals(source)).findFirst();
+        if (status.getRevision() >= revision
+            && (sweep.isEmpty() || sweep.get().getKind() != JobStatus.Kind.SWEEP_COUNTING)) {
+          return sweep;
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (ApiException e) {
+      return Optional.empty(); // the resync succeeded; only the count is missing
+    }
+    return Optional.empty();
+  }
+}
