@@ -2,41 +2,48 @@ package bindery.routes;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Maps prefixes to routes in primitive arrays, at 40 bytes for each route. Objects would take five
- * times as much, and a relay has little memory.
+ * Maps prefixes to routes in arrays, at 44 bytes for each route. Objects would take five times as
+ * much, and a relay has little memory.
  *
  * <p>Uses open addressing with linear probing. A row is identified by its index, which is valid
  * until the next row is added. The owner defines the meaning of the flags. Not thread-safe.
  */
 final class CompactRouteMap {
-  static final int DEVICES_MAX = 0xffff;
-
   private static final int CAPACITY_MIN = 64;
   private static final int NEVER_USED = 0;
   private static final int FREED = 0xff;
 
-  // A row's attributes, lowest byte first: prefix length (or NEVER_USED or FREED), flags,
-  // interface.
+  // A row's attributes, lowest byte first: prefix length (or NEVER_USED or FREED), flags.
   private static final int LENGTH_MASK = 0xff;
   private static final int FLAG_SHIFT = 8;
-  private static final int DEVICE_SHIFT = 16;
 
   /** An interface and a routing table, which many routes share. */
   private record Egress(String device, long table) {}
 
-  private final List<Egress> egresses = new ArrayList<>();
-  private final Map<Egress, Integer> egressNumbers = new HashMap<>();
+  /** The one instance of an egress, and the number of rows that use it. */
+  private static final class SharedEgress {
+    final Egress egress;
+    int rows;
+
+    SharedEgress(Egress egress) {
+      this.egress = egress;
+    }
+  }
+
+  // Holds only those in use, because a PPP server creates an interface for each session.
+  private final Map<Egress, SharedEgress> egressesInUse = new HashMap<>();
 
   private long[] prefixes; // two for each row, as in nextHops
   private long[] nextHops;
   private int[] expiries;
   private int[] attributes;
+  private @Nullable SharedEgress[] egresses; // null until the row has a target
   private int size;
   private int used; // includes freed rows
 
@@ -49,6 +56,7 @@ final class CompactRouteMap {
     nextHops = new long[2 * capacity];
     expiries = new int[capacity];
     attributes = new int[capacity];
+    egresses = new SharedEgress[capacity];
     size = 0;
     used = 0;
   }
@@ -111,6 +119,7 @@ final class CompactRouteMap {
     long[] oldNextHops = nextHops;
     int[] oldExpiries = expiries;
     int[] oldAttributes = attributes;
+    @Nullable SharedEgress[] oldEgresses = egresses;
     int capacity = attributes.length;
     allocate(2 * (size + 1) > capacity ? 2 * capacity : capacity);
     for (int old = 0; old < capacity; old++) {
@@ -121,12 +130,14 @@ final class CompactRouteMap {
         nextHops[2 * row + 1] = oldNextHops[2 * old + 1];
         expiries[row] = oldExpiries[old];
         attributes[row] = oldAttributes[old];
+        egresses[row] = oldEgresses[old];
       }
     }
   }
 
   /** Removes a row without moving the others. */
   void remove(int row) {
+    releaseEgress(row);
     attributes[row] = FREED;
     size--;
   }
@@ -154,7 +165,7 @@ final class CompactRouteMap {
   }
 
   private Egress egress(int row) {
-    return egresses.get(attributes[row] >>> DEVICE_SHIFT);
+    return Objects.requireNonNull(egresses[row]).egress;
   }
 
   Route route(int row) {
@@ -173,31 +184,28 @@ final class CompactRouteMap {
         && table(row) == route.table();
   }
 
-  /**
-   * Sets the row's next hop, interface and table from a route.
-   *
-   * @throws IllegalStateException if there are more than 65,535 interfaces
-   */
+  /** Sets the row's next hop, interface and table from a route. */
   void setTarget(int row, Route route) {
     nextHops[2 * row] = route.nextHop().high();
     nextHops[2 * row + 1] = route.nextHop().low();
-    int otherBits = attributes[row] & ((1 << DEVICE_SHIFT) - 1);
-    attributes[row] =
-        otherBits | (egressNumber(new Egress(route.device(), route.table())) << DEVICE_SHIFT);
+    releaseEgress(row);
+    SharedEgress shared =
+        egressesInUse.computeIfAbsent(new Egress(route.device(), route.table()), SharedEgress::new);
+    shared.rows++;
+    egresses[row] = shared;
   }
 
-  private int egressNumber(Egress egress) {
-    Integer known = egressNumbers.get(egress);
-    if (known != null) {
-      return known;
+  private void releaseEgress(int row) {
+    SharedEgress shared = egresses[row];
+    egresses[row] = null;
+    if (shared != null && --shared.rows == 0) {
+      egressesInUse.remove(shared.egress);
     }
-    int number = egresses.size();
-    if (number > DEVICES_MAX) {
-      throw new IllegalStateException("the routes use more than " + DEVICES_MAX + " interfaces");
-    }
-    egresses.add(egress);
-    egressNumbers.put(egress, number);
-    return number;
+  }
+
+  /** Returns the number of distinct pairs of interface and table that are held in memory. */
+  int egressCount() {
+    return egressesInUse.size();
   }
 
   int expiry(int row) {

@@ -1,7 +1,6 @@
 package bindery.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -86,15 +85,26 @@ final class CompactRouteMapTest {
   }
 
   @Test
-  void interfaces_beyondLimit_areRejected() {
+  void interfaces_areNotLimited_andAreFreedWithTheirLastRoute() {
+    int sessions = 70_000;
     CompactRouteMap table = new CompactRouteMap();
-    int row = table.add(prefix(1, 56));
     Ipv6Address hop = Ipv6Address.parse("fe80::1");
-    for (int i = 0; i <= CompactRouteMap.DEVICES_MAX; i++) {
-      table.setTarget(row, new Route(prefix(1, 56), hop, "v" + i, 1));
+    for (int i = 0; i < sessions; i++) {
+      table.setTarget(table.add(prefix(i, 56)), new Route(prefix(i, 56), hop, "ppp" + i, 1));
     }
-    assertThat(table.device(row)).isEqualTo("v" + CompactRouteMap.DEVICES_MAX);
-    assertThatThrownBy(() -> table.setTarget(row, new Route(prefix(1, 56), hop, "more", 1)))
-        .hasMessageContaining("65535 interfaces");
+    assertThat(table.egressCount()).isEqualTo(sessions);
+
+    for (int i = 0; i < sessions; i++) {
+      int row = table.find(prefix(i, 56));
+      assertThat(table.device(row)).isEqualTo("ppp" + i);
+      table.setTarget(row, new Route(prefix(i, 56), hop, "eth0", 1));
+    }
+    assertThat(table.egressCount()).isOne();
+
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      assertThat(table.device(row)).isEqualTo("eth0");
+      table.remove(row);
+    }
+    assertThat(table.egressCount()).isZero();
   }
 }
