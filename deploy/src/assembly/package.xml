@@ -32,7 +32,7 @@
     <fileSet>
       <directory>debian</directory>
       <outputDirectory>systemd</outputDirectory>
-      <includes><include>*.service</include></includes>
+      <includes><include>*.service</include><include>*.timer</include></includes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
@@ -81,6 +81,7 @@
     <file><source>classes/classes.txt</source><outputDirectory>lib</outputDirectory></file>
     <file><source>target/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
     <file><source>debian/default</source><outputDirectory>etc/default</outputDirectory><destName>bindery</destName></file>
+    <file><source>debian/default-backup</source><outputDirectory>etc/default</outputDirectory><destName>bindery-backup</destName></file>
     <file><source>debian/default-kea</source><outputDirectory>etc/default</outputDirectory><destName>bindery-kea</destName></file>
   </files>
   <dependencySets>

@@ -14,14 +14,18 @@ public final class LongRunningCommand {
    * killed.
    *
    * @param stop asks the task to stop; must be thread-safe and must not block
+   * @param reload runs on SIGHUP; must be thread-safe and must not block
    * @param timeout must be longer than the task waits for in-flight work
    * @param err receives an error on timeout
    * @return the task's result, if it finished by itself
    */
-  public static <T> T run(Callable<T> task, Runnable stop, Duration timeout, PrintWriter err)
+  public static <T> T run(
+      Callable<T> task, Runnable stop, Runnable reload, Duration timeout, PrintWriter err)
       throws Exception {
-    try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err))) {
+    try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err));
+        ReloadSignal signal = new ReloadSignal(reload)) {
       hook.start();
+      signal.start();
       return task.call();
     }
   }

@@ -166,6 +166,12 @@ public final class LeaseFileTailer {
     tracker.wake();
   }
 
+  /** Makes a full resync start once any running one has finished. Thread-safe. */
+  public void requestResync() {
+    reporter.accept("a full resync was requested");
+    state.requestResync();
+  }
+
   /** Returns whether everything that existed at startup, or after the last gap, is acknowledged. */
   public boolean isCaughtUp() {
     return state.isCaughtUp();

@@ -150,7 +150,9 @@ final class TailerSession {
       if (tracker.hasCapacity() && state.takeHeartbeatRequest()) {
         writer.sendHeartbeat();
       }
-      if (phase == Phase.READING || phase == Phase.TAILING) {
+      if (phase == Phase.TAILING && state.takeResyncRequest()) {
+        closeTail();
+      } else if (phase == Phase.READING || phase == Phase.TAILING) {
         read(current);
       } else {
         finishResync(current);

@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 final class TailerState {
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicBoolean heartbeatRequested = new AtomicBoolean();
+  private final AtomicBoolean resyncRequested = new AtomicBoolean();
   private final AtomicLong gaps = new AtomicLong();
   private final AtomicLong resyncs = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean caughtUp = new AtomicBoolean();
 
   // the thread that is waiting for a server; safe to interrupt
-  @GuardedBy("this") private @Nullable Thread waitingThread;
+  @GuardedBy("this")
+  private @Nullable Thread waitingThread;
 
-  @GuardedBy("this") private long waitingSinceNanos;
+  @GuardedBy("this")
+  private long waitingSinceNanos;
 
   /** Requests a stop, and interrupts a thread that is waiting for a server. */
   synchronized void stop() {
@@ -71,6 +74,14 @@ final class TailerState {
 
   boolean takeHeartbeatRequest() {
     return heartbeatRequested.getAndSet(false);
+  }
+
+  void requestResync() {
+    resyncRequested.set(true);
+  }
+
+  boolean takeResyncRequest() {
+    return resyncRequested.getAndSet(false);
   }
 
   void countGap() {

@@ -38,6 +38,20 @@ final class KeaTailerTest extends TailerTestBase {
   }
 
   @Test
+  void requestResync_sendsTheWholeFileAgain_andKeepsTailing() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    RunningTailer tailer = start().awaitCaughtUp();
+
+    tailer.requestResync();
+
+    await().until(() -> cluster.lastEndSyncAfter(1).isPresent());
+    assertThat(cluster.exchanges()).isEqualTo(2);
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    awaitActiveLeases(1, 2);
+    assertThat(cluster.syncs()).isEqualTo(2);
+  }
+
+  @Test
   void run_restartWithPosition_resumesWithoutResync() throws Exception {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
     start().awaitCaughtUp().stop();

@@ -108,6 +108,10 @@ abstract class TailerTestBase {
       return this;
     }
 
+    void requestResync() {
+      tailer.requestResync();
+    }
+
     void stop() {
       tailer.stop();
       await().atMost(Duration.ofSeconds(20)).until(completion::isDone);

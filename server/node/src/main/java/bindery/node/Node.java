@@ -282,6 +282,16 @@ public final class Node implements AutoCloseable {
                 metrics));
   }
 
+  /** Starts a reconciliation with Kea, if this node has a listener for Kea. Thread-safe. */
+  public void reload() {
+    EmbeddedKeaConnector connector = keaConnector;
+    if (connector == null || !connector.requestReconciliation()) {
+      LOG.info(
+          "event=reload_ignored this node has no running listener for Kea, so there is nothing to"
+              + " reconcile; a changed configuration needs a restart");
+    }
+  }
+
   private void startStatusPage(NodeInfo nodeInfo, Replica replica, LeasequeryServer leasequery)
       throws IOException {
     MetricHistory history = add(StatusPageCharts.start(replica, leasequery.stats()));

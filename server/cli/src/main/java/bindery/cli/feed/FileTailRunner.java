@@ -13,7 +13,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Tails a lease file and feeds it into the cluster until SIGTERM or SIGINT. */
+/** Tails a lease file and feeds it into the cluster until SIGTERM or SIGINT. SIGHUP resyncs. */
 final class FileTailRunner {
   /** The shutdown timeout; longer than the tailer waits for in-flight updates. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
@@ -56,6 +56,7 @@ final class FileTailRunner {
             return ExitCode.OK;
           },
           tailer::stop,
+          tailer::requestResync,
           STOP_TIMEOUT,
           err);
     } catch (ApiException e) {

@@ -1,13 +1,11 @@
 package bindery.cli.feed;
 
 import bindery.apiclient.AdminClient;
-import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.base.Plural;
+import bindery.feeder.SweepCount;
 import bindery.v1.JobStatus;
-import bindery.v1.StatusResponse;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Waits briefly for the cluster to count the leases that a full resync will remove, and describes
@@ -19,7 +17,6 @@ final class SweepSummary {
           + " list shows the progress.";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final long POLL_MILLIS = 100;
 
   private final AdminClient admin;
   private final String source;
@@ -35,25 +32,7 @@ final class SweepSummary {
    * @param revision the revision at which the resync ended
    */
   String await(long revision) throws InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    try {
-      while (System.nanoTime() - deadline < 0) {
-        StatusResponse status = admin.status();
-        Optional<JobStatus> sweep =
-            status.getJobsList().stream().filter(job -> job.getSource().equals(source)).findFirst();
-        boolean isCaughtUp = status.getRevision() >= revision;
-        if (isCaughtUp && sweep.isEmpty()) {
-          return UNKNOWN; // the sweep finished before we saw it
-        }
-        if (isCaughtUp && sweep.get().getKind() != JobStatus.Kind.SWEEP_COUNTING) {
-          return format(sweep.get());
-        }
-        Thread.sleep(POLL_MILLIS);
-      }
-    } catch (ApiException e) {
-      return UNKNOWN; // the feed succeeded; only the count is missing
-    }
-    return UNKNOWN;
+    return SweepCount.await(admin, source, revision, TIMEOUT).map(this::format).orElse(UNKNOWN);
   }
 
   private String format(JobStatus sweep) {

@@ -1,5 +1,6 @@
 package bindery.cli.node;
 
+import bindery.command.ReloadSignal;
 import bindery.model.DaemonThreads;
 import bindery.node.DirectMemoryCheck;
 import bindery.node.Logging;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,9 +155,12 @@ public final class NodeCommand implements Callable<Integer> {
                                     + " name, unless it will be registered later",
                                 w)))
         .start();
-    try {
+    AtomicReference<Optional<Node>> started = new AtomicReference<>(Optional.empty());
+    try (ReloadSignal reload = new ReloadSignal(() -> started.get().ifPresent(Node::reload))) {
+      reload.start();
       SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
       Node node = Node.start(source, loaded);
+      started.set(Optional.of(node));
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, systemd), "stop"));
       systemd.notifyReady();
       return node.awaitTermination();

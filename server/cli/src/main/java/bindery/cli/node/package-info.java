@@ -1,4 +1,4 @@
-/** The commands that run a node or work on a stopped node's data directory. */
+/** The commands that run a node, or work on a snapshot or a stopped node's data directory. */
 @NullMarked
 package bindery.cli.node;
 
