@@ -24,7 +24,7 @@ final class CommandListRenderer implements IHelpSectionRenderer {
   static {
     TASKS.put("Set up and run:", List.of("dev", "node", "cert"));
     TASKS.put("Load data:", List.of("feed", "link", "source"));
-    TASKS.put("Query:", List.of("query", "routes"));
+    TASKS.put("Query:", List.of("lease", "relay", "query", "routes"));
     TASKS.put("Monitor:", List.of("status", "health", "hash"));
     TASKS.put(
         "Manage the cluster:", List.of("member", "move-leader", "settings", "snapshot", "upgrade"));

@@ -29,6 +29,7 @@ import bindery.cli.feed.FeedGroup;
 import bindery.cli.feed.FeedJsonCommand;
 import bindery.cli.feed.FeedKeaCsvCommand;
 import bindery.cli.feed.FeedKeaHaCommand;
+import bindery.cli.lookup.LookupCommands;
 import bindery.cli.node.DevCommand;
 import bindery.cli.node.NodeCommand;
 import bindery.cli.node.RecoverCommand;
@@ -123,6 +124,8 @@ public final class Commands {
                 .addSubcommand(new LinkDeleteCommand())
                 .addSubcommand(new LinkImportKeaCommand()));
     commands.add("query", () -> queryGroup(invocation));
+    commands.add("lease", () -> LookupCommands.lease(invocation));
+    commands.add("relay", () -> LookupCommands.relay(invocation));
     commands.add("routes", () -> new CommandLine(new RoutesCommand(invocation)));
     commands.add(
         "source",

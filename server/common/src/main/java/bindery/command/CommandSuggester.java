@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Suggests the omitted subcommand of {@code bindery query} or {@code bindery feed} from the form of
- * the key or file name.
+ * Suggests the omitted subcommand of {@code bindery query}, {@code lease} or {@code feed} from the
+ * form of the key or file name.
  */
 public final class CommandSuggester {
   private CommandSuggester() {}
@@ -27,6 +27,7 @@ public final class CommandSuggester {
     }
     return switch (group) {
       case "bindery query" -> suggestForKey(unmatched.get(0));
+      case "bindery lease" -> suggestForLease(unmatched.get(0));
       case "bindery feed" -> suggestForFile(unmatched.get(0));
       default -> Optional.empty();
     };
@@ -34,6 +35,9 @@ public final class CommandSuggester {
 
   /** Suggests the query types that accept the key; for an address, the link query comes first. */
   public static Optional<String> suggestForKey(String key) {
+    if (isMacAddress(key)) {
+      return Optional.of("bindery lease find " + key);
+    }
     int slash = key.indexOf('/');
     String address = slash < 0 ? key : key.substring(0, slash);
     if (parses(address, Ipv6Address::parse)) {
@@ -51,6 +55,16 @@ public final class CommandSuggester {
     return parses(key, RemoteId::parse)
         ? Optional.of("bindery query remote " + key)
         : Optional.empty();
+  }
+
+  /** Returns true if the text is six hexadecimal octets, with or without separators. */
+  public static boolean isMacAddress(String text) {
+    return text.replaceAll("[-:. ]", "").matches("\\p{XDigit}{12}")
+        && !parses(text, Ipv6Address::parse);
+  }
+
+  private static Optional<String> suggestForLease(String value) {
+    return suggestForKey(value).map(query -> "bindery lease find " + value);
   }
 
   private static Optional<String> suggestForFile(String file) {

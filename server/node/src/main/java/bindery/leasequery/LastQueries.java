@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 public final class LastQueries {
   static final int REQUESTORS_MAX = 10_000;
 
-  @GuardedBy("this")
-  private final Map<InetAddress, Supplier<RequestorQuery>> oldestFirst = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Supplier<RequestorQuery>> oldestFirst = new LinkedHashMap<>();
 
   /**
    * Records a query that has ended.

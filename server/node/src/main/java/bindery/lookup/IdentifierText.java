@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 /** Converts opaque identifiers to the text that lookup.proto specifies, and parses typed ones. */
 final class IdentifierText {
+  private static final int QUOTED_LENGTH_MAX = 300;
   private static final HexFormat COLONS = HexFormat.ofDelimiter(":");
   private static final Pattern SEPARATOR = Pattern.compile("[-:.]|\\h+");
   private static final Pattern HEX_GROUP = Pattern.compile("\\p{XDigit}+");
@@ -49,6 +50,11 @@ final class IdentifierText {
 
   static String formatHardwareAddress(Bytes address) {
     return COLONS.formatHex(address.toArray());
+  }
+
+  /** Limits the length of a caller's text for an error message or a log line. */
+  static String shorten(String text) {
+    return text.length() > QUOTED_LENGTH_MAX ? text.substring(0, QUOTED_LENGTH_MAX) + "..." : text;
   }
 
   /** Removes the white space and invisible characters around pasted text. */

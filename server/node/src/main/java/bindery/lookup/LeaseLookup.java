@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseLookup implements AutoCloseable {
   private static final int LIMIT_DEFAULT = 1_000;
-  private static final int LIMIT_MAX = 100_000;
+  private static final int LIMIT_MAX = 10_000;
   private static final int SCANS_MAX = 2;
   private static final int EXPORTS_MAX = 2;
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LookupAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
-  private static final int TEXT_LENGTH_MAX = 300;
 
   private LookupAudit() {}
 
@@ -64,8 +63,7 @@ final class LookupAudit {
 
   // The caller's text must not be able to forge fields or lines.
   private static String quote(String text) {
-    String shortened =
-        text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "..." : text;
+    String shortened = IdentifierText.shorten(text);
     return '"' + VisibleText.of(shortened.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
   }
 }

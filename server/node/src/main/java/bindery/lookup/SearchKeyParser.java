@@ -74,7 +74,7 @@ final class SearchKeyParser {
             () ->
                 LookupException.invalid(
                     "not an IPv6 address or prefix: \""
-                        + text
+                        + IdentifierText.shorten(text)
                         + "\" (expected for example 2001:db8::1 or 2001:db8:100::/56)"));
   }
 
@@ -102,7 +102,7 @@ final class SearchKeyParser {
     if (keys.isEmpty()) {
       throw LookupException.invalid(
           "not an IPv6 address, prefix, DUID or MAC address: \""
-              + text
+              + IdentifierText.shorten(text)
               + "\" (expected for example 2001:db8::1, 2001:db8:100::/56, 00030001020000000001 or"
               + " 02:00:00:00:00:01); to search for text, use --hostname, --remote-id,"
               + " --interface-id or --subscriber-id");

@@ -117,7 +117,8 @@ public final class BindingCsvWriter extends BindingWriter {
     return OptionFormatter.format(option).orElse("0x" + option.data().hex());
   }
 
-  private static String escapeFormulas(String text) {
+  /** Inserts an apostrophe before text that a spreadsheet would run as a formula. */
+  public static String escapeFormulas(String text) {
     return FORMULA.matcher(text).replaceAll("$1'");
   }
 

@@ -100,6 +100,11 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
       ExitCode exitCode = run(err);
       if (exitCode == ExitCode.UNREACHABLE) {
         servers.unreachableHint().ifPresent(err::println);
+      } else if (exitCode == ExitCode.NOTHING_FOUND && CommandSuggester.isMacAddress(key())) {
+        err.println(
+            key()
+                + " looks like a MAC address, which leasequery cannot search for; use: bindery lease find "
+                + key());
       }
       return exitCode.number();
     } catch (UncheckedIOException e) {

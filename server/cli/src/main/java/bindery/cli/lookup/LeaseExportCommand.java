@@ -1,0 +1,177 @@
+package bindery.cli.lookup;
+
+import bindery.base.DurableFiles;
+import bindery.base.Plural;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.command.Invocation;
+import bindery.command.StopHook;
+import bindery.model.FutureFailure;
+import bindery.v1.ExportLeasesRequest;
+import bindery.v1.FoundLease;
+import bindery.v1.LookupSummary;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code bindery lease export}, which streams all leases to a file or a pipe. */
+@Command(
+    name = "export",
+    description = {
+      "Exports all leases from one consistent snapshot, as CSV or JSON lines. Times are in UTC.",
+      "FILE appears only when the export is complete, and only its owner can read it. On standard"
+          + " output, a failed export ends with a line that is not valid CSV or JSON."
+    },
+    footer = {"", "Example: bindery lease export leases.csv --server n2"})
+final class LeaseExportCommand extends LookupCommand {
+  /** Ends a failed export. The unclosed quote makes CSV and JSON parsers fail. */
+  static final String INCOMPLETE_MARKER = "\"INCOMPLETE EXPORT: leases are missing";
+
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+  enum Format {
+    csv,
+    json
+  }
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "File to create (must not exist). Default: standard output.")
+  private Path file = Path.of("-");
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "csv|json",
+      description = "Output format. Default: json if FILE ends in .json or .jsonl, otherwise csv.")
+  private @Nullable Format format;
+
+  @Option(names = "--expired", description = "Also exports expired leases that are still stored.")
+  private boolean includesExpired;
+
+  LeaseExportCommand(Invocation invocation) {
+    super(invocation);
+  }
+
+  @Override
+  ExitCode run() throws CommandException, IOException, InterruptedException {
+    // After a signal, the command still has to remove its file or write the marker.
+    try (StopHook hook = new StopHook(Thread.currentThread()::interrupt, STOP_TIMEOUT, ok -> {})) {
+      hook.start();
+      return file.toString().equals("-") ? exportToStandardOutput() : exportToFile();
+    }
+  }
+
+  private ExitCode exportToStandardOutput() throws CommandException, InterruptedException {
+    boolean isComplete = false;
+    try {
+      LookupSummary summary = export(out(), !isOutputTerminal());
+      isComplete = true;
+      return report(summary);
+    } catch (IOException e) {
+      return ExitCode.OK; // CommandRunner reports the write error and sets the exit code
+    } finally {
+      if (!isComplete && !isOutputTerminal()) {
+        out().println(INCOMPLETE_MARKER);
+      }
+    }
+  }
+
+  private ExitCode exportToFile() throws CommandException, IOException, InterruptedException {
+    if (Files.exists(file)) {
+      throw new CommandException(
+          ExitCode.ERROR,
+          file + " already exists and is not overwritten (expected a new file name)");
+    }
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    if (!Files.isDirectory(directory)) {
+      throw new CommandException(
+          ExitCode.ERROR, "cannot create " + file + ": " + directory + " is not a directory");
+    }
+    // A temporary file has mode 0600.
+    Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
+    try {
+      LookupSummary summary;
+      try (Writer writer = Files.newBufferedWriter(partial, StandardCharsets.UTF_8)) {
+        summary = export(writer, true);
+      } catch (IOException e) {
+        throw new CommandException(
+            ExitCode.ERROR, "cannot write " + file + ": " + FutureFailure.rootText(e), e);
+      }
+      DurableFiles.sync(partial);
+      DurableFiles.move(partial, file);
+      return report(summary);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private LookupSummary export(Writer writer, boolean showsProgress)
+      throws CommandException, IOException, InterruptedException {
+    boolean isJson =
+        format == null ? file.toString().matches("(?is).*\\.jsonl?") : format == Format.json;
+    ExportLeasesRequest request =
+        ExportLeasesRequest.newBuilder().setIncludeExpired(includesExpired).build();
+    // The header is written with the first response, so that a refused export has none.
+    StringBuilder text = new StringBuilder(isJson ? "" : LeaseFields.CSV_HEADER + "\n");
+    try {
+      return request(
+          showsProgress,
+          (client, onProgress) ->
+              client.export(
+                  request,
+                  response -> {
+                    if (response.hasProgress()) {
+                      onProgress.accept(response.getProgress());
+                    }
+                    for (FoundLease lease : response.getLeasesList()) {
+                      text.append(isJson ? LeaseFields.json(lease) : LeaseFields.csv(lease));
+                      text.append('\n');
+                    }
+                    drain(text, writer);
+                  }));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static void drain(StringBuilder text, Writer writer) {
+    try {
+      writer.write(text.toString());
+      text.setLength(0);
+      if (writer instanceof PrintWriter printer && printer.checkError()) {
+        throw new IOException("cannot write to standard output");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ExitCode report(LookupSummary summary) {
+    err()
+        .println(
+            "exported "
+                + Plural.of(summary.getResults(), "lease")
+                + " as of "
+                + LeaseFields.time(summary.getTime())
+                + " (revision "
+                + summary.getRevision()
+                + ", node "
+                + summary.getNode()
+                + ")");
+    printWarnings(summary);
+    return summary.getResults() == 0 && summary.getWarningsCount() > 0
+        ? ExitCode.INCOMPLETE
+        : ExitCode.OK;
+  }
+}

@@ -1,0 +1,121 @@
+package bindery.cli.lookup;
+
+import bindery.cli.print.BindingCsvWriter;
+import bindery.command.TableWriter;
+import bindery.model.VisibleText;
+import bindery.v1.FoundLease;
+import bindery.v1.LeaseHolder;
+import bindery.v1.LeaseKind;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Formats leases and their holders as CSV, JSON and table details. The fields are stable. */
+final class LeaseFields {
+  static final String CSV_HEADER =
+      "lease,kind,client,hardware_address,hostname,link,link_address,relay_ids,remote_ids,"
+          + "interface_ids,subscriber_ids,iaid,cltt,preferred_until,valid_until,expired,sources";
+
+  private LeaseFields() {}
+
+  /** Formats seconds since 1970 as RFC 3339 in UTC. */
+  static String time(long unixSeconds) {
+    return Instant.ofEpochSecond(unixSeconds).toString();
+  }
+
+  static String kind(LeaseKind kind) {
+    return kind == LeaseKind.PREFIX ? "prefix" : "address";
+  }
+
+  static String orDash(String text) {
+    return text.isEmpty() ? "-" : text;
+  }
+
+  /** Returns one line without control characters, in which no field is a spreadsheet formula. */
+  static String csv(FoundLease lease) {
+    LeaseHolder holder = lease.getHolder();
+    return BindingCsvWriter.formatLine(
+        List.of(
+            lease.getLease(),
+            kind(lease.getKind()),
+            holder.getClient(),
+            holder.getHardwareAddress(),
+            csvText(holder.getHostname()),
+            csvText(holder.getLink()),
+            holder.getLinkAddress(),
+            csvList(holder.getRelayIdsList()),
+            csvList(holder.getRemoteIdsList()),
+            csvList(holder.getInterfaceIdsList()),
+            csvList(holder.getSubscriberIdsList()),
+            Integer.toUnsignedString(lease.getIaid()),
+            time(lease.getCltt()),
+            lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : "",
+            lease.hasValidEnd() ? time(lease.getValidEnd()) : "",
+            Boolean.toString(lease.getExpired()),
+            csvList(lease.getSourcesList())));
+  }
+
+  private static String csvList(List<String> values) {
+    return csvText(String.join(";", values));
+  }
+
+  private static String csvText(String text) {
+    return text.isEmpty() ? text : BindingCsvWriter.escapeFormulas(VisibleText.of(text));
+  }
+
+  /** Returns one line without control characters. */
+  static String json(FoundLease lease) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("lease", lease.getLease()).put("kind", kind(lease.getKind()));
+    put(object, lease.getHolder());
+    object
+        .put("iaid", Integer.toUnsignedLong(lease.getIaid()))
+        .put("cltt", time(lease.getCltt()))
+        .put("preferred_until", lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : null)
+        .put("valid_until", lease.hasValidEnd() ? time(lease.getValidEnd()) : null)
+        .put("expired", lease.getExpired());
+    putList(object, "sources", lease.getSourcesList());
+    return VisibleText.of(object.toString());
+  }
+
+  static void put(ObjectNode object, LeaseHolder holder) {
+    object
+        .put("client", holder.getClient())
+        .put("hardware_address", holder.getHardwareAddress())
+        .put("hostname", holder.getHostname())
+        .put("link", holder.getLink())
+        .put("link_address", holder.getLinkAddress());
+    putList(object, "relay_ids", holder.getRelayIdsList());
+    putList(object, "remote_ids", holder.getRemoteIdsList());
+    putList(object, "interface_ids", holder.getInterfaceIdsList());
+    putList(object, "subscriber_ids", holder.getSubscriberIdsList());
+  }
+
+  static void putList(ObjectNode object, String key, List<String> values) {
+    values.forEach(object.putArray(key)::add);
+  }
+
+  /** Writes the known identifiers below the last row: first the client's, then the relays'. */
+  static void printDetails(TableWriter table, LeaseHolder holder, List<String> sources) {
+    List<String> client = new ArrayList<>();
+    label(client, "MAC", List.of(holder.getHardwareAddress()));
+    label(client, "host name", List.of(holder.getHostname()));
+    label(client, "source", sources);
+    List<String> relay = new ArrayList<>();
+    label(relay, "relay-ID", holder.getRelayIdsList());
+    label(relay, "link-address", List.of(holder.getLinkAddress()));
+    label(relay, "remote-ID", holder.getRemoteIdsList());
+    label(relay, "interface-id", holder.getInterfaceIdsList());
+    label(relay, "subscriber-id", holder.getSubscriberIdsList());
+    Stream.of(client, relay).filter(cells -> !cells.isEmpty()).forEach(table::detail);
+  }
+
+  private static void label(List<String> cells, String name, List<String> values) {
+    values.stream()
+        .filter(value -> !value.isEmpty())
+        .forEach(value -> cells.add(name + " " + value));
+  }
+}

@@ -1,0 +1,122 @@
+package bindery.cli.lookup;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LookupClient;
+import bindery.apiclient.ServerList;
+import bindery.cli.api.ApiArguments;
+import bindery.cli.api.ApiErrors;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.command.Invocation;
+import bindery.command.ProgressLine;
+import bindery.command.TableWriter;
+import bindery.v1.LookupSummary;
+import bindery.v1.ScanProgress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Base class of the lookup commands: connects, shows the progress of a scan, and maps errors. */
+@Command(mixinStandardHelpOptions = true, abbreviateSynopsis = true)
+abstract class LookupCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private ApiArguments api = new ApiArguments();
+
+  private final Invocation invocation;
+
+  /** Selects between output for people and for programs. */
+  enum ReportFormat {
+    table,
+    json
+  }
+
+  /** Makes one API call. */
+  interface Call<T> {
+    T run(LookupClient client, Consumer<ScanProgress> onProgress)
+        throws ApiException, InterruptedException;
+  }
+
+  LookupCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
+  abstract ExitCode run() throws CommandException, IOException, InterruptedException;
+
+  @Override
+  public final Integer call() throws CommandException, IOException, InterruptedException {
+    try {
+      return run().number();
+    } finally {
+      out().flush();
+      err().flush();
+    }
+  }
+
+  final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  final ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  final boolean isOutputTerminal() {
+    return invocation.columns().isPresent();
+  }
+
+  /** Creates a table that wraps at the terminal's width, and never abbreviates an identifier. */
+  final TableWriter table(String... headings) {
+    return new TableWriter(out(), List.of(headings), invocation.columns(), -1);
+  }
+
+  /**
+   * Makes the call.
+   *
+   * @param showsProgress false if the call writes to the terminal meanwhile
+   */
+  final <T> T request(boolean showsProgress, Call<T> call)
+      throws CommandException, InterruptedException {
+    AtomicReference<String> status = new AtomicReference<>("");
+    try (ServerList servers = api.servers();
+        ProgressLine line =
+            new ProgressLine(
+                err(),
+                showsProgress && invocation.terminal(),
+                () -> String.valueOf(status.get()))) {
+      line.start();
+      return call.run(
+          new LookupClient(servers, api.timeout()), progress -> status.set(describe(progress)));
+    } catch (ApiException e) {
+      throw LookupClient.findInvalidArgument(e)
+          .map(message -> new CommandException(ExitCode.USAGE, message, e))
+          .orElseGet(() -> ApiErrors.of(e));
+    }
+  }
+
+  private static String describe(ScanProgress progress) {
+    return progress.getQueued()
+        ? "waiting for other scans on the node; Ctrl-C cancels"
+        : String.format(
+            Locale.ROOT,
+            "scanned %,d of about %,d rows; Ctrl-C cancels",
+            progress.getRowsScanned(),
+            progress.getRowsTotal());
+  }
+
+  final void printWarnings(LookupSummary summary) {
+    summary.getWarningsList().forEach(warning -> err().println("Warning: " + warning));
+  }
+}

@@ -1,0 +1,148 @@
+package bindery.cli.lookup;
+
+import bindery.apiclient.LookupClient;
+import bindery.command.CommandException;
+import bindery.command.ExitCode;
+import bindery.command.Invocation;
+import bindery.command.TableWriter;
+import bindery.v1.ListRelaysResponse;
+import bindery.v1.RelaySummary;
+import bindery.v1.RequestorQuery;
+import bindery.v1.UnreachableNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code bindery relay list}, which prints the relays with their bindings, and each
+ * requestor's last leasequery.
+ */
+@Command(
+    name = "list",
+    description = {
+      "Lists the relays with their bindings, and each requestor's last leasequery on any node.",
+      "A relay is identified by its relay-ID, or else by its link-address. The outcomes answered"
+          + " and empty mean that the whole answer was sent."
+    },
+    footer = {
+      "",
+      "Exits with code 6 if a node could not be reached, because its queries are missing.",
+      "",
+      "Example: bindery relay list --server n1"
+    })
+final class RelayListCommand extends LookupCommand {
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "table|json",
+      defaultValue = "table",
+      description = "Output format. Default: ${DEFAULT-VALUE}.")
+  private ReportFormat format = ReportFormat.table;
+
+  RelayListCommand(Invocation invocation) {
+    super(invocation);
+  }
+
+  @Override
+  ExitCode run() throws CommandException, InterruptedException {
+    ListRelaysResponse response = request(true, LookupClient::listRelays);
+    switch (format) {
+      case table -> printTables(response);
+      case json -> printJson(response);
+    }
+    out().flush();
+    if (response.getRelaysCount() == 0) {
+      err().println("no binding came through a relay");
+    }
+    if (response.getLastQueriesCount() == 0) {
+      err().println("no leasequery has ended since the nodes started");
+    }
+    printWarnings(response.getSummary());
+    if (response.getSummary().getTruncated()) {
+      err().println("Warning: there are too many relays or links, so some are not listed");
+    }
+    for (UnreachableNode node : response.getUnreachableNodesList()) {
+      err()
+          .println(
+              "Warning: the queries at node "
+                  + node.getNode()
+                  + " are missing, because it could not be reached: "
+                  + node.getReason());
+    }
+    return response.getUnreachableNodesCount() > 0 || response.getSummary().getTruncated()
+        ? ExitCode.INCOMPLETE
+        : ExitCode.OK;
+  }
+
+  private void printTables(ListRelaysResponse response) {
+    try (TableWriter table = table("RELAY", "IDENTIFIED BY", "BINDINGS")) {
+      for (RelaySummary relay : response.getRelaysList()) {
+        table.row(
+            List.of(
+                relay.hasRelayId() ? relay.getRelayId() : relay.getLinkAddress(),
+                relay.hasRelayId() ? "relay-ID" : "link-address",
+                Long.toString(relay.getBindings())));
+      }
+    }
+    if (response.getRelaysCount() > 0 && response.getLastQueriesCount() > 0) {
+      out().println();
+    }
+    try (TableWriter table =
+        table("REQUESTOR", "LAST QUERY", "NODE", "BINDINGS", "OUTCOME", "QUERY")) {
+      for (RequestorQuery query : response.getLastQueriesList()) {
+        table.row(
+            List.of(
+                query.getRequestor(),
+                endTime(query),
+                query.getNode(),
+                Long.toString(query.getBindings()),
+                query.getOutcome(),
+                query.getQuery() + " (" + query.getTransport() + ")"));
+        if (!query.getStatus().isEmpty()) {
+          table.detail(List.of(query.getStatus()));
+        }
+      }
+    }
+  }
+
+  private static String endTime(RequestorQuery query) {
+    return LeaseFields.time(query.getEndMillis() / 1_000);
+  }
+
+  private void printJson(ListRelaysResponse response) {
+    for (RelaySummary relay : response.getRelaysList()) {
+      out()
+          .println(
+              object("relay")
+                  .put("relay_id", relay.getRelayId())
+                  .put("link_address", relay.getLinkAddress())
+                  .put("bindings", relay.getBindings()));
+    }
+    for (RequestorQuery query : response.getLastQueriesList()) {
+      out()
+          .println(
+              object("last_query")
+                  .put("requestor", query.getRequestor())
+                  .put("time", endTime(query))
+                  .put("node", query.getNode())
+                  .put("transport", query.getTransport())
+                  .put("query", query.getQuery())
+                  .put("bindings", query.getBindings())
+                  .put("duration_millis", query.getDurationMillis())
+                  .put("outcome", query.getOutcome())
+                  .put("status", query.getStatus()));
+    }
+    for (UnreachableNode node : response.getUnreachableNodesList()) {
+      out()
+          .println(
+              object("unreachable_node")
+                  .put("node", node.getNode())
+                  .put("reason", node.getReason()));
+    }
+  }
+
+  private static ObjectNode object(String type) {
+    return JsonNodeFactory.instance.objectNode().put("type", type);
+  }
+}
