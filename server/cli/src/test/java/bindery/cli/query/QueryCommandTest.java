@@ -211,6 +211,16 @@ final class QueryCommandTest {
   }
 
   @Test
+  void query_clientByMacAddress_pointsToLeaseFind() throws IOException {
+    CommandRun empty =
+        runQuery(query -> List.of(reply(query)), "client", "02:00:5e:10:aa:0b").run();
+    assertThat(empty.exit()).isEqualTo(4);
+    assertThat(empty.err()).contains("bindery lease find 02:00:5e:10:aa:0b");
+    assertThat(CommandRun.of("query", "client", "0200.5e10.aa0b").err())
+        .contains("did you mean: bindery lease find 0200.5e10.aa0b");
+  }
+
+  @Test
   void query_refused_exits5WithTheStatus() throws IOException {
     CommandRun run =
         runQuery(query -> List.of(status(reply(query), 9, "no such link")), "link", "2001:db8::1")
