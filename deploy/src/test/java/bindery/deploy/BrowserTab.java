@@ -1,5 +1,6 @@
 package bindery.deploy;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,8 @@ import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -23,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls a page in headless Chromium through the DevTools protocol, including keyboard input. Not
- * thread-safe.
+ * Controls a page in headless Chromium through the DevTools protocol, including keyboard input.
+ * Records its requests and errors. Not thread-safe.
  */
 final class BrowserTab implements AutoCloseable {
   static final int SHIFT = 8;
@@ -35,6 +38,8 @@ final class BrowserTab implements AutoCloseable {
   private final Process browser;
   private final WebSocket devTools;
   private final BlockingQueue<JsonNode> replies;
+  private final List<String> requests = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
   private int lastCallId;
 
   private BrowserTab(Process browser, WebSocket devTools, BlockingQueue<JsonNode> replies) {
@@ -46,11 +51,12 @@ final class BrowserTab implements AutoCloseable {
   /**
    * Starts a browser and opens the URL.
    *
-   * @param directory a new directory for the browser profile
+   * @param directory a new directory for the browser profile; it is also the browser's home
+   *     directory
    */
   static BrowserTab open(Path directory, String url) throws Exception {
     Files.createDirectories(directory);
-    Process browser =
+    ProcessBuilder builder =
         new ProcessBuilder(
                 "chromium",
                 "--headless",
@@ -62,8 +68,9 @@ final class BrowserTab implements AutoCloseable {
                 "--remote-debugging-port=0",
                 "about:blank")
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("chromium.out").toFile())
-            .start();
+            .redirectOutput(directory.resolve("chromium.out").toFile());
+    builder.environment().put("HOME", directory.toString());
+    Process browser = builder.start();
     try {
       Path portFile = directory.resolve("DevToolsActivePort");
       await().atMost(TIMEOUT).until(() -> Files.exists(portFile) && Files.size(portFile) > 0);
@@ -81,7 +88,10 @@ final class BrowserTab implements AutoCloseable {
                   new ReplyListener(replies))
               .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       BrowserTab tab = new BrowserTab(browser, devTools, replies);
-      tab.call("Page.navigate", parameters().put("url", url));
+      for (String domain : List.of("Network", "Runtime", "Log")) {
+        tab.call(domain + ".enable", parameters());
+      }
+      tab.navigate(url);
       return tab;
     } catch (Exception | AssertionError e) {
       browser.destroyForcibly();
@@ -140,11 +150,84 @@ final class BrowserTab implements AutoCloseable {
       if (reply == null) {
         throw new AssertionError("the browser did not respond to " + method);
       }
-    } while (reply.path("id").asInt() != id); // skip events
+      recordEvent(reply.path("method").asText(), reply.path("params"));
+    } while (reply.path("id").asInt() != id);
     if (reply.has("error")) {
       throw new AssertionError(method + ": " + reply.get("error"));
     }
     return reply.get("result");
+  }
+
+  private void recordEvent(String method, JsonNode event) {
+    switch (method) {
+      case "Network.requestWillBeSent" -> requests.add(event.at("/request/url").asText());
+      case "Runtime.exceptionThrown", "Runtime.consoleAPICalled" -> errors.add(event.toString());
+      case "Log.entryAdded" -> {
+        if (List.of("warning", "error").contains(event.at("/entry/level").asText())) {
+          errors.add(event.toString());
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** Returns the URLs that the page has requested, up to the last command. */
+  List<String> requests() {
+    return List.copyOf(requests);
+  }
+
+  /** Returns the exceptions and console messages, such as violations of the security policy. */
+  List<String> errors() {
+    return List.copyOf(errors);
+  }
+
+  void navigate(String url) throws Exception {
+    call("Page.navigate", parameters().put("url", url));
+  }
+
+  /** Emulates a screen with this width in CSS pixels, and a light or dark color scheme. */
+  void setScreen(int width, boolean isDark) throws Exception {
+    call(
+        "Emulation.setDeviceMetricsOverride",
+        parameters()
+            .put("width", width)
+            .put("height", 800)
+            .put("deviceScaleFactor", 1)
+            .put("mobile", false));
+    ObjectNode media = parameters();
+    media
+        .putArray("features")
+        .addObject()
+        .put("name", "prefers-color-scheme")
+        .put("value", isDark ? "dark" : "light");
+    call("Emulation.setEmulatedMedia", media);
+  }
+
+  /** Saves the whole page as a PNG file. */
+  void screenshot(Path png) throws Exception {
+    JsonNode image =
+        call("Page.captureScreenshot", parameters().put("captureBeyondViewport", true));
+    Files.createDirectories(png.toAbsolutePath().getParent());
+    Files.write(png, Base64.getDecoder().decode(image.get("data").asText()));
+  }
+
+  /** Returns the visible text of the first element that matches a CSS selector. */
+  String text(String selector) throws Exception {
+    return evaluate("document.querySelector('" + selector + "')?.innerText ?? ''");
+  }
+
+  /** Waits until the visible text of an element contains all the given parts. */
+  void awaitText(String selector, String... parts) {
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(text(selector)).contains(parts));
+  }
+
+  /** Focuses an input field and replaces its content, as typing does. */
+  void type(String selector, String text) throws Exception {
+    evaluate(
+        "{ const input = document.querySelector('"
+            + selector
+            + "'); input.value = ''; input.focus(); }");
+    call("Input.insertText", parameters().put("text", text));
   }
 
   /** Evaluates a JavaScript expression and returns the result as text. */
@@ -152,7 +235,10 @@ final class BrowserTab implements AutoCloseable {
     JsonNode result =
         call(
             "Runtime.evaluate",
-            parameters().put("expression", expression).put("returnByValue", true));
+            parameters()
+                .put("expression", expression)
+                .put("returnByValue", true)
+                .put("awaitPromise", true));
     if (result.has("exceptionDetails")) {
       throw new AssertionError(expression + ": " + result.get("exceptionDetails"));
     }

@@ -7,9 +7,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,18 +23,24 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the health command, the readiness endpoint and the status page of three packaged nodes,
- * both when healthy and without a quorum.
+ * Tests the health command, the readiness endpoint and the console of three packaged nodes: when
+ * healthy, with a dead node, and without a quorum. The console runs in one Chromium tab.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MonitoringIT {
   private static final Path SCREENSHOTS = Path.of("target");
+
+  private static final String MOVED_ADDRESS = "2001:db8:a::abcd";
+  private static final String FIRST_HOLDER = "0003000102005e30000a";
+  private static final String SECOND_HOLDER = "0003000102005e30000b";
+  private static final String MARKUP = "<img src=x onerror=alert(1)><b>" + "w".repeat(120);
 
   @TempDir private static Path directory;
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static PackagedProgram program;
   private static DevClusterProcess cluster;
+  private static BrowserTab tab;
 
   @BeforeAll
   static void startAndFeed() throws Exception {
@@ -41,10 +50,12 @@ final class MonitoringIT {
         "link", "put", "access", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
     cluster.feed(1, JsonPutLines.of(1, 50));
     cluster.awaitBindings(2, "2001:db8:a::1", 50);
+    tab = BrowserTab.open(directory.resolve("browser"), url(2, "/"));
   }
 
   @AfterAll
   static void stop() {
+    tab.close();
     cluster.close();
   }
 
@@ -87,25 +98,22 @@ final class MonitoringIT {
 
   @Test
   @Order(2)
-  void statusPage_inBrowser_showsClusterAndLoadsNoExternalResources() throws Exception {
-    HeadlessChromium chromium = new HeadlessChromium(directory);
-    String document = chromium.dumpDom(url(2, "/"));
+  void console_allNodesUp_showsTheCluster() throws Exception {
+    tab.awaitText("#state", "Cluster healthy", "the cluster tolerates 1 failure", "Ready");
 
-    assertThat(document)
-        .contains("Ready</p>")
-        .contains("n2 in cluster dev")
-        .contains("3 of 3 voters reachable, 2 required: quorum, tolerates 1 more failure")
-        .contains(">n2 (this node)</td>")
-        .contains("leader</td>")
+    assertThat(tab.text("h1")).contains("n2 in cluster dev");
+    assertThat(tab.text("#members"))
+        .contains("3 of 3 voters reachable, 2 required", "n2 (this node)", "leader");
+    assertThat(tab.evaluate("[...document.querySelectorAll('#members a')].join(' ')"))
+        .isEqualTo(url(1, "/") + " " + url(3, "/"));
+    assertThat(tab.text("#links"))
         .contains("50 bindings, as of revision")
-        .containsPattern("access <span class=\"sum\">2001:db8:a::/64</span>.*>50</td>")
-        .contains("href=\"" + url(1, "/") + "\"", "href=\"" + url(3, "/") + "\"")
-        .contains("Exchanges received per second")
-        .contains("event=serving node=n2")
-        .doesNotContain("Cannot load the node's status")
-        .doesNotContain("https://");
-    chromium.screenshot(url(2, "/"), SCREENSHOTS.resolve("page.png"), 1_100, 1_700, false);
-    chromium.screenshot(url(2, "/"), SCREENSHOTS.resolve("page-phone-dark.png"), 500, 1_900, true);
+        .containsPattern("access\\s+2001:db8:a::/64\\s+50");
+    assertThat(tab.text("#plots")).contains("Exchanges received per second");
+    assertThat(tab.evaluate("document.querySelectorAll('#plots canvas').length")).isEqualTo("6");
+    assertThat(tab.text("#events")).contains("event=serving node=n2");
+    tab.awaitText("#relays", "0003000102005e1000aa", "50", "counted at");
+    tab.awaitText("#queries", "127.0.0.1", "link 2001:db8:a::1", "answered");
   }
 
   // Returns the tag and label of the focused element, and whether its focus outline is visible.
@@ -118,70 +126,158 @@ final class MonitoringIT {
         const seen = style.outlineStyle !== "none" && parseFloat(style.outlineWidth) >= 2
           && box.width > 0 && box.height > 0 && box.right > 0 && box.left < innerWidth
           && box.bottom > 0 && box.top < innerHeight;
-        return at.tagName + " " + (at.getAttribute("aria-label") || at.textContent.trim()) + " " + (seen ? "seen" : "unseen");
+        return at.tagName + " " + (at.ariaLabel || (at.labels?.[0] ?? at).textContent.trim()) + " " + (seen ? "seen" : "unseen");
       })()\
       """;
 
-  private static List<String> tabStops() {
-    return List.of(
-        "A Skip to content",
-        "A Nodes",
-        "A Sources",
-        "A Answers",
-        "A Bindings",
-        "A Last hour",
-        "A Events",
-        "DIV Nodes",
-        "A 127.0.0.1:" + cluster.httpPort(1),
-        "A 127.0.0.1:" + cluster.httpPort(3),
-        "DIV Sources",
-        "DIV Answers in progress",
-        "DIV Bindings by link",
-        "DIV Bindings by relay",
-        "A Health checks",
-        "A Metrics",
-        "A JSON");
-  }
+  private static final List<String> TAB_STOPS =
+      List.of(
+          "A Skip to content",
+          "A Nodes",
+          "A Sources",
+          "A Relays",
+          "A Queries",
+          "A Activity",
+          "A Events",
+          "SELECT Search by",
+          "INPUT Value to find",
+          "BUTTON Search",
+          "A n1",
+          "A n3",
+          "INPUT Filter relays",
+          "INPUT Filter queries",
+          "INPUT Warnings and errors only",
+          "OL Log events, newest first",
+          "A Health checks",
+          "A Metrics",
+          "A JSON");
 
   @Test
   @Order(3)
-  void statusPage_keyboardOnly_isNavigableBothWaysWithVisibleFocus() throws Exception {
-    List<String> tabStops = tabStops();
-    List<String> expected = tabStops.stream().map(stop -> stop + " seen").toList();
-    try (BrowserTab tab = BrowserTab.open(directory.resolve("keys"), url(2, "/"))) {
-      tab.awaitTrue("document.querySelectorAll('#members td').length > 0");
-      List<String> forward = new ArrayList<>();
-      for (int i = 0; i < tabStops.size(); i++) {
-        tab.pressTab(0);
-        forward.add(tab.evaluate(FOCUS_SCRIPT));
-      }
-      assertThat(forward).containsExactlyElementsOf(expected);
-
-      List<String> backward = new ArrayList<>(List.of(tab.evaluate(FOCUS_SCRIPT)));
-      for (int i = 1; i < tabStops.size(); i++) {
-        tab.pressTab(BrowserTab.SHIFT);
-        backward.add(0, tab.evaluate(FOCUS_SCRIPT));
-      }
-      assertThat(backward).containsExactlyElementsOf(expected);
-
-      // The skip link bypasses the header, and refreshing the data does not move the focus.
-      tab.pressEnter();
-      assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("main");
+  void console_keyboardOnly_isNavigableBothWaysWithVisibleFocus() throws Exception {
+    List<String> expected = TAB_STOPS.stream().map(stop -> stop + " seen").toList();
+    List<String> forward = new ArrayList<>();
+    for (int i = 0; i < expected.size(); i++) {
       tab.pressTab(0);
-      assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("DIV Nodes seen");
-      String pollCountScript =
-          "performance.getEntriesByType('resource').filter(one =>"
-              + " one.name.endsWith('status.json')).length";
-      int before = Integer.parseInt(tab.evaluate(pollCountScript));
-      tab.awaitTrue(pollCountScript + " > " + (before + 1));
-      assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("DIV Nodes seen");
+      forward.add(tab.evaluate(FOCUS_SCRIPT));
     }
+    assertThat(forward).containsExactlyElementsOf(expected);
+
+    List<String> backward = new ArrayList<>(List.of(tab.evaluate(FOCUS_SCRIPT)));
+    for (int i = 1; i < expected.size(); i++) {
+      tab.pressTab(BrowserTab.SHIFT);
+      backward.add(0, tab.evaluate(FOCUS_SCRIPT));
+    }
+    assertThat(backward).containsExactlyElementsOf(expected);
+
+    // The skip link bypasses the header, and refreshing a table does not move the focus.
+    tab.pressEnter();
+    assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("main");
+    for (int i = 0; i < 4; i++) {
+      tab.pressTab(0);
+    }
+    assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");
+    String updated = tab.text("#version");
+    await().atMost(Duration.ofSeconds(60)).until(() -> !tab.text("#version").equals(updated));
+    assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");
+  }
+
+  private static void search(String key, String value) throws Exception {
+    tab.evaluate("document.getElementById('search-key').value = '" + key + "'");
+    tab.type("#search-value", value);
+    tab.pressEnter();
+  }
+
+  // The client sends markup as its host name, and the relay as its interface-id.
+  private static String put(String client, long cltt) {
+    String interfaceId = HexFormat.of().formatHex(MARKUP.getBytes(StandardCharsets.US_ASCII));
+    return """
+        {"op":"put","client":"%s","address":"%s","preferred":3600,"valid":7200,"cltt":%d,\
+        "hostname":"%s","relays":[{"hop":0,"link":"2001:db8:a::1","peer":"fe80::1",\
+        "options":"0012%04x%s"}]}
+        """
+        .formatted(client, MOVED_ADDRESS, cltt, MARKUP, MARKUP.length(), interfaceId);
   }
 
   @Test
   @Order(4)
-  void quorumLost_isReportedByHealthReadinessAndStatusPage() throws Exception {
+  void search_byMacOrInvalidValue_showsTheLeaseOrTheError() throws Exception {
+    search("value", "02-00-5E-20-00-07");
+    tab.awaitText("#search", "1 lease for", "2001:db8:a::1007", "History of 2001:db8:a::1007");
+    assertThat(cluster.log(2)).containsPattern("event=lookup by=http .*02-00-5E-20-00-07");
+
+    search("value", "not an address");
+    tab.awaitText("#search-status", "not an address", "expected");
+    assertThat(tab.text("#search")).doesNotContain("2001:db8:a::1007");
+    assertThat(tab.evaluate("location.search + localStorage.length + sessionStorage.length"))
+        .isEqualTo("00");
+  }
+
+  @Test
+  @Order(6)
+  void search_markupFromClientAndRelay_staysTextAndFitsEveryScreen() throws Exception {
+    cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
+    search("interface_id", MARKUP);
+    tab.awaitText("#search-results", "Host name " + MARKUP, "Interface-id " + MARKUP);
+    assertThat(tab.evaluate("document.querySelectorAll('main img, main b').length")).isEqualTo("0");
+
+    for (int width : new int[] {1_280, 980, 360}) {
+      tab.setScreen(width, /* isDark= */ width == 360);
+      tab.awaitTrue(
+          "innerWidth == %d && document.documentElement.scrollWidth <= innerWidth"
+              .formatted(width));
+      tab.screenshot(SCREENSHOTS.resolve("console-" + width + ".png"));
+    }
+    assertThat(tab.errors()).isEmpty();
+    assertThat(tab.requests()).isNotEmpty().allMatch(request -> request.startsWith(url(2, "/")));
+  }
+
+  private static HttpResponse<String> getThroughProxy(String path) throws Exception {
+    return HTTP.send(
+        HttpRequest.newBuilder(URI.create(url(1, path)))
+            .header("X-Forwarded-For", "192.0.2.1")
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  @Order(7)
+  void leaseData_throughAProxy_isRefusedOrHidden() throws Exception {
+    String unlinked = "2001:db8:ffff::77";
+    cluster.feed(
+        1,
+        """
+        {"op":"put","client":"%s","address":"%s","preferred":60,"valid":7200,"cltt":%d}
+        """
+            .formatted(FIRST_HOLDER, unlinked, Instant.now().getEpochSecond()));
+
+    for (String path : List.of("/status.json", "/readyz")) {
+      assertThat(get(1, path).body()).contains(unlinked);
+      assertThat(getThroughProxy(path).body()).contains("unknown links").doesNotContain(unlinked);
+    }
+    for (String path :
+        List.of("leases?value=" + unlinked, "history?address=" + unlinked, "relays")) {
+      HttpResponse<String> direct = get(1, "/lookup/" + path);
+      assertThat(direct.body()).contains("\"summary\"");
+      assertThat(direct.headers().firstValue("cache-control")).contains("no-store");
+      assertThat(getThroughProxy("/lookup/" + path).statusCode()).isEqualTo(403);
+    }
+    assertThat(get(1, "/lookup/leases?colour=red").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  @Order(8)
+  void console_oneNodeDead_showsDegraded() throws Exception {
     cluster.kill9(1);
+
+    tab.awaitText(
+        "#state", "Cluster degraded", "n1 is unreachable", "one more failure stops the cluster");
+    assertThat(tab.text("#members")).contains("unreachable", "last seen");
+  }
+
+  @Test
+  @Order(9)
+  void quorumLost_isReportedByHealthReadinessAndConsole() throws Exception {
     cluster.kill9(3);
 
     await()
@@ -193,13 +289,35 @@ final class MonitoringIT {
     assertThat(result.err())
         .contains("node n2: cannot commit to the Raft log: ")
         .contains("no connection");
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .untilAsserted(
-            () ->
-                assertThat(new HeadlessChromium(directory).dumpDom(url(2, "/")))
-                    .contains("Not ready, ")
-                    .contains("1 of 3 voters reachable, 2 required: no quorum")
-                    .contains("event=not_ready"));
+    tab.awaitText("#state", "Cluster unavailable", "Not ready");
+    tab.awaitText("#members", "1 of 3 voters reachable, 2 required");
+    tab.awaitText("#events", "event=not_ready");
+  }
+
+  @Test
+  @Order(10)
+  void search_cancelled_saysSoAndHidesTheProgress() throws Exception {
+    // One script does both, so that the search cannot finish in between.
+    String progress =
+        tab.evaluate(
+            """
+            document.getElementById("search-form").requestSubmit();
+            const progress = document.getElementById("search-progress").innerText;
+            document.getElementById("search-cancel").click();
+            progress
+            """);
+
+    assertThat(progress).contains("Searching", "Cancel");
+    tab.awaitText("#search-status", "Search cancelled");
+    tab.awaitTrue("document.getElementById('search-progress').hidden");
+  }
+
+  @Test
+  @Order(11)
+  void console_ownNodeDead_isMarkedOutOfDate() throws Exception {
+    cluster.kill9(2);
+
+    tab.awaitText("#state", "No status from n2", "out of date");
+    assertThat(tab.evaluate("document.title")).startsWith("No status from n2");
   }
 }

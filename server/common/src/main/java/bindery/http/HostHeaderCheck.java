@@ -7,6 +7,7 @@ import io.netty.resolver.HostsFileEntriesResolver;
 import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,18 +68,29 @@ public final class HostHeaderCheck {
         || request.headers().getAll(HttpHeaderNames.HOST).stream().allMatch(this::isLocalHost);
   }
 
+  /** Returns whether a Host header is a loopback address or a name that is reserved for one. */
+  public static boolean isLoopback(String header) {
+    String host = normalize(header);
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+    return address != null
+        ? address.isLoopbackAddress()
+        : host.equals(LOCAL) || host.endsWith("." + LOCAL); // RFC 6761 6.3
+  }
+
   private boolean isLocalHost(String header) {
-    String host = withoutPort(header.strip());
-    if (host.isEmpty() || NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
-      return true;
-    }
-    String name = (host.endsWith(".") ? host.substring(0, host.length() - 1) : host);
-    String lowerCase = name.toLowerCase(Locale.ROOT);
-    return lowerCase.equals(LOCAL)
-        || lowerCase.endsWith("." + LOCAL) // reserved for loopback (RFC 6761 6.3)
-        || lowerCase.equals(hostname)
-        || HostsFileEntriesResolver.DEFAULT.address(lowerCase, ResolvedAddressTypes.IPV4_PREFERRED)
+    String host = normalize(header);
+    return host.isEmpty()
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || isLoopback(header)
+        || host.equals(hostname)
+        || HostsFileEntriesResolver.DEFAULT.address(host, ResolvedAddressTypes.IPV4_PREFERRED)
             != null;
+  }
+
+  private static String normalize(String header) {
+    String host = withoutPort(header.strip()).toLowerCase(Locale.ROOT);
+    return host.length() > 1 && host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
   }
 
   // Kea writes an IPv6 address without the brackets that separate it from a port.

@@ -1,23 +1,23 @@
 package bindery.http;
 
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the single HTTP request of a {@link PageServer} connection, then closes it. Responses are
- * computed on worker threads, which may block.
+ * Validates the single HTTP request of a {@link PageServer} connection, and passes it to the {@link
+ * PageWorkers}. Confined to the event loop.
  */
 // Nothing needs to wait for a close.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -27,33 +27,34 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
   private static final PageResponse ALIVE = PageResponse.text(PageResponse.OK, "ok\n");
 
   private final HostHeaderCheck hostCheck;
-  private final PageProvider pages;
-  private final Executor workers;
+  private final PageWorkers workers;
   private final Duration requestTimeout;
-  private boolean hasRequest; // confined to the event loop
+  private boolean hasRequest;
 
-  PageRequestHandler(
-      HostHeaderCheck hostCheck, PageProvider pages, Executor workers, Duration requestTimeout) {
+  PageRequestHandler(HostHeaderCheck hostCheck, PageWorkers workers, Duration requestTimeout) {
     this.hostCheck = hostCheck;
-    this.pages = pages;
     this.workers = workers;
     this.requestTimeout = requestTimeout;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    var unused =
-        context
-            .executor()
-            .schedule(
-                () -> {
-                  if (!hasRequest) {
-                    context.close();
-                  }
-                },
-                requestTimeout.toMillis(),
-                TimeUnit.MILLISECONDS);
+    closeIfIdle(context, requestTimeout);
     context.fireChannelActive();
+  }
+
+  // The TLS handshake has its own timeout, so the timer restarts while one is in progress.
+  private void closeIfIdle(ChannelHandlerContext context, Duration timeout) {
+    Runnable check =
+        () -> {
+          SslHandler tls = context.pipeline().get(SslHandler.class);
+          if (tls != null && !tls.handshakeFuture().isDone()) {
+            tls.handshakeFuture().addListener(done -> closeIfIdle(context, timeout));
+          } else if (!hasRequest) {
+            context.close();
+          }
+        };
+    context.executor().schedule(check, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -62,9 +63,9 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
       return;
     }
     hasRequest = true;
-    boolean isHead = request.method().equals(HttpMethod.HEAD);
+    PageWriter writer = new PageWriter(context.channel());
     if (!request.decoderResult().isSuccess()) {
-      send(context, PageResponse.BAD_REQUEST, isHead);
+      writer.send(PageResponse.BAD_REQUEST);
       return;
     }
     if (!hostCheck.allows(request)) {
@@ -74,43 +75,28 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
           context.channel().remoteAddress(),
           HeaderFormatter.format(request, HttpHeaderNames.HOST),
           HostHeaderCheck.EXPECTED);
-      send(context, PageResponse.MISDIRECTED, isHead);
+      writer.send(PageResponse.MISDIRECTED);
       return;
     }
-    if (!isHead && !request.method().equals(HttpMethod.GET)) {
-      send(context, PageResponse.METHOD_NOT_ALLOWED, isHead);
+    if (!request.method().equals(HttpMethod.HEAD) && !request.method().equals(HttpMethod.GET)) {
+      writer.send(PageResponse.METHOD_NOT_ALLOWED);
       return;
     }
-    String uri = request.uri();
-    if (uri.equals(LIVEZ) || uri.startsWith(LIVEZ + "?")) {
-      send(context, ALIVE, isHead); // bypasses the workers, which may be busy
+    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+    if (uri.rawPath().equals(LIVEZ)) {
+      writer.send(ALIVE); // bypasses the workers, which may be busy
       return;
     }
-    try {
-      workers.execute(() -> send(context, render(uri), isHead));
-    } catch (RejectedExecutionException e) {
-      send(context, PageResponse.BUSY, isHead);
-    }
-  }
-
-  private PageResponse render(String uri) {
-    int query = uri.indexOf('?');
-    try {
-      return query < 0
-          ? pages.page(uri, "")
-          : pages.page(uri.substring(0, query), uri.substring(query + 1));
-    } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "event=http_answer_failed cannot serve the HTTP request for {} because of an"
-              + " internal error; replying with status 500; report this as a bug",
-          uri,
-          e);
-      return PageResponse.INTERNAL_ERROR;
-    }
-  }
-
-  private static void send(ChannelHandlerContext context, PageResponse page, boolean isHead) {
-    context.writeAndFlush(page.toNettyResponse(isHead)).addListener(ChannelFutureListener.CLOSE);
+    workers.respond(
+        new PageRequest(
+            uri.rawPath(),
+            uri.rawQuery(),
+            request.protocolVersion(),
+            request.headers(),
+            (InetSocketAddress) context.channel().remoteAddress(),
+            Optional.ofNullable(context.pipeline().get(SslHandler.class))
+                .map(tls -> tls.engine().getSession())),
+        writer);
   }
 
   @Override

@@ -1,40 +1,39 @@
 package bindery.http;
 
-import bindery.model.DaemonThreads;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.timeout.WriteTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Serves read-only HTTP pages, one request for each connection.
+ * Serves read-only HTTP pages, one request for each connection. With {@link PageTls}, the same port
+ * also accepts HTTPS.
  *
- * <p>A request must arrive within 5 s, and 1,024 connections may be open, so idle clients cannot
- * lock others out. On loopback, {@link HostHeaderCheck} validates the Host header. Two requests run
- * at a time, 64 more wait, and further ones get 503. {@code /livez} never waits, so a slow page is
- * not mistaken for a hung process.
+ * <p>A request must arrive within 5 s, each write must complete within 30 s, and 1,024 connections
+ * may be open, so idle clients cannot lock others out. On loopback, {@link HostHeaderCheck}
+ * validates the Host header. {@link PageWorkers} limits the concurrent requests. {@code /livez}
+ * never waits, so a slow page is not mistaken for a hung process.
  */
 public final class PageServer implements AutoCloseable {
   public static final int CONNECTIONS_MAX = 1_024;
 
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final int THREADS = 2;
-  private static final int WAITING_MAX = 64;
+  private static final int WRITE_TIMEOUT_SECONDS = 30;
   private static final int LINE_BYTES_MAX = 4_096;
   private static final int HEADER_BYTES_MAX = 8_192;
   private static final int BODY_BYTES_MAX = 1_024;
 
   private final HttpListener listener;
-  private final ExecutorService workers;
+  private final PageWorkers workers;
 
-  private PageServer(HttpListener listener, ExecutorService workers) {
+  private PageServer(HttpListener listener, PageWorkers workers) {
     this.listener = listener;
     this.workers = workers;
   }
@@ -42,35 +41,29 @@ public final class PageServer implements AutoCloseable {
   /**
    * Starts listening.
    *
+   * @param tls empty for plain HTTP only
    * @param requestTimeout the limit for receiving a request
    * @throws IOException see {@link HttpListener#start}
    */
   public static PageServer start(
-      InetSocketAddress address, PageProvider pages, Duration requestTimeout) throws IOException {
-    ExecutorService workers =
-        new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING_MAX),
-            new DaemonThreads("http-answer"));
+      InetSocketAddress address, Optional<PageTls> tls, PageProvider pages, Duration requestTimeout)
+      throws IOException {
+    PageWorkers workers = new PageWorkers(pages);
     HostHeaderCheck hostCheck = HostHeaderCheck.forListener(address);
+    Consumer<ChannelPipeline> handlers =
+        pipeline -> {
+          tls.ifPresent(enabled -> pipeline.addLast(new TlsDetector(enabled)));
+          pipeline
+              .addLast(new WriteTimeoutHandler(WRITE_TIMEOUT_SECONDS))
+              .addLast(new HttpServerCodec(decoderConfig()))
+              .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
+              .addLast(new PageRequestHandler(hostCheck, workers, requestTimeout));
+        };
     try {
-      HttpListener listener =
-          HttpListener.start(
-              address,
-              "http",
-              CONNECTIONS_MAX,
-              () -> {},
-              pipeline ->
-                  pipeline
-                      .addLast(new HttpServerCodec(decoderConfig()))
-                      .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
-                      .addLast(new PageRequestHandler(hostCheck, pages, workers, requestTimeout)));
-      return new PageServer(listener, workers);
+      return new PageServer(
+          HttpListener.start(address, "http", CONNECTIONS_MAX, () -> {}, handlers), workers);
     } catch (IOException e) {
-      workers.shutdownNow();
+      workers.close();
       throw e;
     }
   }
@@ -89,6 +82,6 @@ public final class PageServer implements AutoCloseable {
   @Override
   public void close() {
     listener.close();
-    workers.shutdownNow();
+    workers.close();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A small Netty HTTP server for read-only pages, with a check of the Host header against DNS
- * rebinding.
+ * A small Netty HTTP server for read-only pages, with optional HTTPS on the same port and a check
+ * of the Host header against DNS rebinding.
  */
 @NullMarked
 package bindery.http;

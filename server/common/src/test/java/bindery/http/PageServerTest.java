@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -35,14 +37,14 @@ final class PageServerTest {
     CountDownLatch reading = new CountDownLatch(2);
     CountDownLatch disk = new CountDownLatch(1);
     PageProvider slow =
-        (path, query) -> {
+        request -> {
           reading.countDown();
           Awaitility.await().atMost(TIMEOUT).until(() -> disk.getCount() == 0);
           return PageResponse.text(PageResponse.OK, "read\n");
         };
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     List<Socket> waiting = new ArrayList<>();
-    try (PageServer server = PageServer.start(any, slow, TIMEOUT)) {
+    try (PageServer server = PageServer.start(any, Optional.empty(), slow, TIMEOUT)) {
       for (int i = 0; i < SLOW_REQUESTS; i++) {
         waiting.add(sendGet(server, "/status.json"));
       }
@@ -56,6 +58,63 @@ final class PageServerTest {
       for (Socket socket : waiting) {
         assertThat(readResponse(socket)).endsWith("read\n");
       }
+    }
+  }
+
+  private static PageServer start(PageProvider pages) throws IOException {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return PageServer.start(any, Optional.empty(), pages, TIMEOUT);
+  }
+
+  @Test
+  void streamedPage_complete_endsWithTheLastChunk() throws IOException {
+    try (PageServer server =
+        start(request -> new StreamedPage("text/plain", output -> output.write("one")))) {
+      assertThat(readResponse(sendGet(server, "/")))
+          .contains("cache-control: no-store")
+          .endsWith("\r\n\r\n3\r\none\r\n0\r\n\r\n");
+    }
+  }
+
+  @Test
+  void streamedPage_failing_omitsTheLastChunk() throws IOException {
+    StreamedPage.Body failing =
+        output -> {
+          output.write("one");
+          throw new IllegalStateException("expected by the test");
+        };
+    try (PageServer server = start(request -> new StreamedPage("text/plain", failing))) {
+      assertThat(readResponse(sendGet(server, "/"))).endsWith("\r\n\r\n3\r\none\r\n");
+    }
+  }
+
+  @Test
+  void streamedPages_atTheirLimit_delayNoOtherPage_andEndWhenClientsDisconnect()
+      throws IOException {
+    AtomicInteger running = new AtomicInteger();
+    StreamedPage endless =
+        new StreamedPage(
+            "text/plain",
+            output -> {
+              running.incrementAndGet();
+              Awaitility.await().atMost(TIMEOUT).until(output::isClosed);
+              running.decrementAndGet();
+            });
+    PageResponse ready = PageResponse.text(PageResponse.OK, "ready\n");
+    try (PageServer server = start(request -> request.path().equals("/scan") ? endless : ready)) {
+      List<Socket> clients = new ArrayList<>();
+      for (int i = 0; i < PageWorkers.STREAMS_MAX; i++) {
+        clients.add(sendGet(server, "/scan"));
+      }
+      Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == PageWorkers.STREAMS_MAX);
+
+      assertThat(readResponse(sendGet(server, "/scan"))).startsWith("HTTP/1.1 503");
+      assertThat(readResponse(sendGet(server, "/readyz"))).endsWith("ready\n");
+
+      for (Socket client : clients) {
+        client.close();
+      }
+      Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == 0);
     }
   }
 }

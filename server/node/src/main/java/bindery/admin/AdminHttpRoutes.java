@@ -1,6 +1,12 @@
 package bindery.admin;
 
+import bindery.console.AccessDecision;
+import bindery.console.ConsoleAccess;
+import bindery.console.ConsoleFiles;
+import bindery.console.LookupRoutes;
+import bindery.http.Page;
 import bindery.http.PageProvider;
+import bindery.http.PageRequest;
 import bindery.http.PageResponse;
 import bindery.metric.PrometheusTextFormatter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -15,54 +21,51 @@ final class AdminHttpRoutes implements PageProvider {
   private final Readiness readiness;
   private final PrometheusRegistry metrics;
   private final StatusPage statusPage;
+  private final ConsoleAccess access;
 
-  AdminHttpRoutes(Readiness readiness, PrometheusRegistry metrics, StatusPage statusPage) {
-    this.statusPage = statusPage;
+  AdminHttpRoutes(
+      Readiness readiness,
+      PrometheusRegistry metrics,
+      StatusPage statusPage,
+      ConsoleAccess access) {
     this.readiness = readiness;
     this.metrics = metrics;
+    this.statusPage = statusPage;
+    this.access = access;
   }
 
   @Override
-  public PageResponse page(String path, String query) throws IOException {
-    return switch (path) {
-      case "/" -> file("index.html", "text/html");
-      case "/status.css" -> file("status.css", "text/css");
-      case "/status.js" -> file("status.js", "text/javascript");
-      case "/status.json" ->
-          statusPage
-              .json()
-              .map(json -> new PageResponse(PageResponse.OK, "application/json", json))
-              .orElseGet(
-                  () -> PageResponse.text(PageResponse.UNAVAILABLE, "the node is starting\n"));
-      case "/readyz" -> ready(List.of(query.split("&", -1)).contains("verbose"));
+  public Page page(PageRequest request) throws IOException {
+    if (request.path().startsWith(LookupRoutes.PREFIX)) {
+      return statusPage.lookup(request, access);
+    }
+    return switch (request.path()) {
+      case "/status.json" -> statusPage.status(request, access);
+      case "/readyz" -> ready(request);
       case "/metrics" ->
           new PageResponse(
               PageResponse.OK,
               PrometheusTextFormatter.CONTENT_TYPE,
               PrometheusTextFormatter.format(metrics.scrape()));
-      default -> PageResponse.NOT_FOUND;
+      default -> ConsoleFiles.get(request.path());
     };
   }
 
-  private static PageResponse file(String name, String type) throws IOException {
-    return new PageResponse(PageResponse.OK, type + "; charset=utf-8", StatusPage.file(name));
-  }
-
   // Prints the verdict and each check that is not OK; verbose prints all checks, then the verdict.
-  private PageResponse ready(boolean isVerbose) {
+  private PageResponse ready(PageRequest request) {
+    boolean isVerbose = List.of(request.query().split("&", -1)).contains("verbose");
     List<HealthCheck> checks = readiness.checks();
     boolean isReady =
         checks.stream().noneMatch(check -> check.verdict() == HealthCheck.Verdict.FAILED);
-    int status = isReady ? PageResponse.OK : PageResponse.UNAVAILABLE;
+    AccessDecision reader = access.check(request);
+    String lines =
+        checks.stream()
+            .filter(check -> isVerbose || !check.isOk())
+            .map(check -> reader.filter(check.toLine()) + "\n")
+            .collect(Collectors.joining());
     String verdict = isReady ? "ready\n" : "not ready\n";
-    if (isVerbose) {
-      return PageResponse.text(status, lines(checks) + verdict);
-    }
     return PageResponse.text(
-        status, verdict + lines(checks.stream().filter(check -> !check.isOk()).toList()));
-  }
-
-  private static String lines(List<HealthCheck> checks) {
-    return checks.stream().map(check -> check.toLine() + "\n").collect(Collectors.joining());
+        isReady ? PageResponse.OK : PageResponse.UNAVAILABLE,
+        isVerbose ? lines + verdict : verdict + lines);
   }
 }

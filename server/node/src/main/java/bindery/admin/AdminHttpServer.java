@@ -1,18 +1,22 @@
 package bindery.admin;
 
+import bindery.console.ConsoleAccess;
 import bindery.http.PageServer;
+import bindery.http.PageTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
- * Serves health checks, metrics and the status page over HTTP, within the limits of {@link
- * PageServer}.
+ * Serves health checks, metrics and the console over HTTP, within the limits of {@link PageServer}.
  *
  * <p>{@code /livez} returns 200 while the process runs. {@code /readyz} returns 200 and any
  * warnings while the node can serve, and otherwise 503 and the reasons; {@code ?verbose} lists
- * every check. {@code /metrics} uses the Prometheus text format. {@code /} is the status page.
+ * every check. {@code /metrics} uses the Prometheus text format. {@code /} is the console. With
+ * TLS, every path is served over both HTTP and HTTPS; {@link ConsoleAccess} decides who sees lease
+ * data.
  */
 public final class AdminHttpServer implements AutoCloseable {
   private final PageServer server;
@@ -28,9 +32,13 @@ public final class AdminHttpServer implements AutoCloseable {
    *     option
    */
   public static AdminHttpServer start(
-      InetSocketAddress address, Readiness readiness, PrometheusRegistry metrics, StatusPage page)
+      InetSocketAddress address,
+      Readiness readiness,
+      PrometheusRegistry metrics,
+      StatusPage page,
+      ConsoleAccess access)
       throws IOException {
-    return start(address, readiness, metrics, page, PageServer.REQUEST_TIMEOUT);
+    return start(address, readiness, metrics, page, access, PageServer.REQUEST_TIMEOUT);
   }
 
   static AdminHttpServer start(
@@ -38,11 +46,13 @@ public final class AdminHttpServer implements AutoCloseable {
       Readiness readiness,
       PrometheusRegistry metrics,
       StatusPage page,
+      ConsoleAccess access,
       Duration requestTimeout)
       throws IOException {
+    Optional<PageTls> tls = access.serverTls();
+    AdminHttpRoutes routes = new AdminHttpRoutes(readiness, metrics, page, access);
     try {
-      return new AdminHttpServer(
-          PageServer.start(address, new AdminHttpRoutes(readiness, metrics, page), requestTimeout));
+      return new AdminHttpServer(PageServer.start(address, tls, routes, requestTimeout));
     } catch (IOException e) {
       throw new IOException(
           "cannot listen for HTTP on "

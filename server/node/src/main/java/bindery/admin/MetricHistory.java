@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last hour of selected node metrics for the status page. A dedicated thread samples them
+ * Keeps the last hour of selected node metrics for the console. A dedicated thread samples them
  * every {@value #INTERVAL_SECONDS} s and keeps {@value #SAMPLES_MAX} values of each.
  */
 public final class MetricHistory implements AutoCloseable {
@@ -27,6 +27,7 @@ public final class MetricHistory implements AutoCloseable {
   private final List<Series> series;
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("last-hour"));
+  private volatile long lastSampleMillis;
 
   MetricHistory(List<Series> series) {
     this.series = List.copyOf(series);
@@ -47,6 +48,7 @@ public final class MetricHistory implements AutoCloseable {
 
   public static final class Series {
     private final String title;
+    private final String unit;
     private final DoubleSupplier source;
     private final boolean isRate;
 
@@ -55,19 +57,20 @@ public final class MetricHistory implements AutoCloseable {
     // Confined to the sampling thread; null before the first sample.
     private @Nullable Double previous;
 
-    private Series(String title, DoubleSupplier source, boolean isRate) {
+    private Series(String title, String unit, DoubleSupplier source, boolean isRate) {
       this.title = title;
+      this.unit = unit;
       this.source = source;
       this.isRate = isRate;
     }
 
-    public static Series gauge(String title, DoubleSupplier source) {
-      return new Series(title, source, false);
+    public static Series gauge(String title, String unit, DoubleSupplier source) {
+      return new Series(title, unit, source, false);
     }
 
     /** Returns a series that records a counter's increase per second. */
-    public static Series rate(String title, DoubleSupplier count) {
-      return new Series(title, count, true);
+    public static Series rate(String title, String unit, DoubleSupplier count) {
+      return new Series(title, unit, count, true);
     }
 
     private void sample() {
@@ -92,6 +95,10 @@ public final class MetricHistory implements AutoCloseable {
       return title;
     }
 
+    String unit() {
+      return unit;
+    }
+
     /** Returns up to {@value MetricHistory#SAMPLES_MAX} values, oldest first. */
     List<Double> values() {
       synchronized (values) {
@@ -101,16 +108,22 @@ public final class MetricHistory implements AutoCloseable {
   }
 
   void sample() {
+    lastSampleMillis = System.currentTimeMillis();
     for (Series metric : series) {
       try {
         metric.sample();
       } catch (RuntimeException e) {
         LOG.debug(
-            "event=figure_not_read {} {}; this chart of the status page misses one sample",
+            "event=figure_not_read {} {}; this plot of the console misses one sample",
             metric.title(),
             e.toString());
       }
     }
+  }
+
+  /** Returns the time of the newest values, in milliseconds since the epoch. */
+  long lastSampleMillis() {
+    return lastSampleMillis;
   }
 
   List<Series> series() {

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Keeps a node's last {@value #CAPACITY} log events for the status page. Thread-safe. */
+/** Keeps a node's last {@value #CAPACITY} log events for the console. Thread-safe. */
 public final class RecentLogEvents {
   static final int CAPACITY = 100;
   private static final int TEXT_MAX = 500;

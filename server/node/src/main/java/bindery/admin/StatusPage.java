@@ -1,31 +1,39 @@
 package bindery.admin;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
+import bindery.console.ConsoleAccess;
+import bindery.console.LookupRoutes;
+import bindery.http.Page;
+import bindery.http.PageRequest;
+import bindery.http.PageResponse;
+import bindery.lookup.LeaseLookup;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the static files and the JSON data of a node's status page. Thread-safe. */
+/**
+ * Serves the console's status and lookups once the node has started. The HTTP server starts
+ * earlier, and gets 503 from this class until then. Thread-safe.
+ */
 public final class StatusPage {
-  private volatile @Nullable StatusPageJson content;
+  private static final PageResponse STARTING =
+      PageResponse.text(PageResponse.UNAVAILABLE, "the node is starting\n");
 
-  public void setContent(StatusPageJson status) {
-    content = status;
+  private record Content(StatusPageJson status, LookupRoutes lookups) {}
+
+  private volatile @Nullable Content content;
+
+  public void setContent(StatusPageJson status, LeaseLookup lookup) {
+    content = new Content(status, new LookupRoutes(lookup));
   }
 
-  /** Returns the page's data; empty while the node is starting. */
-  Optional<String> json() {
-    StatusPageJson status = content;
-    return status == null ? Optional.empty() : Optional.of(status.render());
+  Page status(PageRequest request, ConsoleAccess access) {
+    Content current = content;
+    return current == null
+        ? STARTING
+        : new PageResponse(
+            PageResponse.OK, "application/json", current.status().render(access.check(request)));
   }
 
-  static String file(String name) throws IOException {
-    try (InputStream in = StatusPage.class.getResourceAsStream("page/" + name)) {
-      if (in == null) {
-        throw new IOException("the installed package is missing the resource page/" + name);
-      }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
+  Page lookup(PageRequest request, ConsoleAccess access) {
+    Content current = content;
+    return current == null ? STARTING : current.lookups().page(request, access);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.console.AccessDecision;
 import bindery.leasequery.AnswerProgress;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
@@ -11,10 +12,12 @@ import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCensus;
+import bindery.v1.SyncProgress;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,24 +27,31 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Renders the data of a node's status page as JSON. Reads the store. Thread-safe. */
+/**
+ * Renders the status that the console shows, as JSON. Anyone who reaches the HTTP port can read it,
+ * so free text must pass through {@link AccessDecision#filter}. Reads the store. Thread-safe.
+ */
 public final class StatusPageJson {
   private static final int GROUPS_SHOWN_MAX = 50;
   private static final int PREFIXES_SHOWN_MAX = 2;
   private static final int ANSWERS_SHOWN_MAX = 100;
+  private static final Duration CENSUS_WAIT = Duration.ofSeconds(2);
+  private static final BindingCensus NOT_COUNTED =
+      new BindingCensus(0, 0, /* isPartial= */ true, Map.of(), Map.of(), Map.of());
 
   private final NodeInfo nodeInfo;
   private final Replica replica;
   private final Supplier<List<AnswerProgress>> answers;
   private final RecentLogEvents events;
   private final MetricHistory history;
-  private final BindingCensusCache censusCache;
+  private final StatusPageCensus census;
   private final InetSocketAddress http;
 
   public StatusPageJson(
       NodeInfo nodeInfo,
       InetSocketAddress http,
       Replica replica,
+      Supplier<BindingCensus> census,
       Supplier<List<AnswerProgress>> answers,
       RecentLogEvents events,
       MetricHistory history) {
@@ -51,13 +61,18 @@ public final class StatusPageJson {
     this.answers = answers;
     this.events = events;
     this.history = history;
-    censusCache = new BindingCensusCache(replica.store()::view);
+    this.census = new StatusPageCensus(census, CENSUS_WAIT);
   }
 
-  String render() {
+  String render(AccessDecision access) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     ReplicaStatus status = replica.status();
     root.put("node", nodeInfo.node()).put("version", nodeInfo.version());
+    root.put("millis", System.currentTimeMillis());
+    root.putObject("search")
+        .put("allowed", access.isAllowed())
+        .put("reason", access.denial().orElse(""))
+        .put("needs_https", access.needsHttps());
     root.put("ready", nodeInfo.readiness().isReady());
     ArrayNode checks = root.putArray("checks");
     for (HealthCheck check : nodeInfo.readiness().checks()) {
@@ -65,31 +80,45 @@ public final class StatusPageJson {
           .addObject()
           .put("name", check.type().label())
           .put("verdict", check.verdict().name().toLowerCase(Locale.ROOT))
-          .put("text", check.text());
+          .put("text", access.filter(check.text()));
     }
+    ClusterHealth cluster = ClusterHealth.of(status);
+    root.put("cluster_state", cluster.state().label())
+        .put("cluster_state_reason", cluster.reason());
     putMembers(root, status);
-    BindingCensus bindingCensus = censusCache.census();
+    Optional<BindingCensus> counted = census.get();
+    BindingCensus bindingCensus = counted.orElse(NOT_COUNTED);
+    root.put("bindings_counted", counted.isPresent());
     try (StoreView view = replica.store().view()) {
       root.put("cluster", view.cluster().orElse("")).put("revision", view.revision());
       putSources(root, view);
       putBindings(root, view, bindingCensus);
     }
-    putAnswers(root, bindingCensus);
+    putAnswers(root, bindingCensus, access);
+    putEvents(root, access);
+    putPlots(root);
+    return root.toString();
+  }
+
+  private void putEvents(ObjectNode root, AccessDecision access) {
     ArrayNode json = root.putArray("events");
     for (RecentLogEvents.Event event : events.all()) {
       json.addObject()
           .put("millis", event.millis())
           .put("level", event.level())
-          .put("text", event.text());
+          .put("text", access.filter(event.text()));
     }
+  }
+
+  private void putPlots(ObjectNode root) {
     root.put("plot_seconds", MetricHistory.INTERVAL_SECONDS);
     ArrayNode plots = root.putArray("plots");
     for (MetricHistory.Series series : history.series()) {
       ObjectNode plot = plots.addObject().put("title", series.title());
+      plot.put("unit", series.unit()).put("last_millis", history.lastSampleMillis());
       ArrayNode values = plot.putArray("values");
       series.values().forEach(values::add);
     }
-    return root.toString();
   }
 
   private void putMembers(ObjectNode root, ReplicaStatus status) {
@@ -119,6 +148,7 @@ public final class StatusPageJson {
           .put("self", member.self())
           .put("role", role(member, status))
           .put("heard", ReplicaHealthChecks.isRecentlySeen(member))
+          .put("ready", ClusterHealth.isReady(member))
           .put("heard_millis", member.lastSeenMillis())
           .put("lag", member.appliedIndex() < 0 ? -1 : Math.max(0, newest - member.appliedIndex()));
     }
@@ -135,7 +165,8 @@ public final class StatusPageJson {
   }
 
   private void putSources(ObjectNode root, StoreView view) {
-    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, FeederActivity.of(replica));
+    FeederActivity activity = FeederActivity.of(replica);
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     ArrayNode sources = root.putArray("sources");
     for (Source source : view.sources()) {
       long last = source.getLastItemMillis();
@@ -145,11 +176,23 @@ public final class StatusPageJson {
               .put("name", source.getName())
               .put("quiet_millis", last == 0 ? -1 : Math.max(0, view.clusterTimeMillis() - last))
               .put("silent", view.isSilent(source))
-              .put("fed", source.getFed());
+              .put("fed", source.getFed())
+              .put("disconnected", activity.isDisconnected(source));
+      activity.sync(source).ifPresent(sync -> putSync(json.putObject("sync"), sync));
       ArrayNode labels = json.putArray("warnings");
       warnings.stream()
           .filter(warning -> warning.sources().contains(source.getName()))
           .forEach(warning -> labels.add(warning.kind().label()));
+    }
+  }
+
+  private static void putSync(ObjectNode json, SyncProgress sync) {
+    json.put("leases", sync.getLeases()).put("leases_per_second", sync.getLeasesPerSecond());
+    if (sync.hasPermille()) {
+      json.put("permille", sync.getPermille());
+    }
+    if (sync.hasSecondsLeft()) {
+      json.put("seconds_left", sync.getSecondsLeft());
     }
   }
 
@@ -202,7 +245,7 @@ public final class StatusPageJson {
             });
   }
 
-  private void putAnswers(ObjectNode root, BindingCensus bindingCensus) {
+  private void putAnswers(ObjectNode root, BindingCensus bindingCensus, AccessDecision access) {
     List<AnswerProgress> all = answers.get();
     root.put("answers_count", all.size());
     ArrayNode json = root.putArray("answers");
@@ -213,7 +256,7 @@ public final class StatusPageJson {
             answer ->
                 json.addObject()
                     .put("from", answer.from())
-                    .put("what", answer.query())
+                    .put("what", access.filter(answer.query()))
                     .put("millis", answer.elapsedNanos() / 1_000_000)
                     .put("octets", answer.bytesSent())
                     .put("bindings", answer.bindings())

@@ -33,8 +33,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Provides a node's TLS configuration for its Raft, API and leasequery ports. The certificate must
- * name this node. The files are checked for changes every two seconds. Thread-safe.
+ * Provides a node's TLS configuration for its Raft, API, leasequery and HTTP ports. The certificate
+ * must name this node. The files are checked for changes every two seconds. Thread-safe.
  */
 final class NodeTls implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -103,7 +103,7 @@ final class NodeTls implements AutoCloseable {
 
   // The node's own certificate is always accepted, even before it is a member: its Kea endpoint and
   // commands on its host use it.
-  private CertificateAuthenticator authenticator() {
+  CertificateAuthenticator authenticator() {
     return new CertificateAuthenticator(
         live, cluster, name -> name.equals(node) || isMember.test(name));
   }

@@ -8,19 +8,29 @@ import bindery.raft.Replica;
 import bindery.store.StoreView;
 import java.util.List;
 
-/** Defines the time series that a node's status page plots. */
+/** Defines the time series that a node's console plots. */
 final class StatusPageCharts {
   private StatusPageCharts() {}
 
   static MetricHistory start(Replica replica, LeasequeryStats stats) {
     return MetricHistory.start(
         List.of(
-            Series.rate("Exchanges received per second", () -> exchanges(replica)),
-            Series.rate("Bindings sent per second", () -> stats.sum(LeasequeryCounter.BINDINGS)),
-            Series.rate("Connections per second", () -> stats.sum(LeasequeryCounter.CONNECTIONS)),
-            Series.gauge("Answers in progress", stats::answersInProgress),
-            Series.rate("Raft log entries per second", () -> replica.status().applied().index()),
-            Series.gauge("Disk write latency (ms)", () -> replica.status().disk().syncMillis())));
+            Series.rate("Exchanges received per second", "exchanges/s", () -> exchanges(replica)),
+            Series.rate(
+                "Bindings sent per second",
+                "bindings/s",
+                () -> stats.sum(LeasequeryCounter.BINDINGS)),
+            Series.rate(
+                "Connections per second",
+                "connections/s",
+                () -> stats.sum(LeasequeryCounter.CONNECTIONS)),
+            Series.gauge("Answers in progress", "answers", stats::answersInProgress),
+            Series.rate(
+                "Raft log entries per second",
+                "entries/s",
+                () -> replica.status().applied().index()),
+            Series.gauge(
+                "Disk write latency (ms)", "ms", () -> replica.status().disk().syncMillis())));
   }
 
   private static long exchanges(Replica replica) {

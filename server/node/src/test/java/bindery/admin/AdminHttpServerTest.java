@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.admin.HealthCheck.CheckType;
+import bindery.console.ConsoleAccess;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the health, metrics and status endpoints over real sockets. */
 final class AdminHttpServerTest {
   private static final int SOCKET_TIMEOUT_MILLIS = 30_000;
+  private static final ConsoleAccess ACCESS = new ConsoleAccess(Optional.empty());
 
   private final FakeReadiness readiness = new FakeReadiness();
   private final PrometheusRegistry metrics = new PrometheusRegistry();
@@ -43,6 +46,7 @@ final class AdminHttpServerTest {
         readiness,
         metrics,
         new StatusPage(),
+        ACCESS,
         requestTimeout);
   }
 
@@ -91,6 +95,26 @@ final class AdminHttpServerTest {
         .startsWith("HTTP/1.1 503")
         .contains("[-]read-barrier failed: nobody answers\n")
         .endsWith("not ready\n");
+  }
+
+  @Test
+  void readyz_throughAProxy_hidesLeasesInWarnings() throws IOException {
+    readiness.advisoryChecks.add(HealthCheck.warning(CheckType.FEED, "such as 2001:db8::7/128"));
+
+    assertThat(get("/readyz")).endsWith("feed warning: such as 2001:db8::7/128\n");
+    assertThat(send("GET /readyz HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n\r\n"))
+        .startsWith("HTTP/1.1 200")
+        .endsWith("feed warning: such as [hidden]\n");
+  }
+
+  @Test
+  void staticFiles_areServedWithTheirType_andNoOtherResources() throws IOException {
+    assertThat(get("/status.js")).contains("content-type: text/javascript");
+    assertThat(get("/status.css")).contains("content-type: text/css");
+    assertThat(get("/uplot.js")).contains("content-type: text/javascript", "uPlot.js");
+    for (String path : List.of("/missing.js", "/ConsoleFiles.class", "/../console/status.js")) {
+      assertThat(get(path)).as(path).startsWith("HTTP/1.1 404");
+    }
   }
 
   @Test
@@ -161,7 +185,9 @@ final class AdminHttpServerTest {
   @Test
   void start_portInUse_namesAddressAndOption() {
     assertThatThrownBy(
-            () -> AdminHttpServer.start(server.address(), readiness, metrics, new StatusPage()))
+            () ->
+                AdminHttpServer.start(
+                    server.address(), readiness, metrics, new StatusPage(), ACCESS))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("http.listen")
         .hasMessageContaining(String.valueOf(server.address().getPort()));

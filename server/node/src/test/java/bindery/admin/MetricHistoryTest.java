@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the sampling and retention of the status page's time series. */
 final class MetricHistoryTest {
   private final AtomicLong metric = new AtomicLong();
-  private final Series gauge = Series.gauge("a level", metric::get);
-  private final Series rate = Series.rate("a rate", metric::get);
+  private final Series gauge = Series.gauge("a level", "ms", metric::get);
+  private final Series rate = Series.rate("a rate", "entries/s", metric::get);
 
   private static void sample(MetricHistory history, int times) {
     for (int i = 0; i < times; i++) {
@@ -75,6 +75,7 @@ final class MetricHistoryTest {
     Series broken =
         Series.gauge(
             "broken",
+            "ms",
             () -> {
               throw new IllegalStateException("closed");
             });

@@ -1,0 +1,99 @@
+package bindery.console;
+
+import bindery.http.Page;
+import bindery.http.PageRequest;
+import bindery.http.PageResponse;
+import bindery.http.StreamedPage;
+import bindery.lookup.LeaseLookup;
+import bindery.lookup.LookupCaller;
+import bindery.lookup.LookupException;
+import bindery.tls.CertificatePrincipal;
+import bindery.v1.FindLeasesRequest;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.ListRelaysRequest;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.NetUtil;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Serves the console's lookups under {@value #PREFIX}, to senders that {@link ConsoleAccess}
+ * allows.
+ *
+ * <p>The query parameters are the fields of a request in lookup.proto. Each line of the response is
+ * a response message in JSON, or {@code {"error": TEXT}}. Closing the connection cancels the
+ * lookup. Thread-safe.
+ */
+public final class LookupRoutes {
+  public static final String PREFIX = "/lookup/";
+
+  private final LeaseLookup lookup;
+
+  public LookupRoutes(LeaseLookup lookup) {
+    this.lookup = lookup;
+  }
+
+  public Page page(PageRequest request, ConsoleAccess access) {
+    AccessDecision decision = access.check(request);
+    if (!decision.isAllowed()) {
+      return PageResponse.text(PageResponse.FORBIDDEN, decision.denial().orElseThrow() + "\n");
+    }
+    BiConsumer<LookupCaller, Consumer<Message>> call;
+    try {
+      switch (request.path().substring(PREFIX.length())) {
+        case "leases" -> {
+          FindLeasesRequest find = parse(request, FindLeasesRequest.newBuilder()).build();
+          call = (caller, out) -> lookup.find(find, caller, out::accept);
+        }
+        case "history" -> {
+          LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
+          call = (caller, out) -> out.accept(lookup.history(history, caller));
+        }
+        case "relays" -> {
+          ListRelaysRequest relays = parse(request, ListRelaysRequest.newBuilder()).build();
+          call = (caller, out) -> lookup.listRelays(relays, caller, out::accept);
+        }
+        default -> {
+          return PageResponse.NOT_FOUND;
+        }
+      }
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      return PageResponse.text(
+          PageResponse.BAD_REQUEST.status(), "invalid query string: " + e.getMessage() + "\n");
+    }
+    String principal = decision.principal().map(CertificatePrincipal::toString).orElse("");
+    String peer = NetUtil.toSocketAddressString(request.peer());
+    return new StreamedPage(
+        "application/x-ndjson; charset=utf-8",
+        output -> {
+          // A certificate can be revoked during a scan.
+          ResponseLines lines = new ResponseLines(output, () -> access.check(request));
+          try {
+            call.accept(new LookupCaller("http", principal, peer, lines::isEnded), lines::send);
+          } catch (LookupException e) {
+            lines.fail(String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  private static <B extends Message.Builder> B parse(PageRequest request, B builder)
+      throws InvalidProtocolBufferException {
+    ObjectNode fields = JsonNodeFactory.instance.objectNode();
+    new QueryStringDecoder(request.query(), /* hasPath= */ false)
+        .parameters()
+        .forEach(
+            (name, values) -> {
+              if (values.size() > 1) {
+                throw new IllegalArgumentException(name + " is repeated (expected one value)");
+              }
+              fields.put(name, values.get(0));
+            });
+    JsonFormat.parser().merge(fields.toString(), builder);
+    return builder;
+  }
+}

@@ -1,0 +1,29 @@
+// Calls the node's lookup endpoints. Each line of a response is a message of lookup.proto in JSON.
+
+async function* lines(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let partial = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const parts = (partial + chunk.value).split("\n");
+    partial = parts.pop();
+    yield* parts;
+  }
+}
+
+// Returns the last message, which has the summary, and passes every message to onMessage. Aborting
+// the signal closes the connection, which stops the node's scan.
+export async function lookup(endpoint, parameters, signal, onMessage = () => {}) {
+  const url = `lookup/${endpoint}?${new URLSearchParams(parameters)}`;
+  const response = await fetch(url, { signal }).catch((error) => {
+    throw signal.aborted ? error : new Error("cannot connect to the node");
+  });
+  if (!response.ok) throw new Error((await response.text()).trim());
+  let message;
+  for await (const line of lines(response)) {
+    message = JSON.parse(line);
+    if (message.error) throw new Error(message.error);
+    onMessage(message);
+  }
+  if (!message?.summary) throw new Error("the node's response is incomplete");
+  return message;
+}

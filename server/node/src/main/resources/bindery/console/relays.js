@@ -1,0 +1,95 @@
+// Shows the relays and each requestor's last query. Without access to lease data, it shows only the
+// relay-IDs from the node's status.
+
+import { badge, byId, detail, element, identifier, note, notice, table, update } from "./dom.js";
+import { dateTime, number, plural, sentence } from "./format.js";
+import { lookup } from "./lookup.js";
+
+const INTERVAL_MILLIS = 30000;
+const TIMEOUT_MILLIS = 600000; // the node may have to scan all bindings
+const ROWS_MAX = 20;
+const COMPLETE_OUTCOMES = ["answered", "empty"];
+
+const RELAY_COLUMNS = [
+  { title: "Relay", cell: (relay) => identifier(relay.relay_id ?? relay.link_address) },
+  { title: "Identified by", cell: (relay) => (relay.relay_id ? "relay-ID" : "link-address") },
+  { title: "Bindings", isNumeric: true, cell: (relay) => number(relay.bindings) },
+];
+
+const QUERY_COLUMNS = [
+  { title: "Requestor", cell: (query) => identifier(query.requestor) },
+  { title: "Query", cell: (query) => identifier(query.query) },
+  {
+    title: "Outcome",
+    cell: (query) => [
+      badge(COMPLETE_OUTCOMES.includes(query.outcome) ? "good" : "bad", query.outcome.replace("_", " ")),
+      query.status ? detail(query.status) : "",
+    ],
+  },
+  { title: "Ended (UTC)", cell: (query) => element("time", "", dateTime(query.end_millis / 1000)) },
+  { title: "Node", cell: (query) => `${query.node}, ${query.transport.toUpperCase()}` },
+  { title: "Bindings", isNumeric: true, cell: (query) => number(query.bindings) },
+  { title: "Duration", isNumeric: true, cell: (query) => `${number(query.duration_millis)} ms` },
+];
+
+// Returns a function that shows a summary and items in a section that has a filter input.
+function filteredTable(section, columns) {
+  const filter = section.querySelector("input");
+  let items = [];
+  let notices = [];
+
+  function render() {
+    const text = filter.value.trim().toLowerCase();
+    const matches = items.filter((item) => Object.values(item).join(" ").toLowerCase().includes(text));
+    update(section.querySelector(".content"),
+      ...notices.map((warning) => notice("warn", warning)),
+      matches.length > 0 ? table(columns, matches.slice(0, ROWS_MAX)) : "",
+      matches.length === 0 && items.length > 0 ? note("Nothing matches the filter.") : "",
+      matches.length > ROWS_MAX ? note(`Showing ${ROWS_MAX} of ${number(matches.length)}. Filter to see others.`) : "");
+  }
+
+  filter.addEventListener("input", render);
+  return (summary, newItems, newNotices = []) => {
+    update(section.querySelector(".note"), summary);
+    items = newItems;
+    notices = newNotices;
+    render();
+  };
+}
+
+const showRelayTable = filteredTable(byId("relays"), RELAY_COLUMNS);
+const showQueryTable = filteredTable(byId("queries"), QUERY_COLUMNS);
+
+let nextRefresh = 0;
+
+function showCensus(status, queriesSummary) {
+  showRelayTable(status.bindings_counted ? `${plural(status.relays_count, "relay")} with a relay-ID.` : "Counting.",
+    status.relays.map((relay) => ({ relay_id: relay.name, bindings: relay.bindings })));
+  showQueryTable(queriesSummary, []);
+}
+
+async function refresh(status) {
+  nextRefresh = Infinity;
+  try {
+    const list = await lookup("relays", { allow_cached: true }, AbortSignal.timeout(TIMEOUT_MILLIS));
+    showRelayTable(`${plural(list.summary.results, "relay")}, counted at ${dateTime(list.summary.time)} UTC.`,
+      list.relays);
+    showQueryTable(`${plural(list.last_queries.length, "requestor")}. Refreshed every ${INTERVAL_MILLIS / 1000} s.`,
+      list.last_queries,
+      list.unreachable_nodes.map(({ node, reason }) => sentence(`Queries on ${node} are missing: ${reason}`)));
+  } catch (error) {
+    showCensus(status, sentence(`Cannot list the queries: ${error.message}`));
+  } finally {
+    nextRefresh = performance.now() + INTERVAL_MILLIS;
+  }
+}
+
+export function showRelays(status) {
+  if (!status.search.allowed) {
+    showCensus(status, "Hidden while search is off, because queries can name clients.");
+    nextRefresh = 0;
+  } else if (!document.hidden && performance.now() >= nextRefresh) {
+    if (nextRefresh === 0) showCensus(status, "Loading.");
+    refresh(status);
+  }
+}

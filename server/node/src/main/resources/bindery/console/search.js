@@ -1,0 +1,141 @@
+// Runs the search form, and shows its progress and results. Nothing is stored in the URL or in the
+// browser.
+
+import { badge, byId, detail, element, link, note, notice, table, update } from "./dom.js";
+import { dateTime, number, plural, sentence } from "./format.js";
+import { HOLDER_COLUMNS, leaseName } from "./holder.js";
+import { lookup } from "./lookup.js";
+import { closeTimeline, openTimeline } from "./timeline.js";
+
+const form = byId("search-form");
+const keyInput = byId("search-key");
+const valueInput = byId("search-value");
+const progress = byId("search-progress");
+const statusArea = byId("search-status");
+const results = byId("search-results");
+
+let running = new AbortController();
+
+function historyButton(lease) {
+  const button = element("button", "small", "History");
+  button.ariaLabel = `History of ${lease.lease}`;
+  button.addEventListener("click", () => {
+    openTimeline(lease.lease);
+    byId("timeline-title").focus();
+  });
+  return button;
+}
+
+function validity(lease) {
+  const end = lease.valid_end === undefined ? "infinite" : element("time", "", dateTime(lease.valid_end));
+  return [
+    end,
+    lease.expired ? detail(badge("warn", "expired")) : "",
+    detail("Seen ", element("time", "", dateTime(lease.cltt))),
+    detail(`by ${lease.sources.join(", ")}`),
+  ];
+}
+
+const COLUMNS = [
+  { title: "Lease", cell: (lease) => [leaseName(lease.lease), detail(historyButton(lease))] },
+  ...HOLDER_COLUMNS,
+  { title: "Valid until (UTC)", cell: validity },
+];
+
+function showProgress(scan) {
+  const bar = progress.querySelector("progress");
+  let text = scan?.queued ? "Waiting for other searches to finish" : "Searching";
+  if (scan?.rows_total > 0 && !scan.queued) {
+    bar.value = scan.rows_scanned / scan.rows_total;
+    text = `Scanned ${number(scan.rows_scanned)} of about ${plural(scan.rows_total, "binding")}`;
+  } else {
+    bar.removeAttribute("value");
+  }
+  update(progress.querySelector("span"), text);
+  progress.hidden = false;
+}
+
+function showSummary(summary, count, interpretations) {
+  // After a warning, an empty result does not prove that there is no such lease.
+  const isUncertain = count === 0 && summary.warnings.length > 0;
+  let found = count === 0 ? "No current lease" : plural(count, "lease");
+  if (isUncertain) found = "No lease found, but the data may be incomplete,";
+  if (summary.truncated) found = `The first ${found}`;
+  statusArea.replaceChildren(
+    note(`${found} for `, element("bdi", "", interpretations.join(" or ")), ".",
+      summary.truncated ? " Use bindery lease find to list all of them." : ""),
+    ...summary.warnings.map((warning) => notice("warn", sentence(warning))));
+}
+
+// An address that nobody holds now can still have a history.
+function timelineSubject(key, value, leases) {
+  const isAddressOrPrefix = key === "value" && URL.canParse(`http://[${value.split("/")[0]}]`);
+  if (leases.length === 0) return isAddressOrPrefix ? value : null;
+  const isOneClient = leases.every((lease) => lease.holder.client === leases[0].holder.client);
+  return isOneClient ? leases[0].lease : null;
+}
+
+function clear() {
+  running.abort();
+  statusArea.replaceChildren();
+  results.replaceChildren();
+  closeTimeline();
+}
+
+async function search(key, value) {
+  clear();
+  const request = new AbortController();
+  running = request;
+  const leases = [];
+  const interpretations = [];
+  showProgress();
+  try {
+    const { summary } = await lookup("leases", { [key]: value }, request.signal, (message) => {
+      interpretations.push(...message.interpretations);
+      if (message.progress) showProgress(message.progress);
+      if (message.leases.length === 0) return;
+      leases.push(...message.leases);
+      results.replaceChildren(table(COLUMNS, leases));
+    });
+    showSummary(summary, leases.length, interpretations);
+    const subject = timelineSubject(key, value, leases);
+    if (subject) openTimeline(subject);
+  } catch (error) {
+    if (!request.signal.aborted) statusArea.replaceChildren(notice("bad", sentence(error.message)));
+  } finally {
+    if (running === request) progress.hidden = true;
+  }
+}
+
+function showExample() {
+  valueInput.placeholder = keyInput.selectedOptions[0].dataset.example;
+}
+
+form.addEventListener("submit", (event) => {
+  event.preventDefault();
+  search(keyInput.value, valueInput.value.trim());
+});
+byId("search-cancel").addEventListener("click", () => {
+  running.abort();
+  statusArea.replaceChildren(notice("warn", "Search cancelled. The results are incomplete."));
+  valueInput.focus();
+});
+keyInput.addEventListener("change", showExample);
+// The browser may keep the page in memory for its Back button.
+addEventListener("pagehide", () => {
+  clear();
+  form.reset();
+  showExample();
+});
+showExample();
+
+export function showSearchAccess({ search: access }) {
+  const denial = byId("search-denial");
+  form.querySelector("fieldset").disabled = !access.allowed;
+  denial.hidden = access.allowed;
+  if (access.allowed) return;
+  clear();
+  const httpsUrl = `https://${location.host}${location.pathname}`;
+  update(denial, element("strong", "", "Search is off. "), `${access.reason} `,
+    access.needs_https ? link(httpsUrl, httpsUrl) : "");
+}

@@ -1,0 +1,47 @@
+// Shows each source's state, and the progress of its resync.
+
+import { badge, byId, detail, element, note, table, update } from "./dom.js";
+import { ago, duration, number, plural } from "./format.js";
+
+export const isSourceOk = (source) => source.fed && source.warnings.length === 0;
+
+// Returns the tone and the name of the most important state.
+function mainState(source) {
+  if (source.disconnected) return ["bad", "disconnected"];
+  if (source.silent) return ["bad", "silent"];
+  if (source.sync) return ["accent", source.fed ? "resync" : "first sync"];
+  return source.fed ? ["good", "fed"] : ["warn", "not fully fed"];
+}
+
+function syncProgress(sync) {
+  const bar = element("progress");
+  bar.ariaLabel = "Sync progress";
+  const parts = [plural(sync.leases, "lease")];
+  if (sync.permille !== undefined) {
+    bar.setAttribute("value", sync.permille / 1000);
+    parts.unshift(`${Math.floor(sync.permille / 10)}%`);
+  }
+  parts.push(sync.leases_per_second > 0 ? `${number(sync.leases_per_second)}/s` : "waiting for the feeder");
+  if (sync.seconds_left !== undefined) parts.push(`about ${duration(sync.seconds_left * 1000)} left`);
+  return [" ", bar, detail(parts.join(", "))];
+}
+
+function state(source) {
+  const [tone, name] = mainState(source);
+  return [
+    badge(tone, name),
+    ...source.warnings.filter((warning) => warning !== name).flatMap((warning) => [" ", badge("warn", warning)]),
+    ...(source.sync ? syncProgress(source.sync) : []),
+  ];
+}
+
+const COLUMNS = [
+  { title: "Source", cell: (source) => source.name },
+  { title: "State", cell: state },
+  { title: "Last seen", isNumeric: true, cell: (source) => ago(source.quiet_millis) },
+];
+
+export function showSources(status) {
+  update(byId("sources").querySelector(".content"),
+    status.sources.length === 0 ? note("No source has sent updates yet.") : table(COLUMNS, status.sources));
+}

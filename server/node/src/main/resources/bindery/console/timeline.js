@@ -1,0 +1,135 @@
+// Shows who held an address or prefix over time, and for which times that is unknown.
+
+import { badge, byId, detail, element, identifier, notice, table } from "./dom.js";
+import { dateTime, sentence } from "./format.js";
+import { HOLDER_COLUMNS, leaseName } from "./holder.js";
+import { lookup } from "./lookup.js";
+import { timelineChart } from "./timeline-chart.js";
+
+const ENDINGS = {
+  STILL_HELD: "still held",
+  RELEASED: "released",
+  DECLINED: "declined",
+  EXPIRED: "expired",
+  REMOVED: "deleted by the server",
+  REASSIGNED: "assigned to another client",
+  MOVED: "the client moved",
+  REHOMED: "moved by a link change",
+  SWEPT: "missing from a resync",
+  SOURCE_REMOVED: "its source was removed",
+};
+const TIME_WITHOUT_ZONE = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?$/;
+
+const section = byId("timeline");
+const statusArea = byId("timeline-status");
+
+let address = "";
+let running = new AbortController();
+
+const time = (seconds) => element("time", "", dateTime(seconds));
+
+// Merges the three lists of the response. Each interval has a kind, and `from` and `until` in
+// seconds; `until` is Infinity for a lease that is still held.
+function intervals(history) {
+  const range = (kind) => (interval) =>
+    ({ ...interval, kind, from: Number(interval.from), until: Number(interval.until) });
+  return [
+    ...history.periods.map((period) => ({
+      ...period,
+      kind: "held",
+      from: Number(period.since),
+      until: period.end === "STILL_HELD" ? Infinity : Number(period.until),
+    })),
+    ...history.unknown.map(range("unknown")),
+    ...history.vacant.map(range("vacant")),
+  ].sort((a, b) => a.from - b.from);
+}
+
+function state(interval) {
+  if (interval.kind === "vacant") return badge("neutral", "nobody");
+  if (interval.kind === "unknown") return [badge("warn", "unknown"), detail(sentence(interval.description))];
+  return [badge("accent", "held"), detail(leaseName(interval.lease))];
+}
+
+function columns(history) {
+  const until = (interval) => {
+    const ending = interval.kind === "held" ? ENDINGS[interval.end] ?? "ended" : "";
+    if (interval.until === Infinity) return ending;
+    if (interval.kind === "held") return [time(interval.until), detail(ending)];
+    return time(Math.min(interval.until, history.to));
+  };
+  return [
+    { title: "State", cell: state },
+    {
+      title: "From (UTC)",
+      cell: (interval) => [time(interval.from), interval.may_start_earlier ? detail("or earlier") : ""],
+    },
+    { title: "Until (UTC)", cell: until },
+    ...(history.periods.length === 0 ? [] : HOLDER_COLUMNS),
+  ];
+}
+
+// Says "nobody" only if the node reports the time as vacant.
+function answer(history) {
+  const when = `At ${dateTime(history.from)} UTC, `;
+  const clients = identifier(history.periods.map((period) => period.holder.client).join(" and "));
+  if (history.unknown.length === 0 && history.periods.length > 0) {
+    return notice("accent", when, "it was held by ", clients, ".");
+  }
+  if (history.vacant.length > 0) return notice("", when, "nobody held it.");
+  const reasons = history.unknown.map((interval) => interval.description).join("; ");
+  return notice("warn", when, `the holder is unknown: ${reasons}.`,
+    ...(history.periods.length > 0 ? [" The last known holder is ", clients, "."] : []));
+}
+
+function clear() {
+  running.abort();
+  [statusArea, byId("timeline-chart"), byId("timeline-table")].forEach((part) => part.replaceChildren());
+}
+
+function readTime(id) {
+  const text = byId(id).value.trim();
+  return TIME_WITHOUT_ZONE.test(text) ? `${text}Z` : text;
+}
+
+async function load() {
+  clear();
+  running = new AbortController();
+  const { signal } = running;
+  const from = readTime("timeline-from");
+  const to = readTime("timeline-to");
+  const isSingleTime = from !== "" && to === "";
+  try {
+    const history = await lookup("history", isSingleTime ? { address, at: from } : { address, from, to }, signal);
+    const all = intervals(history);
+    const { truncated, warnings } = history.summary;
+    statusArea.replaceChildren(
+      isSingleTime ? answer(history) : "",
+      truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
+      ...warnings.map((warning) => notice("warn", sentence(warning))));
+    if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
+    byId("timeline-table").append(table(columns(history), all.reverse()));
+  } catch (error) {
+    if (!signal.aborted) statusArea.replaceChildren(notice("bad", sentence(error.message)));
+  }
+}
+
+byId("timeline-form").addEventListener("submit", (event) => {
+  event.preventDefault();
+  load();
+});
+
+export function openTimeline(addressOrPrefix) {
+  address = addressOrPrefix;
+  section.querySelector("h3 .id").textContent = address;
+  section.hidden = false;
+  load();
+}
+
+export function closeTimeline() {
+  clear();
+  address = "";
+  section.querySelector("h3 .id").textContent = "";
+  byId("timeline-form").reset();
+  section.hidden = true;
+}
