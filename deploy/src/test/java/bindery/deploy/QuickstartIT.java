@@ -35,6 +35,8 @@ final class QuickstartIT {
     assertThat(process.exitValue()).as(text).isZero();
     assertThat(text)
         .contains("== by relay-ID", "== by link", "== by remote-ID")
+        .containsPattern("Console: http://127.0.0.1:\\d+/")
+        .doesNotContain("sweeping", "counting what a sweep")
         .endsWith("All three nodes answer alike.\n");
   }
 }

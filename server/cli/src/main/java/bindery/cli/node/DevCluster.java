@@ -233,6 +233,7 @@ final class DevCluster implements AutoCloseable {
     for (int node = 1; node <= layout.nodes(); node++) {
       servers.append(" --server ").append(layout.api(node));
     }
+    err.printf("Console: http://%s/%n", layout.http(1));
     err.printf("Try: bindery status%s%nStop: Ctrl-C%n", servers);
     err.flush();
   }
