@@ -70,6 +70,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.18</slf4j.version>
     <spotless.version>2.46.1</spotless.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <!-- Override with -Dwarnings= to see all warnings of a build instead of the first. -->
     <warnings>-Werror</warnings>
@@ -109,6 +110,7 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version></dependency>

@@ -77,10 +77,11 @@ final class ArchitectureTest {
           uses("feed", "model base store raft metric grpc"),
           uses("watch", "model store grpc"),
           uses("lookup", "model base store wire tls query grpc"),
-          uses("admin", "model base store raft metric http grpc leasequery feed lookup"),
+          uses("console", "model tls http lookup"),
+          uses("admin", "model base store raft metric http grpc leasequery feed lookup console"),
           uses(
               "node",
-              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch lookup admin"),
+              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch lookup console admin"),
           // server/cli
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(

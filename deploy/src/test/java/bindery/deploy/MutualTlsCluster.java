@@ -157,6 +157,10 @@ final class MutualTlsCluster implements AutoCloseable {
     return "127.0.0.1:" + port(node, 2);
   }
 
+  String httpAddress(int node) {
+    return "127.0.0.1:" + port(node, 4);
+  }
+
   /** Returns a node's TLS leasequery port. */
   int leasequeryTlsPort(int node) {
     return port(node, 5);

@@ -168,6 +168,26 @@ final class MutualTlsIT {
   }
 
   @Test
+  @Order(2)
+  void console_search_needsHttpsAndACertificate() throws Exception {
+    Path profile = directory.resolve("browser");
+    BrowserCertificate.install(profile, cluster.caDirectory(), "edge-7");
+    try (BrowserTab tab = BrowserTab.open(profile, "http://" + cluster.httpAddress(1))) {
+      tab.awaitText("#search", "Search is off", "needs HTTPS");
+      assertThat(tab.evaluate("fetch('lookup/relays').then(response => response.status)"))
+          .isEqualTo("403");
+
+      tab.navigate(tab.text("#search-denial a"));
+      tab.awaitTrue(
+          "location.protocol == 'https:' && !!document.querySelector('fieldset:enabled')");
+      tab.type("#search-value", JsonPutLines.DUID_FORMAT.formatted(7));
+      tab.pressEnter();
+      tab.awaitText("#search-results", "2001:db8:a::1007");
+    }
+    assertThat(cluster.log(1)).containsPattern("event=lookup by=http .*who=\"viewer edge-7\"");
+  }
+
+  @Test
   @Order(3)
   void feeder_linkInsideAnotherSourcesPrefix_isRejectedUntilOperatorCreatesIt() {
     String[] otherSourceLink = {"b", "2001:db8:b::/64", "--subnet", "kea2:1"};

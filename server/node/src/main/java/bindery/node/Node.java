@@ -15,6 +15,7 @@ import bindery.admin.StatusPageJson;
 import bindery.admin.StoreMetrics;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
+import bindery.console.ConsoleAccess;
 import bindery.feed.FeedService;
 import bindery.feed.SessionRegistry;
 import bindery.grpc.ApiServer;
@@ -158,7 +159,8 @@ public final class Node implements AutoCloseable {
     add(OutOfMemoryDetector.start(this::fail));
     Optional<NodeTls> nodeTls = startTls();
     HealthMetrics.register(metrics, config.identity().node(), ProgramVersion.get(), health);
-    add(AdminHttpServer.start(config.http(), health, metrics, statusPage));
+    ConsoleAccess access = new ConsoleAccess(nodeTls.map(NodeTls::authenticator));
+    add(AdminHttpServer.start(config.http(), health, metrics, statusPage, access));
     LeasequeryOptions options = ComponentOptions.leasequery(config, nodeTls);
     LeasequeryPorts ports = add(LeasequeryPorts.reserve(options));
     Replica replica = startReplica(nodeTls);
@@ -235,7 +237,7 @@ public final class Node implements AutoCloseable {
             this::warnings,
             config.feed().explicit());
     LeaseLookup lookup = add(newLookup(replica, leasequery.stats()));
-    startStatusPage(nodeInfo, replica, leasequery);
+    startStatusPage(nodeInfo, replica, leasequery, lookup);
     AdminService admin = add(new AdminService(replica, nodeInfo));
     WatchService watch = add(new WatchService(replica.store(), replica.store()::view));
     ApiServer api =
@@ -292,7 +294,8 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private void startStatusPage(NodeInfo nodeInfo, Replica replica, LeasequeryServer leasequery)
+  private void startStatusPage(
+      NodeInfo nodeInfo, Replica replica, LeasequeryServer leasequery, LeaseLookup lookup)
       throws IOException {
     MetricHistory history = add(StatusPageCharts.start(replica, leasequery.stats()));
     statusPage.setContent(
@@ -300,9 +303,11 @@ public final class Node implements AutoCloseable {
             nodeInfo,
             config.http(),
             replica,
+            lookup::census,
             leasequery.stats()::runningAnswers,
             Logging.recentEvents(),
-            history));
+            history),
+        lookup);
   }
 
   private List<String> warnings() {

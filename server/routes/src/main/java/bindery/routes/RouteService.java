@@ -167,8 +167,9 @@ public final class RouteService implements AutoCloseable {
     try {
       return PageServer.start(
           address,
-          (path, query) ->
-              switch (path) {
+          Optional.empty(),
+          request ->
+              switch (request.path()) {
                 case "/readyz" -> readinessPage();
                 case "/metrics" ->
                     new PageResponse(

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,8 +67,7 @@ public final class HaConnector implements AutoCloseable {
   private final LeaseTrackers trackers;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -248,7 +248,8 @@ public final class HaConnector implements AutoCloseable {
     PageServer server =
         PageServer.start(
             address,
-            (path, query) -> pages.find(path).orElse(PageResponse.NOT_FOUND),
+            Optional.empty(),
+            request -> pages.find(request.path()).orElse(PageResponse.NOT_FOUND),
             PageServer.REQUEST_TIMEOUT);
     return server::close;
   }
