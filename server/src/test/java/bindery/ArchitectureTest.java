@@ -7,6 +7,7 @@ import static java.util.Map.entry;
 
 import bindery.feeder.FeedInput;
 import bindery.feeder.LeaseJournal;
+import bindery.store.apply.UnchangedDetector;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
@@ -53,7 +54,7 @@ final class ArchitectureTest {
           uses("base", "model"),
           uses("wire", "model"),
           // store
-          uses("store", "model base"),
+          uses("store", "model base wire"),
           uses("raft", "model base store"),
           // server/client and server/common
           uses("client", "model wire"),
@@ -199,7 +200,8 @@ final class ArchitectureTest {
                               BindingChange.class,
                               BindingState.class,
                               StoredLease.class,
-                              EncodedClientData.class))));
+                              EncodedClientData.class,
+                              UnchangedDetector.class))));
 
   @ArchTest
   static final ArchRule ONLY_NODE_COMMANDS_OPEN_A_STORE =

@@ -7,6 +7,7 @@ import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.apply.FeederSessions;
 import bindery.store.apply.LinkResolver;
@@ -14,7 +15,10 @@ import bindery.store.apply.PendingJobs;
 import bindery.store.apply.RetentionPurge;
 import bindery.store.apply.SourceLiveness;
 import bindery.store.apply.SourceObserver;
+import bindery.store.apply.UnchangedDetector;
 import bindery.store.history.HistoryCursor;
+import bindery.store.history.LeaseTimeline;
+import bindery.store.history.TimelineReader;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
@@ -300,6 +304,31 @@ public final class StoreView implements AutoCloseable {
   public synchronized Optional<HistoryCursor> historySince(long since) {
     checkOpen();
     return HistoryCursor.open(pinned, since);
+  }
+
+  /**
+   * Returns who held an address or prefix, or a delegated prefix that contains it, between two
+   * times. Blocks while it reads the records of these leases.
+   *
+   * @param target an address as a /128
+   * @param from seconds since 2000, inclusive; likewise {@code to}
+   */
+  public LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
+    PinnedSnapshot snapshot = pin();
+    try {
+      return new TimelineReader(snapshot.reader(), sources(), time).read(target, from, to);
+    } finally {
+      snapshot.release();
+    }
+  }
+
+  /**
+   * Returns a detector of unchanged exchanges for one feeder session, valid while this view is
+   * open; empty if this snapshot cannot decide that.
+   */
+  public synchronized Optional<UnchangedDetector> unchangedDetector(
+      String source, String feeder, long session) {
+    return UnchangedDetector.open(checkOpen(), time, source, feeder, session);
   }
 
   /** Takes another reference to the snapshot, which the caller must release. */

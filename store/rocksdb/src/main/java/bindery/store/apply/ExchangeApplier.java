@@ -37,30 +37,49 @@ final class ExchangeApplier {
   private final Overlay overlay;
   private final LinkResolver links;
   private final @Nullable LeaseRehomer rehomer;
-  private final SourceObserver observer;
+  private final Observer observer;
+  private final @Nullable Marker marker;
   private final EntryLimits limits;
   private final long now;
   private final LeaseTimes times = new LeaseTimes();
+
+  /** Receives every exchange that is not rejected; see {@link SourceObserver#recordExchange}. */
+  interface Observer {
+    void recordExchange(
+        DecodedExchange exchange,
+        LinkHint hint,
+        OptionalInt subnet,
+        List<LeaseDecision> decisions,
+        ItemOrigin origin,
+        long now);
+  }
+
+  /** Receives every live lease that a source reports and holds; see {@link SyncMarks}. */
+  interface Marker {
+    void mark(ItemOrigin origin, LeaseKey lease);
+  }
 
   /**
    * Creates the applier for one entry.
    *
    * @param rehomer first moves the leases that an exchange touches, while a re-homing job is
    *     pending; otherwise null
-   * @param observer receives every exchange that is not rejected
+   * @param marker null at levels that keep all marks in the bindings
    * @param now cluster time, in seconds since 2000
    */
   ExchangeApplier(
       Overlay overlay,
       LinkResolver links,
       @Nullable LeaseRehomer rehomer,
-      SourceObserver observer,
+      Observer observer,
+      @Nullable Marker marker,
       EntryLimits limits,
       long now) {
     this.overlay = overlay;
     this.links = links;
     this.rehomer = rehomer;
     this.observer = observer;
+    this.marker = marker;
     this.limits = limits;
     this.now = now;
   }
@@ -317,6 +336,9 @@ final class ExchangeApplier {
       holder.setLastChange(now);
     }
     overlay.put(target, granted, isNew);
+    if (marker != null && granted.isLive(now)) {
+      marker.mark(origin, lease.key()); // saves the sweep from reading the binding
+    }
     target.setLastChange(now);
     if (decision.createsBinding) {
       updateAttributes(target, exchange, periods);
@@ -369,6 +391,12 @@ final class ExchangeApplier {
       return;
     }
     List<HoldingSource> holders = withHolder(decision.existing.holders(), origin);
+    if (marker != null && decision.existing.isLive(now)) {
+      marker.mark(origin, decision.existing.key());
+      if (holders.size() == decision.existing.holders().size()) {
+        return; // only the generation would change, and the mark has that
+      }
+    }
     if (!holders.equals(decision.existing.holders())) {
       overlay.put(decision.holder, decision.existing.withHolders(holders), false);
     }
@@ -400,7 +428,9 @@ final class ExchangeApplier {
    */
   private void updateAttributes(
       BindingRecord binding, DecodedExchange exchange, LeasePeriodTracker periods) {
-    if (exchange.relayed() && !binding.hasIds(exchange.relayIds(), exchange.remoteIds())) {
+    if (exchange.relayed()
+        && (!binding.hasIds(exchange.relayIds(), exchange.remoteIds())
+            || overlay.history().isOtherLine(binding, exchange.relayData()))) {
       periods.move(binding);
     } else if (isRepeated(binding, exchange)) {
       return;

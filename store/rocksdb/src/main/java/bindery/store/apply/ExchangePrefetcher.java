@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import bindery.log.v1.Group;
 import bindery.log.v1.Item;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.RejectedItemException;
@@ -34,8 +33,8 @@ final class ExchangePrefetcher {
   private record Slot(
       @Nullable DecodedExchange exchange, @Nullable RejectedItemException rejection) {}
 
-  ExchangePrefetcher(Group group, int source, EntryLimits limits, LinkResolver links) {
-    items = group.getItemsList();
+  ExchangePrefetcher(List<Item> items, int source, EntryLimits limits, LinkResolver links) {
+    this.items = items;
     this.source = source;
     this.limits = limits;
     this.links = links;

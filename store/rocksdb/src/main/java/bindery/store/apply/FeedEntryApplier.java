@@ -11,8 +11,11 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
+import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
 import bindery.store.history.HistoryWriter;
+import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
@@ -21,6 +24,7 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.CompactLeaseList;
 import bindery.store.row.EntryProgress;
 import bindery.store.row.MetaKey;
 import bindery.v1.RejectReason;
@@ -44,6 +48,8 @@ final class FeedEntryApplier {
   private final PendingJobs jobs;
   private final LinkResolver links;
   private final SourceObserver observer;
+  private final SourceGapLog gaps;
+  private final @Nullable SyncMarks marks;
   private Part part;
   private boolean isSplit;
 
@@ -62,6 +68,8 @@ final class FeedEntryApplier {
             () -> FeederSessions.readSources(reader),
             limits);
     observer = SourceObserver.attachedTo(reader.database());
+    gaps = new SourceGapLog(reader, time);
+    marks = SyncMarks.ifSupported(reader);
     part = newPart();
   }
 
@@ -72,7 +80,9 @@ final class FeedEntryApplier {
         jobs.find(Job::hasRehome)
             .map(job -> new LeaseRehomer(reader, overlay, links, job.getRehome(), limits, now))
             .orElse(null);
-    return new Part(overlay, new ExchangeApplier(overlay, links, rehomer, observer, limits, now));
+    return new Part(
+        overlay,
+        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, marks, limits, now));
   }
 
   /**
@@ -105,6 +115,10 @@ final class FeedEntryApplier {
     carried.writeTo(batch);
     sessions.writeTo(batch);
     jobs.writeTo(batch);
+    gaps.writeTo(batch);
+    if (marks != null) {
+      marks.writeTo(batch);
+    }
   }
 
   private void writePart(EntryProgress next, RowBatch batch, Runnable writeBatch) {
@@ -144,21 +158,25 @@ final class FeedEntryApplier {
     }
     long last = feeder.getLastSequence();
     if (first == 0 && group.getFirstSequence() > last + 1) {
-      return GroupResult.newBuilder()
-          .setRefusal(
-              Refusal.newBuilder()
-                  .setCode(Refusal.Code.GAP)
-                  .setMessage(
-                      "gap in the feeder's sequence numbers: the batch starts at "
-                          + group.getFirstSequence()
-                          + " (expected "
-                          + (last + 1)
-                          + ")"))
-          .setLastSequence(last)
-          .build();
+      return resendAfter(
+          last,
+          "gap in the feeder's sequence numbers: the batch starts at "
+              + group.getFirstSequence()
+              + " (expected "
+              + (last + 1)
+              + ")");
     }
+    if (first == 0 && isOutdated(group, source, last)) {
+      return resendAfter(
+          last,
+          "a sweep of source "
+              + source.getName()
+              + " removed leases while the batch was compared with the store; open the stream again and resend");
+    }
+    startMarkingIfNeeded(source);
     links.registerSource(source.getId(), source.getName());
-    ExchangePrefetcher prefetcher = new ExchangePrefetcher(group, source.getId(), limits, links);
+    ExchangePrefetcher prefetcher =
+        new ExchangePrefetcher(group.getItemsList(), source.getId(), limits, links);
     GroupResult.Builder results = GroupResult.newBuilder();
     for (int i = first; i < group.getItemsCount(); i++) {
       if (part.overlay().isFull()) {
@@ -169,6 +187,7 @@ final class FeedEntryApplier {
       if (sequence <= feeder.getLastSequence()) {
         result = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.SEEN_BEFORE);
       } else {
+        gaps.beforeItem(source, feeder, group.getItems(i));
         result = applyItem(group.getItems(i), prefetcher, i, source, feeder, sequence);
         feeder.setLastSequence(sequence);
         source.setLastItemMillis(time.unixMillis());
@@ -185,6 +204,32 @@ final class FeedEntryApplier {
     return results.setLastSequence(feeder.getLastSequence()).build();
   }
 
+  private static GroupResult resendAfter(long lastSequence, String message) {
+    return GroupResult.newBuilder()
+        .setRefusal(Refusal.newBuilder().setCode(Refusal.Code.GAP).setMessage(message))
+        .setLastSequence(lastSequence)
+        .build();
+  }
+
+  /** Returns true if a sweep may have removed a lease that a new item of the group only marks. */
+  private boolean isOutdated(Group group, Source.Builder source, long lastSequence) {
+    for (int i = 0; marks != null && i < group.getItemsCount(); i++) {
+      Item item = group.getItems(i);
+      if (item.hasUnchanged()
+          && item.getUnchanged().getSweepSteps() != source.getSweepSteps()
+          && group.getFirstSequence() + i > lastSequence) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void startMarkingIfNeeded(Source.Builder source) {
+    if (marks != null && SyncMarks.areNeeded(source, jobs)) {
+      marks.start(source.getId());
+    }
+  }
+
   private ItemResult.@Nullable Builder applyItem(
       Item item,
       ExchangePrefetcher prefetcher,
@@ -194,20 +239,22 @@ final class FeedEntryApplier {
       long sequence) {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
-        ItemOrigin origin =
-            new ItemOrigin(source.getId(), source.getSyncGeneration(), feeder.getId(), sequence);
         if (DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) > time.second()) {
           source.setAhead(source.getAhead() + 1);
         }
-        ItemResult.Builder result = part.applier().apply(prefetcher, i, origin);
+        ItemResult.Builder result =
+            part.applier().apply(prefetcher, i, origin(source, feeder, sequence));
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
           markFedUnlessSyncing(source);
         }
         yield result;
       }
+      case UNCHANGED ->
+          applyUnchanged(item.getUnchanged(), source, origin(source, feeder, sequence));
       case BEGIN_SYNC -> {
         source.setSyncGeneration(source.getSyncGeneration() + 1);
         feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
+        startMarkingIfNeeded(source);
         yield null;
       }
       case END_SYNC -> endSync(source, feeder, item.getEndSync().getIncomplete());
@@ -217,21 +264,53 @@ final class FeedEntryApplier {
         yield null;
       }
       case VOID -> null;
-      case KIND_NOT_SET ->
-          rejected(
-              RejectReason.MALFORMED_ITEM,
-              "the item is empty (expected an exchange, begin_sync, end_sync or alive)");
+      case KIND_NOT_SET -> rejectedAsEmpty();
     };
+  }
+
+  private static ItemOrigin origin(Source.Builder source, Feeder.Builder feeder, long sequence) {
+    return new ItemOrigin(source.getId(), source.getSyncGeneration(), feeder.getId(), sequence);
+  }
+
+  private ItemResult.@Nullable Builder applyUnchanged(
+      Unchanged item, Source.Builder source, ItemOrigin origin) {
+    if (marks == null) {
+      return rejectedAsEmpty(); // as a program that does not know this kind would
+    }
+    try {
+      for (LeaseKey lease : CompactLeaseList.decode(item.getLeases().toByteArray())) {
+        marks.mark(origin, lease);
+      }
+    } catch (IllegalArgumentException e) {
+      return rejected(RejectReason.MALFORMED_ITEM, String.valueOf(e.getMessage()));
+    }
+    markFedUnlessSyncing(source);
+    return item.getStaleLeasesCount() == 0
+        ? null
+        : ItemResult.newBuilder()
+            .setOutcome(ItemResult.Outcome.STALE)
+            .addAllStaleLeases(item.getStaleLeasesList());
+  }
+
+  private static ItemResult.Builder rejectedAsEmpty() {
+    return rejected(
+        RejectReason.MALFORMED_ITEM,
+        "the item is empty (expected an exchange, begin_sync, end_sync or alive)");
   }
 
   /**
    * A source that never syncs is complete after its first exchange; one that syncs, after its first
    * sync.
    */
-  private static void markFedUnlessSyncing(Source.Builder source) {
-    if (!source.getPartlyFed() && source.getFeedersList().stream().noneMatch(Feeder::getSyncOpen)) {
-      source.setFed(true);
+  private void markFedUnlessSyncing(Source.Builder source) {
+    if (!source.getFed() && !source.getPartlyFed() && !FeederSessions.hasOpenSync(source)) {
+      markFed(source);
     }
+  }
+
+  private void markFed(Source.Builder source) {
+    gaps.onFed(source);
+    source.setFed(true).setPartlyFed(false);
   }
 
   /**
@@ -248,9 +327,12 @@ final class FeedEntryApplier {
     feeder.setSyncOpen(false);
     if (isIncomplete) {
       source.setPartlyFed(!source.getFed());
+      if (marks != null && !SyncMarks.areNeeded(source, jobs)) {
+        marks.stop(source.getId());
+      }
       return null;
     }
-    source.setFed(true).setPartlyFed(false);
+    markFed(source);
     jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
     var unused =
         jobs.add(
@@ -259,7 +341,8 @@ final class FeedEntryApplier {
                     Sweep.newBuilder()
                         .setSource(source.getName())
                         .setSourceId(source.getId())
-                        .setGeneration(feeder.getSyncGeneration())));
+                        .setGeneration(feeder.getSyncGeneration())
+                        .setIsEmpty(marks != null)));
     return null;
   }
 

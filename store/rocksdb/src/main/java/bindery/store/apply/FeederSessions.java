@@ -7,6 +7,7 @@ import bindery.log.v1.OpenResult;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Source;
+import bindery.log.v1.SourceOrBuilder;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.rocks.MetaRowCodec;
@@ -16,6 +17,7 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
+import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * feeder, if that has been silent for an hour. A removed feeder that returns is treated as new.
  */
 public final class FeederSessions {
-  private static final int LEVEL_OF_LONG_RUNNING = 5;
   private static final long SILENT_DAYS_MAX = 90;
   private static final long SILENT_MILLIS_MAX = TimeUnit.DAYS.toMillis(SILENT_DAYS_MAX);
   private static final long SILENT_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
@@ -121,7 +122,7 @@ public final class FeederSessions {
     }
     feeder.setSession(index);
     if (request.getLongRunning()
-        && MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= LEVEL_OF_LONG_RUNNING) {
+        && MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_LONG_RUNNING) {
       source.setLongRunning(true);
     }
     OpenResult.Builder result =
@@ -181,6 +182,15 @@ public final class FeederSessions {
       sources.put(name, source);
     }
     return source;
+  }
+
+  static boolean hasOpenSync(SourceOrBuilder source) {
+    for (int i = 0; i < source.getFeedersCount(); i++) {
+      if (source.getFeedersOrBuilder(i).getSyncOpen()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static Feeder.@Nullable Builder findFeeder(Source.Builder source, String name) {

@@ -133,5 +133,6 @@ final class JobCommandApplier {
     }
     carried.writeTo(batch);
     jobs.writeTo(batch);
+    stepRunner.writeTo(batch);
   }
 }

@@ -12,6 +12,7 @@ import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import com.google.protobuf.ByteString;
+import java.util.function.Predicate;
 
 /**
  * Scans bindings or leases in key order for one background job step, up to the {@link JobLimits},
@@ -71,9 +72,16 @@ record JobScan(ByteString cursor, int visited, int changed) {
   /**
    * Scans lease rows, including tombstones, from the given key. A lease keeps its key when it moves
    * to another link or client, so it cannot slip behind the cursor.
+   *
+   * @param needsVisit selects the owned leases whose binding is read and passed to the visitor
    */
   static JobScan scanLeases(
-      RowReader reader, Overlay overlay, ByteString from, JobLimits limits, LeaseVisitor visitor) {
+      RowReader reader,
+      Overlay overlay,
+      ByteString from,
+      JobLimits limits,
+      Predicate<LeaseKey> needsVisit,
+      LeaseVisitor visitor) {
     return scan(
         reader,
         overlay,
@@ -81,11 +89,11 @@ record JobScan(ByteString cursor, int visited, int changed) {
         from,
         limits,
         (key, value) -> {
+          LeaseKey lease = Keys.parseLease(key);
           BindingKey owner = LeaseOwnerRow.decode(value).owner();
-          if (owner == null) {
+          if (owner == null || !needsVisit.test(lease)) {
             return new Cost(0, 0);
           }
-          LeaseKey lease = Keys.parseLease(key);
           BindingRecord holder = overlay.binding(owner);
           LeaseRecord stored = holder.leases().get(lease);
           if (stored == null) {

@@ -7,13 +7,22 @@ import bindery.log.v1.Source;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
+import bindery.log.v1.SweepOrBuilder;
+import bindery.model.LeaseKey;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.StoreException;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
+import bindery.store.row.ColumnFamily;
 import bindery.store.row.HoldingSource;
+import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
+import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one step of a background job: visits a bounded number of rows from the job's cursor and
@@ -32,7 +41,9 @@ final class JobStepRunner {
   private final JobLimits jobLimits;
   private final EntryLimits entryLimits;
   private final long now;
+  private final @Nullable SyncMarks marks;
   private boolean hasFinishedRemoval;
+  private @Nullable Source sweptSource;
 
   /**
    * Creates the runner for one entry.
@@ -60,6 +71,7 @@ final class JobStepRunner {
     this.jobLimits = jobLimits;
     this.entryLimits = entryLimits;
     this.now = now;
+    marks = SyncMarks.ifSupported(reader);
   }
 
   /** Runs the requested step, or does nothing if its cursor is not the job's current one. */
@@ -87,8 +99,9 @@ final class JobStepRunner {
     return hasFinishedRemoval;
   }
 
-  private JobScan scanLeases(Job job, JobScan.LeaseVisitor visitor) {
-    return JobScan.scanLeases(reader, overlay, job.getCursor(), jobLimits, visitor);
+  private JobScan scanLeases(
+      Job job, Predicate<LeaseKey> needsVisit, JobScan.LeaseVisitor visitor) {
+    return JobScan.scanLeases(reader, overlay, job.getCursor(), jobLimits, needsVisit, visitor);
   }
 
   private StepResult saveProgress(Job.Builder job, JobScan scan) {
@@ -134,6 +147,11 @@ final class JobStepRunner {
     JobScan scan =
         scanLeases(
             job,
+            lease -> {
+              boolean isMarked = isMarked(sweep, lease);
+              sweep.setLive(sweep.getLive() + (isMarked ? 1 : 0));
+              return !isMarked;
+            },
             (holder, lease) -> {
               countLease(lease, sweep);
               return 0;
@@ -151,19 +169,21 @@ final class JobStepRunner {
     return result(scan, tooMany);
   }
 
+  private boolean isMarked(SweepOrBuilder sweep, LeaseKey lease) {
+    return marks != null && marks.generation(sweep.getSourceId(), lease) >= sweep.getGeneration();
+  }
+
   private long sweepLimit(long live) {
     return live * StoreSettings.sweepLimitPermille(settings) / 1_000;
   }
 
   private void countLease(LeaseRecord lease, Sweep.Builder sweep) {
-    if (!lease.isLive(now)) {
-      return;
-    }
     for (HoldingSource holder : lease.holders()) {
       if (holder.source() == sweep.getSourceId()) {
-        sweep.setLive(sweep.getLive() + 1);
-        if (holder.generation() < sweep.getGeneration()) {
-          sweep.setGoing(sweep.getGoing() + 1);
+        boolean isOmitted = holder.generation() < sweep.getGeneration();
+        sweep.setIsEmpty(sweep.getIsEmpty() && !isOmitted);
+        if (lease.isLive(now)) {
+          sweep.setLive(sweep.getLive() + 1).setGoing(sweep.getGoing() + (isOmitted ? 1 : 0));
         }
       }
     }
@@ -179,8 +199,33 @@ final class JobStepRunner {
                     && holder.generation() < sweep.getGeneration(),
             new HoldingSource(sweep.getSourceId(), sweep.getGeneration()),
             now);
-    JobScan scan = scanLeases(job, remover::removeFrom);
-    return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
+    JobScan scan =
+        sweep.getIsEmpty()
+            ? new JobScan(ByteString.EMPTY, 0, 0)
+            : scanLeases(job, lease -> !isMarked(sweep, lease), remover::removeFrom);
+    StepResult result = scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
+    for (Source source : sources) {
+      if (marks != null && source.getId() == sweep.getSourceId()) {
+        if (!SyncMarks.areNeeded(source, jobs)) {
+          marks.stop(source.getId());
+        }
+        sweptSource = scan.changed() == 0 ? null : source;
+      }
+    }
+    return result;
+  }
+
+  /** Adds what a sweep step changes besides leases and jobs to the batch. */
+  void writeTo(RowBatch batch) {
+    if (marks != null) {
+      marks.writeTo(batch);
+    }
+    if (sweptSource != null) {
+      Source counted =
+          sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1).build();
+      batch.put(
+          ColumnFamily.SOURCE, Keys.source(counted.getName()), MetaRowCodec.encodeMessage(counted));
+    }
   }
 
   private StepResult removeSource(Job job) {
@@ -188,7 +233,7 @@ final class JobStepRunner {
     LeaseHolderRemover remover =
         new LeaseHolderRemover(
             overlay, holder -> holder.source() == removal.getSourceId(), null, now);
-    JobScan scan = scanLeases(job, remover::removeFrom);
+    JobScan scan = scanLeases(job, lease -> true, remover::removeFrom);
     hasFinishedRemoval = scan.isComplete();
     return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
   }

@@ -69,7 +69,7 @@ final class LeasePeriodTracker {
     history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
   }
 
-  /** Restarts the periods of a binding whose relay-IDs or remote-IDs are about to change. */
+  /** Restarts the periods of a binding whose relay-IDs, remote-IDs or line are about to change. */
   void move(BindingRecord binding) {
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
       if (!started.contains(lease.key())) {

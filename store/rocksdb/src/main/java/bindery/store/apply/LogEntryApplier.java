@@ -10,11 +10,13 @@ import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
 import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
 import bindery.log.v1.SourceResult;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
 import bindery.store.history.HistoryBuffer;
 import bindery.store.history.HistoryCoverage;
+import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
@@ -241,9 +243,13 @@ public final class LogEntryApplier {
       return;
     }
     batch.delete(ColumnFamily.SOURCE, key);
+    Source source = MetaRowCodec.parseSource(row);
+    SourceGapLog gaps = new SourceGapLog(reader, time);
+    gaps.onRemoved(source);
+    gaps.writeTo(batch);
+    SyncMarks.deleteAll(reader, batch, source.getId());
     JobCommandApplier jobApplier = newJobApplier(reader, time);
-    writeSourceResult(
-        jobApplier.startRemoval(MetaRowCodec.parseSource(row)), jobApplier, batch, result);
+    writeSourceResult(jobApplier.startRemoval(source), jobApplier, batch, result);
   }
 
   private static void writeSourceResult(
@@ -266,6 +272,9 @@ public final class LogEntryApplier {
       if (current < Schema.LEVEL_OF_HISTORY && request.getLevel() >= Schema.LEVEL_OF_HISTORY) {
         HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
         resetIdsOfRemovedSources(reader, batch);
+      }
+      if (current < Schema.LEVEL_OF_TIMELINE && request.getLevel() >= Schema.LEVEL_OF_TIMELINE) {
+        HistoryCoverage.startTimeline(reader, batch, time);
       }
       batch.put(
           ColumnFamily.META,

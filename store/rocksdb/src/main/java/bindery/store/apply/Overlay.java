@@ -61,6 +61,7 @@ final class Overlay {
   private final ChangeCollector changes;
   private final HistoryWriter history;
   private long bytes;
+  private long modifications;
 
   private static final class Entry {
     final BindingRecord record;
@@ -105,6 +106,11 @@ final class Overlay {
 
   boolean isFull() {
     return bytes + history.bytes() >= limits.partBytes();
+  }
+
+  /** Returns a counter that increases with every change to a binding or lease row. */
+  long modifications() {
+    return modifications;
   }
 
   HistoryWriter history() {
@@ -207,6 +213,7 @@ final class Overlay {
           "bug: the binding was not loaded by this overlay: " + binding);
     }
     entry.isChanged = true;
+    modifications++;
     updateSize(entry);
   }
 
@@ -265,10 +272,12 @@ final class Overlay {
 
   void putTombstone(LeaseKey lease, Tombstone tombstone) {
     leasesToWrite.put(lease, LeaseOwnerRow.ended(tombstone));
+    modifications++;
   }
 
   void deleteLeaseRow(LeaseKey lease) {
     leasesToWrite.put(lease, FREE);
+    modifications++;
   }
 
   /**

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Removes expired leases, tombstones and history records that are older than {@code retain-ended}.
- * The leases of a silent source are kept, because its server may have renewed them.
+ * Removes expired leases and tombstones that are older than {@code retain-ended}, and history
+ * records that are older than {@code retain-history}. The leases of a silent source are kept,
+ * because its server may have renewed them.
  *
  * <p>Each step processes some due rows of the expiry index, starting at the bound in {@link
  * RowBounds}. Every visited row is deleted or rescheduled, so no cursor is needed.
@@ -32,6 +33,7 @@ public final class RetentionPurge {
   private final Overlay overlay;
   private final Set<Integer> silentSources = new HashSet<>();
   private final long cutoff;
+  private final long historyCutoff;
   private final JobLimits limits;
   private final long now;
   private int visited;
@@ -55,6 +57,7 @@ public final class RetentionPurge {
     this.limits = limits;
     this.now = now;
     cutoff = cutoff(settings, now);
+    historyCutoff = historyCutoff(settings, now);
     for (Source source : sources) {
       if (SourceLiveness.isSilent(source, settings, ClusterTime.ofSecond(now))) {
         silentSources.add(source.getId());
@@ -66,14 +69,18 @@ public final class RetentionPurge {
     return Math.max(0, now - StoreSettings.retainEndedSeconds(settings));
   }
 
+  private static long historyCutoff(Settings settings, long now) {
+    return Math.max(0, now - StoreSettings.retainHistorySeconds(settings));
+  }
+
   /**
    * Returns true if a row may be due. Uses the current {@link RowBounds}, not the reader's
    * snapshot; the next step corrects a false positive.
    */
   public static boolean isDue(RowReader reader, Settings settings, long now) {
     RowBounds bounds = reader.database().bounds();
-    long cutoff = cutoff(settings, now);
-    return isDue(bounds.expiryStart(), cutoff) || isHistoryDue(bounds.historyStart(), cutoff);
+    return isDue(bounds.expiryStart(), cutoff(settings, now))
+        || isHistoryDue(bounds.historyStart(), historyCutoff(settings, now));
   }
 
   private static boolean isHistoryDue(byte[] record, long cutoff) {
@@ -87,7 +94,7 @@ public final class RetentionPurge {
   StepResult step() {
     boolean isDone = purgeExpired() && purgeHistory();
     if (visited > 0) {
-      overlay.history().purgedBefore(cutoff);
+      overlay.history().purgedBefore(historyCutoff);
     }
     return StepResult.newBuilder()
         .setTaken(true)
@@ -126,7 +133,7 @@ public final class RetentionPurge {
         reader.range(ColumnFamily.HISTORY, bounds.historyStart(), HistoryKeys.recordsEnd())) {
       while (range.next()) {
         byte[] key = range.key();
-        boolean isDue = isHistoryDue(key, cutoff);
+        boolean isDue = isHistoryDue(key, historyCutoff);
         if (!isDue || isFull()) {
           bounds.advanceHistory(key);
           return !isDue;
@@ -157,6 +164,10 @@ public final class RetentionPurge {
         if (lease.holders().stream().anyMatch(holder -> silentSources.contains(holder.source()))) {
           keptForSilentSource = true;
         } else {
+          if (lease.validEnd() >= historyCutoff) {
+            overlay.history().endPurged(binding, lease);
+            cost += 2;
+          }
           overlay.purge(binding, lease.key());
           cost++;
         }

@@ -1,9 +1,11 @@
 package bindery.store.history;
 
+import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
@@ -32,6 +34,46 @@ public final class HistoryCoverage {
   public static long firstWholeSecond(RowReader reader, ClusterTime entry) {
     boolean wasNeverFed = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID) == 0;
     return entry.second() + (wasNeverFed ? 0 : 1);
+  }
+
+  /** Notes that the history is detailed enough for a {@link LeaseTimeline} from now on. */
+  public static void startTimeline(RowReader reader, RowBatch batch, ClusterTime entry) {
+    batch.put(
+        ColumnFamily.META,
+        MetaKey.TIMELINE_FROM.toBytes(),
+        MetaRowCodec.encodeNumber(firstWholeSecond(reader, entry)));
+  }
+
+  /**
+   * Returns the times for which a {@link LeaseTimeline} is incomplete whatever the sources sent.
+   */
+  static List<Unknown> unknownTimes(RowReader reader, long now) {
+    long start =
+        reader.get(MetaKey.TIMELINE_FROM) == null
+            ? now + 1
+            : MetaRowCodec.readNumber(reader, MetaKey.TIMELINE_FROM);
+    long keptFrom = keptFrom(reader, now);
+    List<Unknown> unknown = new ArrayList<>();
+    unknown.add(
+        new Unknown(
+            keptFrom > start ? Unknown.Reason.PAST_RETENTION : Unknown.Reason.BEFORE_RECORDS,
+            "",
+            Long.MIN_VALUE,
+            Math.max(start, keptFrom) - 1));
+    List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
+    for (int i = 0; i < gaps.size(); i += 2) {
+      unknown.add(
+          new Unknown(Unknown.Reason.RESTORED, "", gaps.get(i), Math.min(now, gaps.get(i + 1))));
+    }
+    unknown.add(new Unknown(Unknown.Reason.FUTURE, "", now + 1, Long.MAX_VALUE));
+    return unknown;
+  }
+
+  /** Returns the time before which periods are removed, or are due to be. */
+  static long keptFrom(RowReader reader, long now) {
+    return Math.max(
+        MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM),
+        now - StoreSettings.retainHistorySeconds(StoreSettings.read(reader)));
   }
 
   public static void advance(RowReader reader, RowBatch batch, long time) {

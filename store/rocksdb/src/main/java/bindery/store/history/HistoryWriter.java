@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  * Collects the lease history records of one write batch and adds them to it.
  *
  * <p>A period is the time during which one client holds a lease at one location: a link, its
- * relay-IDs and its remote-IDs. The periods that one change ends in one binding share a record, so
- * a record is never larger than the binding. Below {@link Schema#LEVEL_OF_HISTORY} the records go
- * to the {@link HistoryBuffer} and affect no row.
+ * relay-IDs, its remote-IDs and, from {@link Schema#LEVEL_OF_TIMELINE} on, its {@link AccessLine}.
+ * The periods that one change ends in one binding share a record, so a record is never larger than
+ * the binding. Below {@link Schema#LEVEL_OF_HISTORY} the records go to the {@link HistoryBuffer}
+ * and affect no row.
  *
  * <p>Times are seconds since 2000. Used by the apply thread only.
  */
@@ -40,20 +41,30 @@ public final class HistoryWriter {
   private final RowReader reader;
   private final long now;
   private final boolean isStored;
+  private final boolean hasTimeline;
   private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
-  private final List<HistoryRecord> finished = new ArrayList<>();
+  private final List<Finished> finished = new ArrayList<>();
   private final List<byte[]> purged = new ArrayList<>();
   private long purgedBefore;
   private long bytes;
 
+  private record Finished(long time, HistoryRecord record) {}
+
   public HistoryWriter(RowReader reader, ClusterTime time) {
     this.reader = reader;
     now = time.second();
-    isStored = MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_HISTORY;
+    long level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
+    isStored = level >= Schema.LEVEL_OF_HISTORY;
+    hasTimeline = level >= Schema.LEVEL_OF_TIMELINE;
   }
 
   public boolean isStored() {
     return isStored;
+  }
+
+  /** Returns true if new relay data ends the periods of the binding's leases. */
+  public boolean isOtherLine(BindingRecord binding, Bytes relayData) {
+    return hasTimeline && AccessLine.differs(binding.relayData(), relayData);
   }
 
   /** Returns the size of the records that the next batch will hold. */
@@ -78,8 +89,8 @@ public final class HistoryWriter {
       long endTime,
       long cltt,
       LeasePeriod.Reason reason) {
-    if (lease.since() >= lease.validEnd() && !lease.isLive(now)) {
-      return; // never valid, or its expiry is already recorded
+    if (!lease.hasOpenPeriod(now)) {
+      return;
     }
     long until = Math.max(lease.since(), Math.min(endTime, lease.validEnd()));
     LeaseKey key = lease.key();
@@ -94,7 +105,17 @@ public final class HistoryWriter {
         .setUntil(DhcpTime.toUnixSeconds(until))
         .setCltt(DhcpTime.toUnixSeconds(cltt))
         .setReason(lease.validEnd() < endTime ? LeasePeriod.Reason.EXPIRED : reason)
-        .setHostname(lease.hostname());
+        .setHostname(lease.hostname())
+        .setSource(hasTimeline ? lease.firstSource() : 0);
+  }
+
+  /**
+   * Records the last period of an expired lease that the purge removes. The record has the time of
+   * the expiry, so that retention counts from then and no subscriber is notified again.
+   */
+  public void endPurged(BindingRecord binding, LeaseRecord lease) {
+    endPeriod(binding, lease, lease.validEnd(), lease.cltt(), LeasePeriod.Reason.EXPIRED);
+    finishChange(lease.validEnd());
   }
 
   private static EndedPeriods.Builder newRecord(BindingRecord binding) {
@@ -115,8 +136,13 @@ public final class HistoryWriter {
 
   /** Completes the records of one change: an exchange, or a job's visit to one row. */
   public void finishChange() {
+    finishChange(now);
+  }
+
+  private void finishChange(long time) {
     if (!open.isEmpty()) {
-      open.values().forEach(periods -> add(HistoryRecord.newBuilder().setPeriods(periods).build()));
+      open.values()
+          .forEach(periods -> add(time, HistoryRecord.newBuilder().setPeriods(periods).build()));
       open.clear();
     }
   }
@@ -130,7 +156,7 @@ public final class HistoryWriter {
   public void linkChanged(Link before, @Nullable Link after) {
     Link former = queryFields(before);
     if (after == null || !former.equals(queryFields(after))) {
-      add(HistoryRecord.newBuilder().setFormerLink(former).build());
+      add(now, HistoryRecord.newBuilder().setFormerLink(former).build());
     }
   }
 
@@ -143,8 +169,8 @@ public final class HistoryWriter {
         .build();
   }
 
-  private void add(HistoryRecord record) {
-    finished.add(record);
+  private void add(long time, HistoryRecord record) {
+    finished.add(new Finished(time, record));
     bytes += record.getSerializedSize();
   }
 
@@ -167,7 +193,7 @@ public final class HistoryWriter {
       buffer.close();
       store(batch);
     } else {
-      finished.forEach(record -> buffer.add(now, MetaRowCodec.encodeMessage(record)));
+      finished.forEach(each -> buffer.add(now, MetaRowCodec.encodeMessage(each.record())));
     }
   }
 
@@ -180,8 +206,9 @@ public final class HistoryWriter {
       return;
     }
     long serial = MetaRowCodec.readNumber(reader, MetaKey.HISTORY_SERIAL);
-    for (HistoryRecord record : finished) {
-      byte[] key = HistoryKeys.record(now, ++serial);
+    for (Finished each : finished) {
+      HistoryRecord record = each.record();
+      byte[] key = HistoryKeys.record(each.time(), ++serial);
       batch.put(ColumnFamily.HISTORY, key, MetaRowCodec.encodeMessage(record));
       for (LeaseKey lease : new HistoryEntry(record).leases()) {
         batch.put(ColumnFamily.HISTORY, HistoryKeys.index(lease, key));

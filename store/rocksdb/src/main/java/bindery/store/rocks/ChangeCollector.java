@@ -9,7 +9,7 @@ import java.util.List;
  * ChangeListener}s. In memory only; used by the apply thread.
  */
 public final class ChangeCollector {
-  private boolean isEnabled;
+  private volatile boolean isEnabled; // a dry run reads it on another thread
   private List<BindingChange> changes = new ArrayList<>();
 
   /** Starts or stops collecting, and discards what was collected. */

@@ -31,10 +31,11 @@ import java.util.List;
  * links-changed                     = format(1)=01 index(8)
  * link-id, source-id, feeder-id     = format(1)=01 id(8)
  * history-serial                    = format(1)=01 serial(8)
- * history-from                      = format(1)=01 seconds-since-2000(8)
+ * history-from, timeline-from       = format(1)=01 seconds-since-2000(8)
  * history-gaps                      = format(1)=01 *( first(8) last(8) )
  * carried-relay-id, -remote-id      = format(1)=01
  * identity, settings, jobs          = format(1)=01 message    ; bindery.log.v1, protobuf
+ * source-gaps                       = format(1)=01 message    ; bindery.log.v1, protobuf
  * link, source, history             = format(1)=01 message    ; bindery.log.v1, protobuf
  * </pre>
  *

@@ -19,6 +19,7 @@ import java.util.Set;
  * batch  = sequence(8)=0 count(4, little-endian) change*
  * change = 05 family(varint) key value      ; put
  *        / 04 family(varint) key            ; delete
+ *        / 0e family(varint) key key        ; delete from the first key to before the second
  * key    = size(varint) bytes ; value likewise
  * </pre>
  *
@@ -28,6 +29,7 @@ import java.util.Set;
 public final class RowBatch {
   private static final int DELETE = 0x04;
   private static final int PUT = 0x05;
+  private static final int DELETE_RANGE = 0x0e;
   private static final int HEADER_SIZE = 12;
   private static final int RETAINED_BYTES_MAX = 4 << 20;
 
@@ -78,6 +80,16 @@ public final class RowBatch {
   @CanIgnoreReturnValue
   public RowBatch delete(ColumnFamily family, byte[] key) {
     begin(DELETE, family).lengthPrefixed(key);
+    return this;
+  }
+
+  /**
+   * Deletes all rows from {@code from} to before {@code to}, at a cost that their number does not
+   * affect.
+   */
+  @CanIgnoreReturnValue
+  public RowBatch deleteRange(ColumnFamily family, byte[] from, byte[] to) {
+    begin(DELETE_RANGE, family).lengthPrefixed(from).lengthPrefixed(to);
     return this;
   }
 

@@ -23,6 +23,7 @@ public final class StoreSettings {
         .setRetainEndedSeconds(retainEndedSeconds(settings))
         .setSourceSilentAfterSeconds(sourceSilentAfterSeconds(settings))
         .setSweepLimitPermille(sweepLimitPermille(settings))
+        .setRetainHistorySeconds(retainHistorySeconds(settings))
         .build();
   }
 
@@ -30,6 +31,12 @@ public final class StoreSettings {
     return settings.hasRetainEndedSeconds()
         ? settings.getRetainEndedSeconds()
         : RETAIN_ENDED_SECONDS;
+  }
+
+  public static long retainHistorySeconds(Settings settings) {
+    return settings.hasRetainHistorySeconds()
+        ? settings.getRetainHistorySeconds()
+        : retainEndedSeconds(settings);
   }
 
   public static long sourceSilentAfterSeconds(Settings settings) {

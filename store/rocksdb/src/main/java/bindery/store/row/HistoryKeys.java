@@ -28,6 +28,18 @@ public final class HistoryKeys {
     return new byte[] {INDEX};
   }
 
+  /** Returns the start of all index keys of a lease. */
+  public static byte[] indexPrefix(LeaseKey lease) {
+    return index(lease, new byte[] {RECORD});
+  }
+
+  /** Returns the key of the record that an index key refers to. */
+  public static byte[] recordOf(byte[] index) {
+    byte[] record = Arrays.copyOfRange(index, Keys.LEASE_SIZE, index.length);
+    record[0] = RECORD;
+    return record;
+  }
+
   public static byte[] index(LeaseKey lease, byte[] record) {
     return new RowEncoder(RECORD_SIZE + Keys.LEASE_SIZE)
         .u8(INDEX)

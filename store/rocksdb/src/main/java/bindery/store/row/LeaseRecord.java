@@ -187,6 +187,16 @@ public record LeaseRecord(
         + HOLDER_BYTES * holders;
   }
 
+  /** Returns the lowest id of the sources that hold it; 0 if none does. */
+  public int firstSource() {
+    return holders.isEmpty() ? 0 : holders.get(0).source();
+  }
+
+  /** Returns false if it was never valid here, or its expiry is already in the history. */
+  public boolean hasOpenPeriod(long now) {
+    return since < validEnd || isLive(now);
+  }
+
   public boolean isLive(long now) {
     return validEnd > now;
   }

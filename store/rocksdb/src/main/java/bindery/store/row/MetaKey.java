@@ -27,6 +27,10 @@ public enum MetaKey {
   HISTORY_FROM("history-from"),
   /** The first and last second of each gap in the history. */
   HISTORY_GAPS("history-gaps"),
+  /** The time at which the cluster reached {@link Schema#LEVEL_OF_TIMELINE}. */
+  TIMELINE_FROM("timeline-from"),
+  /** The times in which sources may have missed updates; see {@code SourceGapLog}. */
+  SOURCE_GAPS("source-gaps"),
   /** Present if a binding carried a relay-ID; see {@code CarriedIdTracker}. */
   CARRIED_RELAY_ID("carried-relay-id"),
   CARRIED_REMOTE_ID("carried-remote-id");

@@ -20,6 +20,7 @@ package bindery.store.row;
  * link    = link(4)                                                => {@code MetaRowCodec}
  * source  = name                                                   => {@code MetaRowCodec}
  * meta    = name                                                   => {@code MetaRowCodec}
+ *         / 00 source(4) space(2) kind(1) length(1) prefix(16)     => {@link MarkPage}
  * history = 01 time(8) serial(8)                                   => {@code MetaRowCodec}
  *         / 02 space(2) kind(1) length(1) prefix(16) time(8) serial(8)
  *
@@ -58,7 +59,8 @@ package bindery.store.row;
  *
  * <p>A {@code history} record is keyed by the cluster time of the change that wrote it. Each of its
  * leases has an index row of the second form. A lease that expires and stays in its binding has no
- * record until a later change replaces it.
+ * record until a later change replaces it. If the purge removes it, the record is keyed by the
+ * expiry time.
  *
  * <p>The cluster level, never the program version, selects the formats that are written and the
  * rules that apply, so replicas of different versions write the same bytes. A program for a higher
@@ -68,7 +70,7 @@ package bindery.store.row;
  */
 public final class Schema {
   /** The highest cluster level whose rules and formats this program supports. */
-  public static final int LEVEL_SUPPORTED = 4;
+  public static final int LEVEL_SUPPORTED = 5;
 
   /** The only level at which a tombstone names its former binding. History replaced that. */
   public static final int LEVEL_OF_ENDS = 3;
@@ -78,6 +80,18 @@ public final class Schema {
    * removing a source resets {@code CarriedIdTracker}.
    */
   public static final int LEVEL_OF_HISTORY = 4;
+
+  /**
+   * The first level whose history shows who held a lease at any time: it has its own retention
+   * time, and includes purged leases, changes of the access line and the gaps of sources.
+   */
+  public static final int LEVEL_OF_TIMELINE = 5;
+
+  /** The first level at which a resync marks unchanged leases without rewriting their bindings. */
+  public static final int LEVEL_OF_MARKS = 5;
+
+  /** The first level that stores whether a source has a long-running feeder. */
+  public static final int LEVEL_OF_LONG_RUNNING = 5;
 
   /** The newest format of rows in {@code binding} and {@code relay} that this program reads. */
   public static final int ROW_FORMAT_NEWEST = 1;

@@ -10,11 +10,14 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.apply.PendingJobs;
 import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
 import bindery.store.row.FormerBinding;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.MarkPage;
 import bindery.store.row.MetaKey;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Tombstone;
@@ -35,6 +38,7 @@ final class ContentHasher {
   private static final int SOURCE = 'S';
   private static final int TOMBSTONE = 'T';
   private static final int HISTORY = 'H';
+  private static final int MARKS = 'M';
   private static final int CLUSTER = 'C';
 
   private final MessageDigest digest;
@@ -108,10 +112,22 @@ final class ContentHasher {
       out.lengthPrefixed(job.toByteArray());
     }
     // Absent rows add no bytes, so that programs of earlier levels compute the same hash.
-    for (MetaKey key : List.of(MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS)) {
+    for (MetaKey key :
+        List.of(
+            MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS, MetaKey.TIMELINE_FROM)) {
       MetaRowCodec.readNumbers(reader, key).forEach(out::u64);
     }
+    byte[] sourceGaps = reader.get(MetaKey.SOURCE_GAPS);
+    if (sourceGaps != null) {
+      out.bytes(sourceGaps);
+    }
     updateDigest();
+    try (RowIterator marks = reader.prefix(ColumnFamily.META, MarkPage.keyPrefix())) {
+      while (marks.next()) {
+        out.u8(MARKS).bytes(marks.key()).lengthPrefixed(marks.value());
+        updateDigest();
+      }
+    }
   }
 
   private void updateDigest() {

@@ -75,19 +75,20 @@ public final class IncarnationReset {
             .setIncarnation(ByteString.copyFrom(incarnation.toArray()))
             .build();
     batch.put(ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
+    long level = MetaRowCodec.readNumber(store, MetaKey.LEVEL);
     for (Source source : FeederSessions.readSources(store)) {
-      Source incomplete =
-          source.toBuilder()
-              .setPartlyFed(source.getFed() || source.getPartlyFed())
-              .setFed(false)
-              .build();
+      Source.Builder incomplete =
+          source.toBuilder().setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
+      if (source.getFed() && level >= Schema.LEVEL_OF_TIMELINE) {
+        incomplete.setRestoredUntil(source.getLastItemMillis() / 1_000);
+      }
       batch.put(
           ColumnFamily.SOURCE,
           Keys.source(source.getName()),
-          MetaRowCodec.encodeMessage(incomplete));
+          MetaRowCodec.encodeMessage(incomplete.build()));
     }
     batch.delete(ColumnFamily.META, MetaKey.PART.toBytes()); // the new log does not have that entry
-    if (MetaRowCodec.readNumber(store, MetaKey.LEVEL) >= Schema.LEVEL_OF_HISTORY) {
+    if (level >= Schema.LEVEL_OF_HISTORY) {
       HistoryCoverage.openGap(store, batch);
     }
     database.write(batch);

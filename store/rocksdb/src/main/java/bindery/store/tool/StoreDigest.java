@@ -23,9 +23,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Summarizes the store at one revision as row counts and a content hash, for comparing replicas.
- * The hash covers decoded bindings, tombstones, links, sources, history, level, settings and jobs,
- * so it is independent of row formats. It does not cover indexes, which {@link StoreVerifier}
- * checks.
+ * The hash covers decoded bindings, tombstones, links, sources, history, resync marks, level,
+ * settings and jobs, so it is independent of row formats. It does not cover indexes, which {@link
+ * StoreVerifier} checks.
  *
  * @param leases the leases in all bindings, excluding tombstones
  * @param hash 32 bytes

@@ -1,8 +1,10 @@
 package bindery.store.apply;
 
 import bindery.log.v1.Apply;
+import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
 import bindery.log.v1.DeleteLink;
+import bindery.log.v1.EndSync;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Group;
 import bindery.log.v1.GroupResult;
@@ -59,11 +61,18 @@ public final class ApplyFixture implements AutoCloseable {
   /** The initial cluster time, which is later than the CLTs that tests normally use. */
   public static final long NOW = 100_000;
 
+  public static final Item BEGIN_SYNC =
+      Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
+  public static final Item END_SYNC =
+      Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+
   private static final int STEPS_MAX = 10_000;
 
   public static final StoreOptions SMALL = new StoreOptions(8L << 20, 1L << 20);
 
-  private final BindingStore store;
+  private final Path directory;
+  private final LogEntryApplier applier;
+  private BindingStore store;
   private long index;
   private long now = NOW;
 
@@ -76,6 +85,14 @@ public final class ApplyFixture implements AutoCloseable {
   }
 
   ApplyFixture(Path directory, LogEntryApplier applier) {
+    this.directory = directory;
+    this.applier = applier;
+    store = BindingStore.open(directory, SMALL, applier);
+  }
+
+  /** Closes the store and opens it again, which discards everything that is only in memory. */
+  public void restart() {
+    store.close();
     store = BindingStore.open(directory, SMALL, applier);
   }
 
@@ -137,7 +154,7 @@ public final class ApplyFixture implements AutoCloseable {
       this.session = session;
     }
 
-    long session() {
+    public long session() {
       return session;
     }
 
@@ -215,7 +232,7 @@ public final class ApplyFixture implements AutoCloseable {
     return apply(Command.newBuilder().setStep(Step.newBuilder().setJob(job).setCursor(cursor)));
   }
 
-  List<Job> jobs() {
+  public List<Job> jobs() {
     try (StoreView view = store.view()) {
       return view.jobs();
     }

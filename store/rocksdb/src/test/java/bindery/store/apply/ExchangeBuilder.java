@@ -5,6 +5,7 @@ import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import com.google.protobuf.ByteString;
 
@@ -68,7 +69,7 @@ public final class ExchangeBuilder {
     return this;
   }
 
-  ExchangeBuilder copy() {
+  public ExchangeBuilder copy() {
     exchange.setCopy(true);
     return this;
   }
@@ -91,6 +92,21 @@ public final class ExchangeBuilder {
   /** Marks the exchange as relayed, with placeholder relay data. */
   public ExchangeBuilder relayed(String data) {
     exchange.setRelayed(true).setRelayData(ByteString.copyFromUtf8("peer address 16o" + data));
+    return this;
+  }
+
+  /** Marks the exchange as relayed by one relay with this interface-id and peer-address. */
+  public ExchangeBuilder line(String interfaceId, String peer) {
+    ByteString id = ByteString.copyFromUtf8(interfaceId);
+    ByteString relayData =
+        ApplyFixture.toByteString("2001:db8::1")
+            .concat(ByteString.copyFrom(new byte[] {12, 0}))
+            .concat(ApplyFixture.toByteString("2001:db8:1::1"))
+            .concat(ApplyFixture.toByteString(peer))
+            .concat(
+                ByteString.copyFrom(new byte[] {0, OptionCode.INTERFACE_ID, 0, (byte) id.size()}))
+            .concat(id);
+    exchange.setRelayed(true).setRelayData(relayData);
     return this;
   }
 

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Alive;
-import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
-import bindery.log.v1.EndSync;
 import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Refusal;
@@ -30,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * without holders ends.
  */
 class ResyncRulesTest {
-  static final Item BEGIN = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
-  static final Item END = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+  static final Item BEGIN = ApplyFixture.BEGIN_SYNC;
+  static final Item END = ApplyFixture.END_SYNC;
 
   private static final Duid ALICE = StoreSamples.client(1);
   private static final Duid BOB = StoreSamples.client(2);

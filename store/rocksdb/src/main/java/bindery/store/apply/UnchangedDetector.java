@@ -1,0 +1,184 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Item;
+import bindery.log.v1.ItemResult;
+import bindery.log.v1.Job;
+import bindery.log.v1.Source;
+import bindery.log.v1.Sweep;
+import bindery.log.v1.Unchanged;
+import bindery.model.DhcpTime;
+import bindery.store.history.HistoryWriter;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.ItemOrigin;
+import bindery.store.model.LinkHint;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.CompactLeaseList;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.Keys;
+import bindery.store.row.RowEncoder;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Finds the exchanges of one feed batch that would change no row of a snapshot, and replaces each
+ * with an {@code Unchanged} item. It runs the real apply rules on an overlay that is never written.
+ *
+ * <p>A replaced exchange counts as applied at the snapshot. That is right only if no earlier item
+ * of the session that the snapshot lacks touches its client or leases; the caller checks this with
+ * {@link #lastSequence}. An update from another feeder simply counts as later. A sweep is the only
+ * other change that matters, and the store detects it by {@code sweep_steps}.
+ *
+ * <p>A few exchanges are never replaced, so that every node's {@link SourceObserver} still sees
+ * samples. Not thread-safe.
+ */
+public final class UnchangedDetector {
+  private static final EntryLimits LIMITS = EntryLimits.STANDARD;
+
+  private final RowReader reader;
+  private final ClusterTime time;
+  private final Source source;
+  private final Feeder feeder;
+  private final LinkResolver links;
+  private final RowEncoder marked = new RowEncoder(64);
+  private final Set<LinkHint> sampledHints = new HashSet<>();
+  private int samples;
+
+  private UnchangedDetector(RowReader reader, ClusterTime time, Source source, Feeder feeder) {
+    this.reader = reader;
+    this.time = time;
+    this.source = source;
+    this.feeder = feeder;
+    links =
+        new LinkResolver(
+            reader.database().topologyCache().get(reader),
+            () -> FeederSessions.readSources(reader),
+            LIMITS);
+    links.registerSource(source.getId(), source.getName());
+  }
+
+  /**
+   * Returns a detector for a snapshot that the caller holds. Returns empty if the cluster level has
+   * no marks, the snapshot lacks the session, the source is new, or a job is moving or removing
+   * leases.
+   */
+  public static Optional<UnchangedDetector> open(
+      RowReader reader, ClusterTime time, String sourceName, String feederName, long session) {
+    byte[] row = reader.get(ColumnFamily.SOURCE, Keys.source(sourceName));
+    if (row == null || SyncMarks.ifSupported(reader) == null) {
+      return Optional.empty();
+    }
+    Source source = MetaRowCodec.parseSource(row);
+    boolean isNew = !source.getFed() && !source.getPartlyFed() && source.getSyncGeneration() <= 1;
+    if (isNew || new PendingJobs(reader).find(job -> interferes(job, source)).isPresent()) {
+      return Optional.empty();
+    }
+    return source.getFeedersList().stream()
+        .filter(feeder -> feeder.getName().equals(feederName) && feeder.getSession() == session)
+        .findFirst()
+        .map(feeder -> new UnchangedDetector(reader, time, source, feeder));
+  }
+
+  private static boolean interferes(Job job, Source source) {
+    Sweep sweep = job.getSweep();
+    return job.hasRehome()
+        || (job.hasSweep()
+            && sweep.getSourceId() == source.getId()
+            && sweep.getPhase() != Sweep.Phase.HELD
+            && !sweep.getIsEmpty());
+  }
+
+  /** Returns the sequence number of the feeder's last item that the snapshot contains. */
+  public long lastSequence() {
+    return feeder.getLastSequence();
+  }
+
+  /**
+   * Returns the items, with each unchanged exchange replaced.
+   *
+   * @throws bindery.store.model.StoreException if RocksDB fails or a row is corrupt
+   */
+  public List<Item> replaceUnchanged(List<Item> items) {
+    List<Item> result = new ArrayList<>(items);
+    ExchangePrefetcher prefetcher = new ExchangePrefetcher(items, source.getId(), LIMITS, links);
+    // The items may begin a resync that the snapshot lacks. A rule that depends on the generation
+    // finds a change for a later one whenever it does for an earlier one.
+    ItemOrigin origin = new ItemOrigin(source.getId(), Long.MAX_VALUE, feeder.getId(), 0);
+    int next = 0;
+    while (next < items.size()) {
+      Overlay overlay = new Overlay(reader, LIMITS, new HistoryWriter(reader, time));
+      ExchangeApplier applier =
+          new ExchangeApplier(
+              overlay,
+              links,
+              null,
+              this::sample,
+              (unused, lease) -> CompactLeaseList.append(marked, lease),
+              LIMITS,
+              time.second());
+      do {
+        if (isComparable(items.get(next))) {
+          marked.clear();
+          long before = overlay.modifications() + samples;
+          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin);
+          if (before == overlay.modifications() + samples
+              && (outcome == null || outcome.getOutcome() == ItemResult.Outcome.STALE)) {
+            result.set(next, unchanged(outcome == null ? List.of() : outcome.getStaleLeasesList()));
+          }
+        }
+      } while (++next < items.size() && !overlay.isFull());
+    }
+    return result;
+  }
+
+  // The rules treat a time in the future specially, and it may have passed when the item is
+  // applied.
+  private boolean isComparable(Item item) {
+    Exchange exchange = item.getExchange();
+    long now = DhcpTime.toUnixSeconds(time.second());
+    for (int i = 0; i < exchange.getLeasesCount(); i++) {
+      if (exchange.getLeases(i).getGranted() > now) {
+        return false;
+      }
+    }
+    return exchange.getLeasesCount() > 0 && exchange.getCltt() <= now;
+  }
+
+  /** Counts the first exchange, and the first with each hint that causes a warning, as samples. */
+  private void sample(
+      DecodedExchange exchange,
+      LinkHint hint,
+      OptionalInt subnet,
+      List<LeaseDecision> decisions,
+      ItemOrigin origin,
+      long now) {
+    boolean causesWarning = false;
+    for (LeaseDecision decision : decisions) {
+      causesWarning |=
+          decision.link == LinkResolver.NO_LINK || subnet.orElse(decision.link) != decision.link;
+    }
+    if ((causesWarning && sampledHints.size() < RecentLinkHints.HINTS_MAX && sampledHints.add(hint))
+        || samples == 0) {
+      samples++;
+    }
+  }
+
+  private Item unchanged(List<Integer> staleLeases) {
+    return Item.newBuilder()
+        .setUnchanged(
+            Unchanged.newBuilder()
+                .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
+                .addAllStaleLeases(staleLeases)
+                .setSweepSteps(source.getSweepSteps()))
+        .build();
+  }
+}
