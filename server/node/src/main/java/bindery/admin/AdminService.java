@@ -7,6 +7,7 @@ import bindery.log.v1.SetCluster;
 import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.MemberChange;
+import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.StoreException;
@@ -204,7 +205,20 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
   @Override
   public void setSettings(
       SetSettingsRequest request, StreamObserver<SetSettingsResponse> response) {
-    try {
+    try (StoreView view = replica.store().view()) {
+      // Members of an earlier level would store the setting but purge by another.
+      if (request.hasRetainHistorySeconds() && view.level() < BindingStore.LEVEL_OF_TIMELINE) {
+        response.onError(
+            Status.FAILED_PRECONDITION
+                .withDescription(
+                    "retain-history needs cluster level "
+                        + BindingStore.LEVEL_OF_TIMELINE
+                        + ", but the cluster has level "
+                        + view.level()
+                        + "; upgrade all nodes and run bindery upgrade finalize")
+                .asRuntimeException());
+        return;
+      }
       UnaryProposal.propose(
           replica::propose,
           Command.newBuilder()

@@ -12,8 +12,10 @@ import java.util.Map;
  * configuration file.
  */
 final class ClusterSettingsMapper {
+  private static final long DAY_SECONDS = 86_400;
+
   // 100 years; adding more to a timestamp could overflow.
-  private static final long SECONDS_MAX = 36_500L * 86_400;
+  private static final long SECONDS_MAX = 36_500 * DAY_SECONDS;
 
   private ClusterSettingsMapper() {}
 
@@ -22,6 +24,11 @@ final class ClusterSettingsMapper {
     Map<String, String> values = new LinkedHashMap<>();
     if (settings.hasRetainEndedSeconds()) {
       values.put("retain-ended", formatDuration(settings.getRetainEndedSeconds()));
+    }
+    if (settings.hasRetainHistorySeconds()) {
+      long seconds = settings.getRetainHistorySeconds();
+      boolean isDays = seconds > DAY_SECONDS && seconds % DAY_SECONDS == 0;
+      values.put("retain-history", isDays ? seconds / DAY_SECONDS + "d" : formatDuration(seconds));
     }
     if (settings.hasSourceSilentAfterSeconds()) {
       values.put("source-silent-after", formatDuration(settings.getSourceSilentAfterSeconds()));
@@ -67,6 +74,10 @@ final class ClusterSettingsMapper {
     Settings.Builder settings = Settings.newBuilder();
     if (request.hasRetainEndedSeconds()) {
       settings.setRetainEndedSeconds(checkSeconds("retain_ended", request.getRetainEndedSeconds()));
+    }
+    if (request.hasRetainHistorySeconds()) {
+      settings.setRetainHistorySeconds(
+          checkSeconds("retain_history", request.getRetainHistorySeconds()));
     }
     if (request.hasSourceSilentAfterSeconds()) {
       settings.setSourceSilentAfterSeconds(

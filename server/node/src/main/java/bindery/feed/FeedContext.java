@@ -1,8 +1,11 @@
 package bindery.feed;
 
+import bindery.store.StoreView;
+import java.util.function.Supplier;
+
 /**
- * Holds the proposer, batcher, byte budget, limits, metrics and session registry that all feed
- * streams of a node share.
+ * Holds the proposer, batcher, byte budget, limits, metrics, session registry and store that all
+ * feed streams of a node share.
  */
 record FeedContext(
     PriorityProposer proposer,
@@ -10,15 +13,21 @@ record FeedContext(
     ByteBudget budget,
     FeedLimits limits,
     FeedMetrics metrics,
-    SessionRegistry registry) {
+    SessionRegistry registry,
+    Supplier<StoreView> views) {
   static FeedContext of(
-      PriorityProposer proposer, FeedLimits limits, FeedMetrics metrics, SessionRegistry registry) {
+      PriorityProposer proposer,
+      FeedLimits limits,
+      FeedMetrics metrics,
+      SessionRegistry registry,
+      Supplier<StoreView> views) {
     return new FeedContext(
         proposer,
         new ProposalBatcher(proposer, metrics),
         new ByteBudget(limits.bytesMax()),
         limits,
         metrics,
-        registry);
+        registry,
+        views);
   }
 }

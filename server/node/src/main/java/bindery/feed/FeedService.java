@@ -8,6 +8,7 @@ import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
 import bindery.log.v1.RemoveSource;
 import bindery.raft.Replica;
+import bindery.store.StoreView;
 import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
 import bindery.v1.ChangeLinksRequest;
@@ -29,6 +30,7 @@ import io.grpc.stub.StreamObserver;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Implements the gRPC service {@code bindery.v1.Feed} for one node. Close it before its server. */
 public final class FeedService extends FeedGrpc.FeedImplBase implements StreamingService {
@@ -44,11 +46,12 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
       LinkHandler links,
       FeedLimits limits,
       FeedMetrics metrics,
-      SessionRegistry registry) {
+      SessionRegistry registry,
+      Supplier<StoreView> views) {
     this.links = links;
     changeLinksHandler = new ChangeLinksHandler(proposer, links);
     this.proposer = proposer;
-    context = FeedContext.of(proposer, limits, metrics, registry);
+    context = FeedContext.of(proposer, limits, metrics, registry, views);
   }
 
   public static FeedService of(
@@ -61,7 +64,8 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
             new LinkHandler(proposer, replica::barrier, replica.store()::view),
             FeedLimits.DEFAULT,
             metrics,
-            sessions);
+            sessions,
+            replica.store()::view);
     metrics.registerPendingBytes(feed::pendingBytes);
     return feed;
   }

@@ -15,6 +15,7 @@ import bindery.model.LineLimit;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
 import bindery.raft.model.ProposalPriority;
+import bindery.store.StoreView;
 import bindery.v1.Batch;
 import bindery.v1.Exchange;
 import bindery.v1.FeedRequest;
@@ -29,7 +30,9 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +63,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final FeedLimits limits;
   private final FeedMetrics metrics;
   private final SessionRegistry registry;
+  private final Supplier<StoreView> views;
   private final ApiCaller caller;
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
@@ -72,6 +76,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   @GuardedBy("this") private @Nullable SessionQueue queue;
 
   @GuardedBy("this") private @Nullable SessionActivity activity;
+
+  @GuardedBy("this") private @Nullable UnchangedFilter unchangedFilter;
 
   @GuardedBy("this") private long nextSequence;
 
@@ -103,6 +109,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     limits = context.limits();
     metrics = context.metrics();
     registry = context.registry();
+    views = context.views();
     this.caller = caller;
     this.feeder = feeder;
     this.onClose = onClose;
@@ -245,6 +252,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                 open.getSource(), open.getFeeder(), result.getOpen().getSession(), this);
         nextSequence = result.getOpen().getLastSequence() + 1;
         priorityTracker = new StreamPriorityTracker(result.getOpen().getSyncOpen());
+        unchangedFilter =
+            new UnchangedFilter(
+                views, open.getSource(), open.getFeeder(), result.getOpen().getSession());
         activity =
             new SessionActivity(
                 open,
@@ -309,7 +319,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
               + " is out of range (expected at least 1)");
       return;
     }
-    MappedBatch mapped = MappedBatch.map(batch, priorityOf(batch));
+    MappedBatch mapped = map(batch);
     long expected;
     String source;
     synchronized (this) {
@@ -356,9 +366,20 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     }
   }
 
-  private synchronized ProposalPriority priorityOf(Batch batch) {
-    priorityTracker.observe(batch);
-    return priorityTracker.priority();
+  private MappedBatch map(Batch batch) {
+    ProposalPriority priority;
+    boolean isInResync;
+    UnchangedFilter filter;
+    synchronized (this) {
+      isInResync = priorityTracker.observe(batch);
+      priority = priorityTracker.priority();
+      filter = Objects.requireNonNull(unchangedFilter, "the session is open");
+    }
+    long first = batch.getFirstSequence();
+    return MappedBatch.map(
+        batch,
+        priority,
+        items -> isInResync ? filter.filter(first, items) : filter.pass(first, items));
   }
 
   @Override

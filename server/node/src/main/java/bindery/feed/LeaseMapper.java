@@ -39,10 +39,11 @@ final class LeaseMapper {
             .setAddress(update.getAddress())
             .setPrefixLength(key.prefix().length())
             .setIaid(update.getIaid());
-    lease.setGranted(
-        update.getGranted() == 0
-            ? cltt
-            : TimestampRange.check(update.getGranted(), key + " granted"));
+    long granted = update.getGranted() == 0 ? cltt : update.getGranted();
+    if (!TimestampRange.contains(granted)) {
+      throw TimestampRange.outOfRange(granted, key + " granted");
+    }
+    lease.setGranted(granted);
     switch (update.getOperation()) {
       case PUT -> put(update, key, lease).setHostname(hostname(update, ignored));
       case END -> lease.setOperation(Lease.Operation.END).setEndReason(endReason(update, key));

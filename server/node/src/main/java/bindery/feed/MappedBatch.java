@@ -9,6 +9,7 @@ import bindery.v1.ItemResult.Outcome;
 import bindery.v1.ItemWarning;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Holds a feed batch in log form, split into one or more segments that each fit a log entry.
@@ -22,13 +23,15 @@ record MappedBatch(
   // Tag and length of an item within a group.
   private static final int ITEM_FRAME_BYTES = 5;
 
-  /** Maps a non-empty batch. */
-  static MappedBatch map(Batch batch, ProposalPriority priority) {
-    List<BatchSegment> segments = new ArrayList<>();
+  /**
+   * Maps a non-empty batch.
+   *
+   * @param filter may replace the mapped items, one for one
+   */
+  static MappedBatch map(Batch batch, ProposalPriority priority, UnaryOperator<List<Item>> filter) {
     List<ItemResult> rejects = new ArrayList<>();
     List<ItemWarning> warnings = new ArrayList<>();
-    List<Item> items = new ArrayList<>();
-    int bytes = 0;
+    List<Item> items = new ArrayList<>(batch.getItemsCount());
     long sequence = batch.getFirstSequence();
     for (bindery.v1.Item input : batch.getItemsList()) {
       MappedItem mapped = ItemMapper.map(input);
@@ -44,18 +47,30 @@ record MappedBatch(
       if (mapped.warning().isPresent()) {
         warnings.add(mapped.warning().get().toBuilder().setSequence(sequence).build());
       }
-      int size = mapped.item().getSerializedSize() + ITEM_FRAME_BYTES;
+      items.add(mapped.item());
+      sequence++;
+    }
+    return new MappedBatch(split(batch, priority, filter.apply(items)), rejects, warnings);
+  }
+
+  private static List<BatchSegment> split(Batch batch, ProposalPriority priority, List<Item> all) {
+    List<BatchSegment> segments = new ArrayList<>();
+    List<Item> items = new ArrayList<>();
+    int bytes = 0;
+    long sequence = batch.getFirstSequence();
+    for (Item item : all) {
+      int size = item.getSerializedSize() + ITEM_FRAME_BYTES;
       if (!items.isEmpty() && bytes + size > SEGMENT_BYTES_MAX) {
         segments.add(segment(batch, priority, sequence, items, bytes));
         items.clear();
         bytes = 0;
       }
-      items.add(mapped.item());
+      items.add(item);
       bytes += size;
       sequence++;
     }
     segments.add(segment(batch, priority, sequence, items, bytes));
-    return new MappedBatch(segments, rejects, warnings);
+    return segments;
   }
 
   private static BatchSegment segment(

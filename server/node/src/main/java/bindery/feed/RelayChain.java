@@ -73,8 +73,8 @@ final class RelayChain {
    */
   static RelayChain of(List<RelayHop> hops, ByteString source, IgnoredParts ignored)
       throws InvalidItemException {
-    if (!source.isEmpty()) {
-      checkAddress(source, "relay_source");
+    if (!source.isEmpty() && source.size() != Ipv6Address.SIZE) {
+      throw badAddress(source, "relay_source");
     }
     Set<ByteString> relayIds = new LinkedHashSet<>();
     Set<ByteString> remoteIds = new LinkedHashSet<>();
@@ -84,9 +84,8 @@ final class RelayChain {
     // forgeries.
     for (int i = 0; i < hops.size(); i++) {
       RelayHop hop = hops.get(i);
-      String context = "relay " + i;
-      checkHeader(hop, context);
-      cleaned.add(clean(hop, context + " options: ", relayIds, remoteIds, ignored));
+      checkHeader(hop, i);
+      cleaned.add(clean(hop, i, relayIds, remoteIds, ignored));
       if (!isUnspecified(hop.getLinkAddress())) {
         linkAddress = hop.getLinkAddress(); // the innermost one remains
       }
@@ -96,12 +95,17 @@ final class RelayChain {
     return new RelayChain(linkAddress, encode(stored, peer), relayIds, remoteIds);
   }
 
-  private static void checkHeader(RelayHop hop, String context) throws InvalidItemException {
-    checkAddress(hop.getLinkAddress(), context + " link_address");
-    checkAddress(hop.getPeerAddress(), context + " peer_address");
+  private static void checkHeader(RelayHop hop, int number) throws InvalidItemException {
+    if (hop.getLinkAddress().size() != Ipv6Address.SIZE) {
+      throw badAddress(hop.getLinkAddress(), "relay " + number + " link_address");
+    }
+    if (hop.getPeerAddress().size() != Ipv6Address.SIZE) {
+      throw badAddress(hop.getPeerAddress(), "relay " + number + " peer_address");
+    }
     if (hop.getHopCount() < 0 || hop.getHopCount() > 0xff) {
       throw badRelay(
-          context
+          "relay "
+              + number
               + " hop_count "
               + Integer.toUnsignedString(hop.getHopCount())
               + " is out of range (expected 0..255)");
@@ -111,7 +115,7 @@ final class RelayChain {
   /** Collects the hop's IDs, and returns it without options that would corrupt the relay data. */
   private static RelayHop clean(
       RelayHop hop,
-      String context,
+      int number,
       Set<ByteString> relayIds,
       Set<ByteString> remoteIds,
       IgnoredParts ignored) {
@@ -122,14 +126,13 @@ final class RelayChain {
         case OptionCode.RELAY_MESSAGE -> {
           ignored.add(
               RejectReason.BAD_RELAY,
-              context
+              inOptions(number)
                   + "unexpected Relay Message option (expected only the hop's other options); the"
                   + " option is dropped");
           continue;
         }
-        case OptionCode.RELAY_ID -> IdKind.RELAY.index(option.data(), relayIds, context, ignored);
-        case OptionCode.REMOTE_ID ->
-            IdKind.REMOTE.index(option.data(), remoteIds, context, ignored);
+        case OptionCode.RELAY_ID -> IdKind.RELAY.index(option.data(), relayIds, number, ignored);
+        case OptionCode.REMOTE_ID -> IdKind.REMOTE.index(option.data(), remoteIds, number, ignored);
         default -> {}
       }
       kept.add(option);
@@ -139,7 +142,8 @@ final class RelayChain {
         .ifPresent(
             error ->
                 ignored.add(
-                    RejectReason.BAD_RELAY, context + error + "; the truncated option is dropped"));
+                    RejectReason.BAD_RELAY,
+                    inOptions(number) + error + "; the truncated option is dropped"));
     return block.error().isEmpty() && kept.size() == block.options().size()
         ? hop
         : withOptions(hop, kept);
@@ -162,11 +166,11 @@ final class RelayChain {
       this.sizeMax = sizeMax;
     }
 
-    void index(ByteString id, Set<ByteString> ids, String context, IgnoredParts ignored) {
+    void index(ByteString id, Set<ByteString> ids, int number, IgnoredParts ignored) {
       if (id.size() < sizeMin || id.size() > sizeMax) {
         ignored.add(
             reason,
-            context
+            inOptions(number)
                 + "the "
                 + text
                 + " is "
@@ -181,7 +185,7 @@ final class RelayChain {
       } else if (!ids.contains(id)) {
         ignored.add(
             reason,
-            context
+            inOptions(number)
                 + "more than "
                 + EntryLimits.IDS_MAX
                 + " distinct "
@@ -250,10 +254,12 @@ final class RelayChain {
     return size;
   }
 
-  private static void checkAddress(ByteString address, String context) throws InvalidItemException {
-    if (address.size() != Ipv6Address.SIZE) {
-      throw badRelay(context + " is " + Plural.of(address.size(), "octet") + " long (expected 16)");
-    }
+  private static String inOptions(int number) {
+    return "relay " + number + " options: ";
+  }
+
+  private static InvalidItemException badAddress(ByteString address, String field) {
+    return badRelay(field + " is " + Plural.of(address.size(), "octet") + " long (expected 16)");
   }
 
   private static boolean isUnspecified(ByteString address) {

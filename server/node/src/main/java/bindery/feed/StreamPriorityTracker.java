@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.raft.model.ProposalPriority;
 import bindery.v1.Batch;
 import bindery.v1.Item;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 
 /**
  * Gives each batch of one feed stream its priority: bulk during a full resync, otherwise live.
@@ -20,7 +21,10 @@ final class StreamPriorityTracker {
     this.isResyncOpen = isResyncOpen;
   }
 
-  void observe(Batch batch) {
+  /** Returns true if a resync is open for any part of the batch. */
+  @CanIgnoreReturnValue
+  boolean observe(Batch batch) {
+    boolean isInResync = isResyncOpen;
     for (Item item : batch.getItemsList()) {
       switch (item.getKindCase()) {
         case BEGIN_SYNC -> isResyncOpen = true;
@@ -31,7 +35,9 @@ final class StreamPriorityTracker {
         }
         case ALIVE, KIND_NOT_SET -> {}
       }
+      isInResync |= isResyncOpen;
     }
+    return isInResync;
   }
 
   ProposalPriority priority() {

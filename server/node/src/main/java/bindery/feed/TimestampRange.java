@@ -12,19 +12,27 @@ final class TimestampRange {
 
   private TimestampRange() {}
 
+  static boolean contains(long unixSeconds) {
+    return unixSeconds >= MIN && unixSeconds <= MAX;
+  }
+
   static long check(long unixSeconds, String field) throws InvalidItemException {
-    if (unixSeconds < MIN || unixSeconds > MAX) {
-      throw new InvalidItemException(
-          RejectReason.BAD_INSTANT,
-          field
-              + " "
-              + Long.toUnsignedString(unixSeconds)
-              + " is out of range (expected seconds since 1970, "
-              + MIN
-              + ".."
-              + MAX
-              + ")");
+    if (!contains(unixSeconds)) {
+      throw outOfRange(unixSeconds, field);
     }
     return unixSeconds;
+  }
+
+  static InvalidItemException outOfRange(long unixSeconds, String field) {
+    return new InvalidItemException(
+        RejectReason.BAD_INSTANT,
+        field
+            + " "
+            + Long.toUnsignedString(unixSeconds)
+            + " is out of range (expected seconds since 1970, "
+            + MIN
+            + ".."
+            + MAX
+            + ")");
   }
 }

@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.grpc.ApiServer;
 import bindery.grpc.ApiTls;
 import bindery.model.HostPort;
+import bindery.store.StoreView;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.ReloadingTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Runs a real API server with the feed service on loopback, backed by any proposer. */
 final class FeedServerFixture implements AutoCloseable {
@@ -24,14 +26,16 @@ final class FeedServerFixture implements AutoCloseable {
 
   private FeedServerFixture(PriorityProposer proposer, FeedLimits limits, Optional<ApiTls> tls)
       throws IOException {
+    Supplier<StoreView> noStore =
+        () -> {
+          throw new IllegalStateException("no store here");
+        };
     LinkHandler links =
         new LinkHandler(
             proposer,
             () -> CompletableFuture.failedFuture(new IllegalStateException("no barrier here")),
-            () -> {
-              throw new IllegalStateException("no store here");
-            });
-    feed = new FeedService(proposer, links, limits, new FeedMetrics(metrics), sessions);
+            noStore);
+    feed = new FeedService(proposer, links, limits, new FeedMetrics(metrics), sessions, noStore);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -40,8 +40,15 @@ public final class SettingsSetCommand implements Callable<Integer> {
       names = "--retain-ended",
       paramLabel = "DURATION",
       description =
-          "How long to keep records of ended and moved leases, in whole seconds, such as 24h.")
+          "How long to keep ended leases, for active leasequery and to reject late updates, such as 24h.")
   private @Nullable Duration retainEnded;
+
+  @Option(
+      names = "--retain-history",
+      paramLabel = "DURATION",
+      description =
+          "How long to keep who held each lease, for bindery lease history, such as 90d. Until it is set, it equals --retain-ended.")
+  private @Nullable Duration retainHistory;
 
   @Option(
       names = "--source-silent-after",
@@ -76,6 +83,9 @@ public final class SettingsSetCommand implements Callable<Integer> {
     SetSettingsRequest.Builder request = SetSettingsRequest.newBuilder();
     if (retainEnded != null) {
       request.setRetainEndedSeconds(seconds("--retain-ended", retainEnded));
+    }
+    if (retainHistory != null) {
+      request.setRetainHistorySeconds(seconds("--retain-history", retainHistory));
     }
     if (sourceSilentAfter != null) {
       request.setSourceSilentAfterSeconds(seconds("--source-silent-after", sourceSilentAfter));
