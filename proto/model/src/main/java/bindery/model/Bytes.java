@@ -2,6 +2,7 @@ package bindery.model;
 
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds an immutable byte string, ordered by unsigned lexicographic comparison like the keys on
@@ -56,6 +57,10 @@ public final class Bytes implements Comparable<Bytes> {
    * @throws IllegalArgumentException if the text is malformed or has an odd number of digits
    */
   public static Bytes parseHex(String text) {
+    byte[] pairs = parsePairs(text);
+    if (pairs != null) {
+      return new Bytes(pairs);
+    }
     String digits = text.indexOf(':') < 0 ? text : joinGroups(text);
     if (isOddHex(text)) {
       throw new IllegalArgumentException(
@@ -72,6 +77,26 @@ public final class Bytes implements Comparable<Bytes> {
           "invalid hexadecimal value \"" + text + "\" (expected an even number of digits 0-9, a-f)",
           e);
     }
+  }
+
+  // Handles the usual forms in one pass: two digits per byte, with all colons or none. Returns null
+  // for any other text.
+  private static byte @Nullable [] parsePairs(String text) {
+    int step = text.length() > 2 && text.charAt(2) == ':' ? 3 : 2;
+    int paddedLength = text.length() + step - 2;
+    if (paddedLength % step != 0) {
+      return null;
+    }
+    byte[] parsed = new byte[paddedLength / step];
+    for (int i = 0, index = 0; i < parsed.length; i++, index += step) {
+      int value =
+          HexDigits.value(text.charAt(index)) << 4 | HexDigits.value(text.charAt(index + 1));
+      if (value < 0 || (step == 3 && i > 0 && text.charAt(index - 1) != ':')) {
+        return null;
+      }
+      parsed[i] = (byte) value;
+    }
+    return parsed;
   }
 
   /**

@@ -3,6 +3,8 @@ package bindery.model;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds an IPv6 address as two 64-bit halves, ordered as an unsigned 128-bit number.
@@ -41,6 +43,10 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
    * @throws IllegalArgumentException if the text is malformed
    */
   public static Ipv6Address parse(String text) {
+    Ipv6Address plain = parseHexGroups(text);
+    if (plain != null) {
+      return plain;
+    }
     boolean isLiteral =
         text.indexOf(':') >= 0
             && text.chars()
@@ -61,8 +67,50 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
     throw notAnAddress(text, null);
   }
 
-  private static IllegalArgumentException notAnAddress(
-      String text, @org.jspecify.annotations.Nullable Throwable cause) {
+  /**
+   * Parses groups of one to four hexadecimal digits, several times faster than the JDK. Returns
+   * null for any other text, valid or not.
+   */
+  private static @Nullable Ipv6Address parseHexGroups(String text) {
+    byte[] octets = new byte[SIZE];
+    int length = text.length();
+    int size = 0;
+    int gap = text.startsWith("::") ? 0 : -1; // the number of octets before "::"
+    int index = gap == 0 ? 2 : 0;
+    while (index < length) {
+      int start = index;
+      int group = 0;
+      int digit;
+      while (index < length && (digit = HexDigits.value(text.charAt(index))) >= 0) {
+        group = group << 4 | digit;
+        index++;
+      }
+      if (index == start || index - start > 4 || size == SIZE) {
+        return null;
+      }
+      octets[size++] = (byte) (group >> 8);
+      octets[size++] = (byte) group;
+      if (index < length) {
+        if (text.charAt(index++) != ':' || index == length) {
+          return null;
+        }
+        if (gap < 0 && text.charAt(index) == ':') {
+          gap = size;
+          index++;
+        }
+      }
+    }
+    if ((gap < 0) != (size == SIZE)) {
+      return null;
+    }
+    if (gap >= 0) {
+      System.arraycopy(octets, gap, octets, gap + SIZE - size, size - gap);
+      Arrays.fill(octets, gap, gap + SIZE - size, (byte) 0);
+    }
+    return of(octets, 0);
+  }
+
+  private static IllegalArgumentException notAnAddress(String text, @Nullable Throwable cause) {
     int zone = text.indexOf('%');
     String expected =
         zone > 0 ? text.substring(0, zone) + ", without an interface" : "for example 2001:db8::1";
