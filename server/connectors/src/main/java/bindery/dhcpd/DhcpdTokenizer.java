@@ -2,12 +2,10 @@ package bindery.dhcpd;
 
 import bindery.dhcpd.Token.Kind;
 import bindery.feeder.FileSignature;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -25,19 +23,26 @@ final class DhcpdTokenizer implements Closeable {
    */
   static final int TOKEN_BYTES_MAX = 1 << 10;
 
+  private static final int BUFFER_BYTES = 64 << 10;
   private static final int END = -1;
   private static final int OCTAL_DIGITS_MAX = 3;
 
   private static final String BANNER =
       "# The format of this file is documented in the dhcpd.leases";
-  private static final Set<String> IA_NAME_ENDS = Set.of("a-na ", "a-pd ", "a-ta ");
+  private static final Set<String> IA_STARTS = Set.of("ia-na ", "ia-pd ", "ia-ta ");
 
   private final InputStream in;
   private final Optional<String> signatureProblem;
   private final boolean hasBanner;
   private final CRC32 crc = new CRC32();
-  private volatile long bytesRead; // as of the last token
-  private long consumed;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private final byte[] token = new byte[TOKEN_BYTES_MAX];
+  private volatile long bytesRead; // as of the last read from the stream
+  private long bufferOffset; // offset of the buffer's first byte in the file
+  private int position; // index of the lookahead
+  private int limit;
+  private int crcPosition; // index up to which the CRC is computed
+  private int tokenSize;
   private long markOffset;
   private long line;
   private int lookahead;
@@ -53,15 +58,14 @@ final class DhcpdTokenizer implements Closeable {
    * @param line the current line, from 1
    */
   DhcpdTokenizer(InputStream in, long offset, long line) throws IOException {
-    this.in = new BufferedInputStream(in, 64 << 10);
+    this.in = in;
     this.line = line;
-    consumed = offset;
+    bufferOffset = offset;
     markOffset = offset;
-    byte[] head = offset == 0 ? peek(FileSignature.HEAD_BYTES) : new byte[0];
-    signatureProblem = FileSignature.problem(head);
-    String start = new String(head, StandardCharsets.ISO_8859_1);
+    String start = offset == 0 ? peek(FileSignature.HEAD_BYTES) : "";
+    signatureProblem = FileSignature.problem(start.getBytes(StandardCharsets.ISO_8859_1));
     hasBanner = start.contains(BANNER);
-    lookahead = this.in.read();
+    lookahead = refill();
     if (start.startsWith(FileSignature.BYTE_ORDER_MARK)) {
       for (int i = 0; i < FileSignature.BYTE_ORDER_MARK.length(); i++) {
         consume();
@@ -69,20 +73,34 @@ final class DhcpdTokenizer implements Closeable {
     }
   }
 
-  // Byte by byte: a bulk read calls available(), which fails on a pipe with "Illegal seek".
-  private byte[] peek(int count) throws IOException {
-    in.mark(count);
-    byte[] bytes = new byte[count];
-    int size = 0;
-    while (size < count) {
-      int value = in.read();
-      if (value == END) {
-        break;
+  // Returns up to this many bytes, starting with the lookahead.
+  private String peek(int count) throws IOException {
+    fill(count);
+    return new String(
+        buffer, position, Math.min(count, limit - position), StandardCharsets.ISO_8859_1);
+  }
+
+  private int refill() throws IOException {
+    fill(1);
+    return position < limit ? buffer[position] & 0xff : END;
+  }
+
+  // Reads until the buffer has this many unconsumed bytes, or the file ends.
+  private void fill(int count) throws IOException {
+    while (limit - position < count) {
+      updateCrc();
+      System.arraycopy(buffer, position, buffer, 0, limit - position);
+      bufferOffset += position;
+      limit -= position;
+      position = 0;
+      crcPosition = 0;
+      int size = in.read(buffer, limit, buffer.length - limit);
+      if (size < 0) {
+        return;
       }
-      bytes[size++] = (byte) value;
+      limit += size;
+      bytesRead = bufferOffset + limit;
     }
-    in.reset();
-    return Arrays.copyOf(bytes, size);
   }
 
   /** Returns why the file is not plain text; empty if it is, or if reading began in the middle. */
@@ -101,8 +119,7 @@ final class DhcpdTokenizer implements Closeable {
     skipWhitespace();
     return line > before
         && (lookahead == 'i' || lookahead == 'I')
-        && IA_NAME_ENDS.contains(
-            new String(peek(5), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT));
+        && IA_STARTS.contains(peek("ia-na ".length()).toLowerCase(Locale.ROOT));
   }
 
   private void skipWhitespace() throws IOException {
@@ -122,23 +139,30 @@ final class DhcpdTokenizer implements Closeable {
 
   /** Restarts the byte count and the CRC-32 at the current offset. */
   void mark() {
-    markOffset = consumed;
+    markOffset = offset();
+    crcPosition = position;
     crc.reset();
   }
 
   long bytesSinceMark() {
-    return consumed - markOffset;
+    return offset() - markOffset;
   }
 
   int crcSinceMark() {
+    updateCrc();
     return (int) crc.getValue();
   }
 
-  long offset() {
-    return consumed;
+  private void updateCrc() {
+    crc.update(buffer, crcPosition, position - crcPosition);
+    crcPosition = position;
   }
 
-  /** Returns the number of bytes consumed. Thread-safe. */
+  long offset() {
+    return bufferOffset + position;
+  }
+
+  /** Returns the number of bytes read from the file. Thread-safe. */
   long bytesRead() {
     return bytesRead;
   }
@@ -154,12 +178,12 @@ final class DhcpdTokenizer implements Closeable {
    * @throws UnterminatedStringException if the file ends inside a string
    */
   @Nullable Token next() throws IOException, UnterminatedStringException {
-    bytesRead = consumed;
     skipWhitespace();
     if (lookahead == END) {
       return null;
     }
     long startLine = line;
+    tokenSize = 0;
     if (lookahead == '"') {
       consume();
       return new Token(Kind.STRING, readString(), startLine);
@@ -167,15 +191,14 @@ final class DhcpdTokenizer implements Closeable {
     if (isSymbol(lookahead)) {
       return new Token(Kind.SYMBOL, String.valueOf((char) consume()), startLine);
     }
-    StringBuilder word = new StringBuilder();
     while (lookahead != END
         && !isWhitespace(lookahead)
         && lookahead != '"'
         && lookahead != '#'
         && !isSymbol(lookahead)) {
-      append(word, consume());
+      append(consume());
     }
-    return new Token(Kind.WORD, word.toString(), startLine);
+    return new Token(Kind.WORD, tokenText(), startLine);
   }
 
   private static boolean isSymbol(int character) {
@@ -189,20 +212,19 @@ final class DhcpdTokenizer implements Closeable {
   }
 
   private String readString() throws IOException, UnterminatedStringException {
-    StringBuilder text = new StringBuilder();
     while (lookahead != '"') {
       if (lookahead == END) {
         throw new UnterminatedStringException();
       }
       if (lookahead == '\n') {
         // dhcpd escapes line feeds, so a quotation mark is missing. Do not swallow the next leases.
-        return text.toString();
+        return tokenText();
       }
       int character = consume();
-      append(text, character == '\\' ? readEscape() : character);
+      append(character == '\\' ? readEscape() : character);
     }
     consume();
-    return text.toString();
+    return tokenText();
   }
 
   // An escape is up to three octal digits, or else a literal character.
@@ -225,10 +247,14 @@ final class DhcpdTokenizer implements Closeable {
   }
 
   // dhcpd writes no token this long, so the truncated text is rejected later.
-  private static void append(StringBuilder text, int character) {
-    if (text.length() < TOKEN_BYTES_MAX) {
-      text.append((char) character);
+  private void append(int character) {
+    if (tokenSize < TOKEN_BYTES_MAX) {
+      token[tokenSize++] = (byte) character;
     }
+  }
+
+  private String tokenText() {
+    return new String(token, 0, tokenSize, StandardCharsets.ISO_8859_1);
   }
 
   private int consume() throws IOException {
@@ -236,9 +262,7 @@ final class DhcpdTokenizer implements Closeable {
     if (character == '\n') {
       line++;
     }
-    consumed++;
-    crc.update(character);
-    lookahead = in.read();
+    lookahead = ++position < limit ? buffer[position] & 0xff : refill();
     return character;
   }
 

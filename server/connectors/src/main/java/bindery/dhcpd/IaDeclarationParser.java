@@ -27,6 +27,7 @@ import java.util.Locale;
  */
 final class IaDeclarationParser {
   private static final int IAID_BYTES = 4;
+  private static final String DATE_LAYOUT = "0000/00/00 00:00:00";
   private static final DateTimeFormatter TIMESTAMP_FORMAT =
       DateTimeFormatter.ofPattern("uuuu/M/d H:m:s", Locale.ROOT);
 
@@ -193,7 +194,7 @@ final class IaDeclarationParser {
       // The unused day of the week is followed by the date and time in UTC.
       String text = next().text() + " " + next().text();
       try {
-        timestamp = LocalDateTime.parse(text, TIMESTAMP_FORMAT).toEpochSecond(ZoneOffset.UTC);
+        timestamp = parseDate(text).toEpochSecond(ZoneOffset.UTC);
       } catch (DateTimeException e) {
         throw new MalformedDeclarationException(
             "invalid date '" + text + "' (expected for example 2026/12/31 23:59:59)", e);
@@ -201,6 +202,37 @@ final class IaDeclarationParser {
     }
     skipSemicolon();
     return timestamp;
+  }
+
+  // The formatter is many times slower, so it gets only the dates that dhcpd does not write.
+  private static LocalDateTime parseDate(String text) {
+    if (!hasUsualDateLayout(text)) {
+      return LocalDateTime.parse(text, TIMESTAMP_FORMAT);
+    }
+    try {
+      return LocalDateTime.of(
+          twoDigits(text, 0) * 100 + twoDigits(text, 2),
+          twoDigits(text, 5),
+          twoDigits(text, 8),
+          twoDigits(text, 11),
+          twoDigits(text, 14),
+          twoDigits(text, 17));
+    } catch (DateTimeException e) {
+      return LocalDateTime.parse(text, TIMESTAMP_FORMAT); // also accepts 24:00:00
+    }
+  }
+
+  private static boolean hasUsualDateLayout(String text) {
+    boolean matches = text.length() == DATE_LAYOUT.length();
+    for (int i = 0; matches && i < text.length(); i++) {
+      char c = text.charAt(i);
+      matches = DATE_LAYOUT.charAt(i) == (c >= '0' && c <= '9' ? '0' : c);
+    }
+    return matches;
+  }
+
+  private static int twoDigits(String text, int index) {
+    return (text.charAt(index) - '0') * 10 + text.charAt(index + 1) - '0';
   }
 
   private long parseSeconds() throws MalformedDeclarationException {

@@ -194,6 +194,7 @@ final class DhcpdLeaseFileReaderTest {
   @ParameterizedTest
   @CsvSource({
     "active, eternal, 'invalid binding state ''eternal'' (expected active, released'",
+    "06:00:00, 06:61:00, 'invalid date ''2026/12/21 06:61:00'' (expected for example 2026/12/31 23:59:59)'",
     "06:00:00, six, 'invalid date ''2026/12/21 six'' (expected for example 2026/12/31 23:59:59)'",
     "max-life, most-life, 'unexpected ''most-life'' at line 14 (expected binding state,"
         + " preferred-life, max-life, ends, set or on)'",
