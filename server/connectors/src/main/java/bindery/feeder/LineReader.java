@@ -77,9 +77,7 @@ public final class LineReader implements Closeable {
       }
       hasPartialLine = true;
       int from = position;
-      while (position < limit && buffer[position] != '\n') {
-        position++;
-      }
+      position = ByteSearch.indexOf(buffer, from, limit, '\n');
       append(from, position - from);
       if (position < limit) {
         position++;
@@ -134,9 +132,9 @@ public final class LineReader implements Closeable {
     return lineBytes;
   }
 
-  /** Returns the CRC-32 of the last complete line, including its line feed. */
-  public int lineCrc() {
-    return (int) crc.getValue();
+  /** Returns the position after the last complete line. */
+  public FilePosition position(FileIdentity file) {
+    return new FilePosition(file, offset, lineNumber, lineBytes, (int) crc.getValue());
   }
 
   public boolean hasPartialLine() {

@@ -13,6 +13,7 @@ import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import bindery.v1.RelayHop;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -141,7 +142,7 @@ public record KeaLease(
   private LeaseUpdate.Builder leaseUpdate() {
     return LeaseUpdate.newBuilder()
         .setKind(key.kind() == Kind.PREFIX ? LeaseKind.PREFIX : LeaseKind.ADDRESS)
-        .setAddress(ByteString.copyFrom(key.prefix().address().toArray()))
+        .setAddress(UnsafeByteOperations.unsafeWrap(key.prefix().address().toArray()))
         .setPrefixLength(key.prefix().length())
         .setIaid((int) iaid)
         .setPoolId(poolId);
@@ -170,7 +171,7 @@ public record KeaLease(
       if (!Duid.isValidSize(bytes.size())) {
         throw new InvalidClientException(bytes.size());
       }
-      return ByteString.copyFrom(bytes.toArray());
+      return UnsafeByteOperations.unsafeWrap(bytes.toArray());
     } catch (IllegalArgumentException e) {
       throw new MalformedLeaseException("duid: " + e.getMessage(), e);
     }
@@ -181,7 +182,7 @@ public record KeaLease(
     try {
       Bytes bytes = hardwareAddress.isEmpty() ? Bytes.EMPTY : Bytes.parseHex(hardwareAddress);
       return bytes.size() <= UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
-          ? ByteString.copyFrom(bytes.toArray())
+          ? UnsafeByteOperations.unsafeWrap(bytes.toArray())
           : ByteString.EMPTY;
     } catch (IllegalArgumentException e) {
       return ByteString.EMPTY;

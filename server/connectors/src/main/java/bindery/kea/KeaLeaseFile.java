@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of one Kea lease file through an open descriptor, so that renames do not affect
- * it. Text after the last line feed is held back until the row is complete. Buffers one row. Not
- * thread-safe; the caller closes it.
+ * it. Text after the last line feed is held back until the row is complete. Rows come in file
+ * order, except for the {@link SortedRows} at the start. Not thread-safe; the caller closes it.
  */
 final class KeaLeaseFile implements Closeable {
   private static final int CHUNK_BYTES = 64 << 10;
@@ -39,22 +39,38 @@ final class KeaLeaseFile implements Closeable {
   private final String name;
   private final FileChannel channel;
   private final FileIdentity identity;
+  private final long sizeAtOpen;
+  private final int sortBufferBytes;
   private LineReader lines;
+  private boolean isScanned; // for sorted rows
+  private @Nullable SortedRows sorted; // null unless some of them are unread
+  private volatile long bytesRead;
   private long startOffset; // offset at which reading started
   private long verifiedSize;
   private @Nullable LeaseFileColumns columns; // null until the header is read
-  private @Nullable FilePosition position; // null until the first row is read
+  private @Nullable FilePosition position; // null until all rows up to one are read
 
-  private KeaLeaseFile(Path path, FileChannel channel, FileIdentity identity) {
+  private KeaLeaseFile(Path path, IdentifiedFile opened, int sortBufferBytes) throws IOException {
     name = path.toString();
-    this.channel = channel;
-    this.identity = identity;
+    channel = opened.channel();
+    identity = opened.identity();
+    sizeAtOpen = channel.size();
+    this.sortBufferBytes = sortBufferBytes;
     lines = new LineReader(Channels.newInputStream(channel));
   }
 
   static KeaLeaseFile open(Path path) throws IOException {
+    return open(path, SortedRows.BUFFER_BYTES_MAX);
+  }
+
+  static KeaLeaseFile open(Path path, int sortBufferBytes) throws IOException {
     IdentifiedFile opened = IdentifiedFile.open(path);
-    return new KeaLeaseFile(path, opened.channel(), opened.identity());
+    try {
+      return new KeaLeaseFile(path, opened, sortBufferBytes);
+    } catch (IOException e) {
+      opened.channel().close();
+      throw e;
+    }
   }
 
   String name() {
@@ -69,15 +85,17 @@ final class KeaLeaseFile implements Closeable {
     return channel.size();
   }
 
+  /** Returns the number of bytes read so far. Thread-safe. */
   long bytesRead() {
-    return lines.bytesRead();
+    return bytesRead;
   }
 
+  /** Returns the size of the header and the rows returned so far. */
   long offset() {
-    return lines.offset();
+    return sorted == null ? lines.offset() : sorted.end().offset() - sorted.unreadBytes();
   }
 
-  /** Returns the position after the last row read, or empty if there was none. */
+  /** Returns the position before which all rows have been returned, or empty if there is none. */
   Optional<FilePosition> position() {
     return Optional.ofNullable(position);
   }
@@ -107,7 +125,7 @@ final class KeaLeaseFile implements Closeable {
   }
 
   private String header() {
-    String text = lineText();
+    String text = text(lines.bytes());
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
   }
 
@@ -126,13 +144,50 @@ final class KeaLeaseFile implements Closeable {
    * @throws KeaFormatException if this is not a DHCPv6 lease file
    */
   @Nullable FeedEntry next() throws IOException, KeaFormatException {
-    if (!readHeader() || !nextLine()) {
+    if (!readHeader()) {
       return null;
     }
-    position =
-        new FilePosition(
-            identity, lines.offset(), lines.lineNumber(), lines.lineBytes(), lines.lineCrc());
-    return parseRow();
+    if (!isScanned) {
+      scanSortedRows();
+    }
+    FeedEntry entry = nextSortedRow();
+    if (entry == null && nextLine()) {
+      position = lines.position(identity);
+      LineRange line = LineRange.of(name, lines.lineNumber());
+      entry =
+          lines.isTooLong()
+              ? new Malformed(
+                  line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
+              : parseRow(lines.bytes(), line);
+    }
+    bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
+    return entry;
+  }
+
+  // Rows appended after the file was opened are left out. Otherwise offset() could reach the size
+  // at opening, which ends a resync, before all older rows have been returned.
+  private void scanSortedRows() throws IOException {
+    isScanned = true;
+    sorted =
+        new SortedRows.Scan(name, channel, identity, requireColumns())
+            .run(lines.offset(), lines.lineNumber(), sizeAtOpen, sortBufferBytes);
+    seek(lines.offset(), lines.lineNumber());
+  }
+
+  private @Nullable FeedEntry nextSortedRow() throws IOException {
+    while (sorted != null) {
+      SortedRows.Row row = sorted.next();
+      if (sorted.unreadBytes() == 0) {
+        FilePosition end = sorted.end();
+        sorted = null;
+        position = end;
+        seek(end.offset(), end.line());
+      }
+      if (!isBlank(row.bytes)) {
+        return parseRow(row.bytes, LineRange.of(name, row.line));
+      }
+    }
+    return null;
   }
 
   // Skips blank lines, as Kea does.
@@ -140,14 +195,17 @@ final class KeaLeaseFile implements Closeable {
     boolean hasLine;
     do {
       hasLine = lines.nextComplete();
-    } while (hasLine && lines.lineBytes() <= 2 && lineText().isEmpty());
+    } while (hasLine && lines.lineBytes() <= 2 && isBlank(lines.bytes()));
     return hasLine;
   }
 
-  // Kea escapes carriage returns, so a trailing one comes from an editor.
-  private String lineText() {
-    String text = new String(lines.bytes(), StandardCharsets.ISO_8859_1);
-    return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+  private static boolean isBlank(byte[] line) {
+    return LeaseFileColumns.lengthWithoutReturn(line) == 0;
+  }
+
+  private static String text(byte[] line) {
+    return new String(
+        line, 0, LeaseFileColumns.lengthWithoutReturn(line), StandardCharsets.ISO_8859_1);
   }
 
   /**
@@ -160,14 +218,9 @@ final class KeaLeaseFile implements Closeable {
         : Optional.empty();
   }
 
-  private FeedEntry parseRow() {
-    LineRange line = LineRange.of(name, lines.lineNumber());
-    if (lines.isTooLong()) {
-      return new Malformed(line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes");
-    }
-    String text = lineText();
+  private FeedEntry parseRow(byte[] row, LineRange line) {
     try {
-      LeaseRowParser parser = LeaseRowParser.of(requireColumns().split(text));
+      LeaseRowParser parser = LeaseRowParser.of(requireColumns().split(row));
       Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
       return ignoreReason.isPresent()
           ? new Ignored(line, ignoreReason.get().label())
@@ -175,6 +228,7 @@ final class KeaLeaseFile implements Closeable {
     } catch (InvalidClientException e) {
       return new Skipped(line, String.valueOf(e.getMessage()));
     } catch (MalformedLeaseException e) {
+      String text = text(row);
       String lease = text.substring(0, Math.max(0, Math.min(text.indexOf(','), ADDRESS_CHARS_MAX)));
       return new Malformed(line, lease, String.valueOf(e.getMessage()));
     }
@@ -197,11 +251,16 @@ final class KeaLeaseFile implements Closeable {
     if (!readHeader() || !hasRowAt(from)) {
       return false;
     }
-    channel.position(from.offset());
-    startOffset = from.offset();
-    lines = new LineReader(Channels.newInputStream(channel), from.offset(), from.line());
+    isScanned = true;
+    seek(from.offset(), from.line());
     position = from;
     return true;
+  }
+
+  private void seek(long offset, long linesBefore) throws IOException {
+    channel.position(offset);
+    startOffset = offset;
+    lines = new LineReader(Channels.newInputStream(channel), offset, linesBefore);
   }
 
   private boolean hasRowAt(FilePosition rowEnd) throws IOException {
@@ -222,7 +281,7 @@ final class KeaLeaseFile implements Closeable {
   /** Returns a message if the file was truncated or rewritten, or empty if it has only grown. */
   Optional<String> detectModification() throws IOException {
     long size = channel.size();
-    long consumed = startOffset + lines.bytesRead();
+    long consumed = sorted == null ? startOffset + lines.bytesRead() : sorted.end().offset();
     if (size < consumed) {
       return Optional.of(
           name

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads Kea's DHCPv6 memfile lease file and its cleanup (LFC) files once, returning each row as an
- * exchange in file order.
+ * exchange. Rows come in file order, except that the output of a cleanup is reordered by client
+ * ({@link SortedRows}).
  *
  * <p>No row is flagged as a copy. The file is a journal in which the last row of an address wins,
  * so rows are sent as ordered events. The cluster applies the same rule: within one feeder, the
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * 2001:db8::1,00:03:00:01:00:11:22:33:44:55,7200,1788007200,1024,4500,0,1,128,0,0,,,0,,0,0,0
  * }</pre>
  *
- * Buffers one row. Not thread-safe; the caller closes it.
+ * Not thread-safe; the caller closes it.
  */
 public final class KeaLeaseFileReader implements FeedInput {
   private final List<KeaLeaseFile> files;

@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tails a Kea lease file across lease file cleanups (LFC), returning each row once and in order.
+ * Tails a Kea lease file across lease file cleanups (LFC), returning each row once, and the rows of
+ * a lease in order.
  *
  * <p>A cleanup renames the file to {@code .1}, creates a new file, and merges {@code .1} into
  * {@code .2}. The tail checks for a rename before it reads the open file to its end, because only
@@ -27,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * if the cleanup's output files changed and the last poll was too recent for two cleanups to have
  * run. Anything else is a gap.
  *
- * <p>Holds one row and at most {@value #FILES_MAX} open files. Not thread-safe; the caller closes
- * it.
+ * <p>Holds at most {@value #FILES_MAX} open files. Not thread-safe; the caller closes it.
  */
 final class KeaLeaseTail implements LeaseJournal.Tail {
   /** Maximum number of files waiting to be read. By default Kea rotates once an hour. */

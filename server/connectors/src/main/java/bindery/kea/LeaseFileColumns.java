@@ -1,11 +1,11 @@
 package bindery.kea;
 
 import bindery.base.Plural;
+import bindery.feeder.ByteSearch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -52,11 +52,15 @@ final class LeaseFileColumns {
   private final Map<String, Integer> indexes;
   private final int count;
   private final boolean hasKeaOrder;
+  private final int cellsMax;
+  private final int requiredCount; // cells up to the last required column
 
   private LeaseFileColumns(Map<String, Integer> indexes, int count, boolean hasKeaOrder) {
     this.indexes = indexes;
     this.count = count;
     this.hasKeaOrder = hasKeaOrder;
+    cellsMax = Math.max(count, KEA_COLUMNS.size()) + EXTRA_COLUMNS_MAX;
+    requiredCount = REQUIRED_COLUMNS.stream().mapToInt(this::indexOf).max().orElseThrow() + 1;
   }
 
   /**
@@ -79,7 +83,8 @@ final class LeaseFileColumns {
     }
     Map<String, Integer> indexes = new HashMap<>();
     for (int i = 0; i < names.size(); i++) {
-      if (indexes.put(names.get(i), i) != null) {
+      // Interned, so that looking up a literal name compares only references.
+      if (indexes.put(names.get(i).intern(), i) != null) {
         throw new KeaFormatException(
             location + ": column " + names.get(i) + " appears twice in the header (expected once)");
       }
@@ -92,63 +97,69 @@ final class LeaseFileColumns {
     return new LeaseFileColumns(indexes, names.size(), hasKeaOrder);
   }
 
+  /** Returns the position of a column, or a number beyond any row if the header lacks it. */
+  int indexOf(String column) {
+    Integer index = indexes.get(column);
+    return index == null ? Integer.MAX_VALUE : index;
+  }
+
   /**
    * Splits a row at every comma; Kea's format has no quoting.
    *
-   * @param line one char per byte
    * @throws MalformedLeaseException if no Kea version writes that many cells under this header
    */
-  Cells split(String line) throws MalformedLeaseException {
-    String[] cells = line.split(",", -1);
-    if (cells.length != count && !(hasKeaOrder && matchesOtherVersion(cells.length))) {
-      throw new MalformedLeaseException(
-          "the row has "
-              + Plural.of(cells.length, "column")
-              + " (expected "
-              + count
-              + " as in the header, or the number that another Kea version writes)");
+  LeaseRowCells split(byte[] row) throws MalformedLeaseException {
+    int[] starts = new int[cellsMax + 1];
+    int cells = findCells(row, starts, Integer.MAX_VALUE);
+    if (cells != count && !(hasKeaOrder && matchesOtherVersion(cells))) {
+      throw wrongCount(cells);
     }
-    return new Cells(this, List.of(cells));
+    return new LeaseRowCells(this, row, starts, cells);
+  }
+
+  /**
+   * Splits a row only as far as the columns that every version has, which precede the long ones.
+   *
+   * @throws MalformedLeaseException if the row ends before
+   */
+  LeaseRowCells splitRequired(byte[] row) throws MalformedLeaseException {
+    int[] starts = new int[requiredCount + 1];
+    int cells = findCells(row, starts, requiredCount);
+    if (cells < requiredCount) {
+      throw wrongCount(cells);
+    }
+    return new LeaseRowCells(this, row, starts, cells);
+  }
+
+  // Counts the cells up to the limit, and stores as many starts as fit.
+  private static int findCells(byte[] row, int[] starts, int limit) {
+    int length = lengthWithoutReturn(row);
+    int cells = 0;
+    int start = 0;
+    while (start <= length && cells < limit) {
+      start = ByteSearch.indexOf(row, start, length, ',') + 1;
+      if (++cells < starts.length) {
+        starts[cells] = start;
+      }
+    }
+    return cells;
+  }
+
+  /** Kea escapes carriage returns, so a trailing one comes from an editor. */
+  static int lengthWithoutReturn(byte[] line) {
+    return line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
   }
 
   private boolean matchesOtherVersion(int cells) {
-    return cells < count
-        ? KNOWN_COLUMN_COUNTS.contains(cells)
-        : cells <= Math.max(count, KEA_COLUMNS.size()) + EXTRA_COLUMNS_MAX;
+    return cells < count ? KNOWN_COLUMN_COUNTS.contains(cells) : cells <= cellsMax;
   }
 
-  record Cells(LeaseFileColumns columns, List<String> values) {
-    /** Returns a cell, or empty if the row's Kea version lacks the column. */
-    Optional<String> find(String column) {
-      return Optional.ofNullable(columns.indexes.get(column))
-          .filter(index -> index < values.size())
-          .map(values::get);
-    }
-
-    String get(String column) {
-      return find(column).orElseThrow();
-    }
-
-    long number(String column, long min, long max) throws MalformedLeaseException {
-      String text = get(column);
-      try {
-        long value = Long.parseLong(text);
-        if (value >= min && value <= max) {
-          return value;
-        }
-      } catch (NumberFormatException e) {
-        throw new MalformedLeaseException(rangeError(column, text, min, max), e);
-      }
-      throw new MalformedLeaseException(rangeError(column, text, min, max));
-    }
-
-    long number(String column, long min, long max, long ifAbsent) throws MalformedLeaseException {
-      return find(column).isPresent() ? number(column, min, max) : ifAbsent;
-    }
-
-    private static String rangeError(String column, String text, long min, long max) {
-      String abbreviated = text.length() <= 40 ? text : text.substring(0, 40) + "...";
-      return column + " is \"" + abbreviated + "\" (expected a number in " + min + ".." + max + ")";
-    }
+  private MalformedLeaseException wrongCount(int cells) {
+    return new MalformedLeaseException(
+        "the row has "
+            + Plural.of(cells, "column")
+            + " (expected "
+            + count
+            + " as in the header, or the number that another Kea version writes)");
   }
 }

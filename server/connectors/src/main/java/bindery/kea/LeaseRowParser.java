@@ -1,6 +1,5 @@
 package bindery.kea;
 
-import bindery.kea.LeaseFileColumns.Cells;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
@@ -15,14 +14,14 @@ final class LeaseRowParser {
   private static final int TYPE_TEMPORARY = 1;
   private static final int TYPE_PREFIX = 2;
 
-  private final Cells cells;
+  private final LeaseRowCells cells;
   private final int type;
   private final int state;
   private final long valid;
 
-  private LeaseRowParser(Cells cells) throws MalformedLeaseException {
+  private LeaseRowParser(LeaseRowCells cells) throws MalformedLeaseException {
     this.cells = cells;
-    type = (int) cells.number("lease_type", TYPE_ADDRESS, TYPE_PREFIX);
+    type = type(cells);
     state =
         (int)
             cells.number(
@@ -30,7 +29,7 @@ final class LeaseRowParser {
     valid = cells.number("valid_lifetime", 0, DhcpTime.INFINITY);
   }
 
-  static LeaseRowParser of(Cells cells) throws MalformedLeaseException {
+  static LeaseRowParser of(LeaseRowCells cells) throws MalformedLeaseException {
     return new LeaseRowParser(cells);
   }
 
@@ -45,28 +44,34 @@ final class LeaseRowParser {
   }
 
   private KeaLease toLease() throws MalformedLeaseException {
-    byte[] hostname = KeaCsvEscapes.unescape(cells.find("hostname").orElse(""));
+    byte[] hostname = KeaCsvEscapes.unescape(cells.text("hostname"));
     return new KeaLease(
-        key(),
+        key(cells),
         state,
         valid,
         cells.number("pref_lifetime", 0, DhcpTime.INFINITY),
         KeaLease.cltt(cells.number("expire", 0, Long.MAX_VALUE), valid, "valid_lifetime"),
-        cells.number("subnet_id", 0, UpdateLimits.SUBNET_ID_MAX),
+        subnetId(cells),
         cells.number("iaid", Integer.MIN_VALUE, 0xffff_ffffL),
         cells.number("pool_id", 0, 0xffff_ffffL, 0),
-        cells.get("duid"),
-        cells.find("hwaddr").orElse(""),
+        cells.text("duid"),
+        cells.text("hwaddr"),
         new String(hostname, StandardCharsets.UTF_8),
-        () ->
-            RelayInfoParser.relays(KeaCsvEscapes.unescape(cells.find("user_context").orElse(""))));
+        cells::relays);
   }
 
-  private LeaseKey key() throws MalformedLeaseException {
+  private static int type(LeaseRowCells cells) throws MalformedLeaseException {
+    return (int) cells.number("lease_type", TYPE_ADDRESS, TYPE_PREFIX);
+  }
+
+  static long subnetId(LeaseRowCells cells) throws MalformedLeaseException {
+    return cells.number("subnet_id", 0, UpdateLimits.SUBNET_ID_MAX);
+  }
+
+  static LeaseKey key(LeaseRowCells cells) throws MalformedLeaseException {
     try {
-      Ipv6Address address = Ipv6Address.parse(cells.get("address"));
-      boolean isPrefix = type == TYPE_PREFIX;
-      return isPrefix
+      Ipv6Address address = Ipv6Address.parse(cells.text("address"));
+      return type(cells) == TYPE_PREFIX
           ? LeaseKey.ofPrefix(KeaPrefixParser.of(address, (int) cells.number("prefix_len", 1, 128)))
           : LeaseKey.ofAddress(address); // Kea ignores prefix_len for addresses
     } catch (IllegalArgumentException e) {

@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Parses the relay information that Kea stores in a lease's user context when {@code
@@ -119,7 +118,7 @@ final class RelayInfoParser {
       return ByteString.EMPTY;
     }
     String text = options.asText();
-    String digits = text.toLowerCase(Locale.ROOT).startsWith("0x") ? text.substring(2) : text;
+    String digits = text.startsWith("0x") || text.startsWith("0X") ? text.substring(2) : text;
     try {
       return ByteString.copyFrom(Bytes.parseHex(digits).toArray());
     } catch (IllegalArgumentException e) {

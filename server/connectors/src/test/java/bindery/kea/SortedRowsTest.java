@@ -1,0 +1,172 @@
+package bindery.kea;
+
+import static bindery.kea.KeaCsvRows.cell;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntry.Update;
+import bindery.feeder.FilePosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the reordering of a lease file that a cleanup has sorted by address. */
+final class SortedRowsTest {
+  private static final int CLIENTS = SortedRows.ROWS_MIN / 2;
+
+  private final Path file;
+  private final List<String> rows = new ArrayList<>();
+
+  SortedRowsTest(@TempDir Path directory) {
+    file = directory.resolve("leases.csv");
+    for (int i = 0; i < CLIENTS; i++) {
+      rows.add(address(i, i * 7 % CLIENTS));
+    }
+    for (int i = 0; i < CLIENTS; i++) {
+      // The same subnet as the client's address, but in another order.
+      int client = (i / (CLIENTS / 2) * (CLIENTS / 2) + i * 13 % (CLIENTS / 2)) * 7 % CLIENTS;
+      rows.add(KeaCsvRows.prefix(cell("address", hex("3fff:%x::", i)), duid(client), subnet(i)));
+    }
+  }
+
+  private static String address(int number, int client) {
+    return KeaCsvRows.address(
+        cell("address", hex("2001:db8::1:%x", number)), duid(client), subnet(number));
+  }
+
+  private static KeaCsvRows.Cell duid(int client) {
+    return cell(
+        "duid", hex("00:03:00:01:00:11:22:%02x:", client >> 8) + hex("%02x:00", client & 255));
+  }
+
+  private static KeaCsvRows.Cell subnet(int number) {
+    return cell("subnet_id", 1 + number / (CLIENTS / 2));
+  }
+
+  private static String hex(String format, int number) {
+    return String.format(Locale.ROOT, format, number);
+  }
+
+  private Path write() {
+    return KeaCsvRows.write(file, rows.toArray(String[]::new));
+  }
+
+  private List<FeedEntry> read(int bufferBytes) throws Exception {
+    List<FeedEntry> entries = new ArrayList<>();
+    try (KeaLeaseFile leases = KeaLeaseFile.open(file, bufferBytes)) {
+      for (FeedEntry entry = leases.next(); entry != null; entry = leases.next()) {
+        entries.add(entry);
+      }
+      assertThat(leases.bytesRead()).isEqualTo(Files.size(file));
+    }
+    return entries;
+  }
+
+  private static List<Long> lines(List<FeedEntry> entries) {
+    return entries.stream().map(entry -> entry.lines().first()).toList();
+  }
+
+  private static String subnetAndClient(FeedEntry entry) {
+    var exchange = ((Update) entry).exchange();
+    return exchange.getSubnetId()
+        + " "
+        + HexFormat.of().formatHex(exchange.getClient().toByteArray());
+  }
+
+  @Test
+  void next_sortedByAddress_returnsSubnetsByClient_addressFirst() throws Exception {
+    List<FeedEntry> entries = KeaCsvRows.read(write());
+
+    assertThat(entries)
+        .hasSize(2 * CLIENTS)
+        .isSortedAccordingTo(
+            Comparator.comparing(SortedRowsTest::subnetAndClient)
+                .thenComparing(entry -> entry.lines().first()));
+    assertThat(subnetAndClient(entries.get(0))).isEqualTo(subnetAndClient(entries.get(1)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10_000, SortedRows.BUFFER_BYTES_MAX})
+  void next_damagedRowsAndAnyBuffer_returnsTheEntriesOfFileOrder(int bufferBytes) throws Exception {
+    rows.add(0, "");
+    rows.add(300, "broken");
+    rows.add(700, "\r");
+    rows.set(900, rows.get(900) + "\r");
+    rows.set(1_100, rows.get(1_100).replace(",7200,", ",x,"));
+    rows.add("");
+    String first = address(0, 0).replace("2001:db8::1:0", "::1");
+    rows.add(0, first.replace("::1", "3fff:ffff::")); // ends the sorted part at once
+    write();
+    List<FeedEntry> inFileOrder = read(bufferBytes);
+    rows.set(0, first);
+    write();
+
+    List<FeedEntry> reordered = read(bufferBytes);
+
+    assertThat(lines(inFileOrder)).isSorted();
+    assertThat(lines(reordered)).isNotEqualTo(lines(inFileOrder));
+    reordered.sort(Comparator.comparing(entry -> entry.lines().first()));
+    assertThat(reordered.subList(1, reordered.size()))
+        .isEqualTo(inFileOrder.subList(1, inFileOrder.size()));
+    assertThat(reordered).filteredOn(Malformed.class::isInstance).hasSize(2);
+  }
+
+  @Test
+  void next_journalAfterTheSortedRows_staysInFileOrder() throws Exception {
+    // The first repeats the last prefix, which has only moved within its masked bits.
+    rows.add(
+        KeaCsvRows.prefix(cell("address", hex("3fff:%x::1", CLIENTS - 1)), duid(0), subnet(0)));
+    rows.add(address(5, 9));
+    rows.add(address(5, 1));
+    long last = rows.size() + 1;
+
+    assertThat(lines(KeaCsvRows.read(write()))).endsWith(last - 2, last - 1, last);
+  }
+
+  @Test
+  void tail_sortedRows_hasNoPositionAndIsNotDoneBeforeTheLast() throws Exception {
+    FilePosition position;
+    try (KeaLeaseTail tail = KeaLeaseTail.open(write(), Duration.ZERO, System::nanoTime)) {
+      String appended = KeaCsvRows.prefix(cell("address", "3fff:ffff::"), duid(0), subnet(0));
+      Files.writeString(file, appended + "\n", StandardOpenOption.APPEND);
+      for (int i = 0; i < rows.size(); i++) {
+        assertThat(tail.hasReadInitialContent()).isFalse();
+        assertThat(tail.position()).isEmpty();
+        assertThat(Objects.requireNonNull(tail.next()).lines().first()).isLessThan(rows.size() + 2);
+      }
+      assertThat(tail.hasReadInitialContent()).isTrue();
+      position = tail.position().orElseThrow();
+    }
+
+    try (KeaLeaseTail tail = KeaLeaseTail.resume(file, position, Duration.ZERO, System::nanoTime)) {
+      assertThat(Objects.requireNonNull(tail.next()).lines().first()).isEqualTo(rows.size() + 2);
+      assertThat(tail.next()).isNull();
+    }
+  }
+
+  @Test
+  void next_fileTruncatedMeanwhile_fails() throws Exception {
+    try (KeaLeaseFile leases = KeaLeaseFile.open(write(), 1)) {
+      assertThat(leases.next()).isNotNull();
+      KeaCsvRows.write(file);
+
+      assertThatThrownBy(leases::next)
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("changed while it was being read");
+    }
+  }
+}
