@@ -3,6 +3,7 @@ package bindery.command;
 import bindery.model.DaemonThreads;
 import bindery.model.VisibleText;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,14 @@ public final class ProgressLine implements AutoCloseable {
           timer.scheduleAtFixedRate(
               this::draw, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** Prints the text as a permanent line after each interval, for output that goes to a log. */
+  public void startLogging(Duration interval) {
+    long nanos = interval.toNanos();
+    var unused =
+        timer.scheduleWithFixedDelay(
+            () -> printAbove(text.get()), nanos, nanos, TimeUnit.NANOSECONDS);
   }
 
   private synchronized void draw() {

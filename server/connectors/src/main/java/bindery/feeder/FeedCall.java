@@ -38,7 +38,7 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
     this.server = server;
   }
 
-  void start(FeederId feeder) {
+  void start(FeederId feeder, Open.Mode mode) {
     server.channel().resetConnectBackoff();
     FeedGrpc.newStub(server.channel()).stream(this);
     requests()
@@ -48,7 +48,8 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
                     Open.newBuilder()
                         .setSource(feeder.source())
                         .setFeeder(feeder.feeder())
-                        .setEpoch(feeder.epoch()))
+                        .setEpoch(feeder.epoch())
+                        .setMode(mode))
                 .build());
   }
 

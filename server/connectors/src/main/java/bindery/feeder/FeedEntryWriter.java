@@ -11,6 +11,8 @@ import bindery.v1.BeginSync;
 import bindery.v1.EndSync;
 import bindery.v1.Item;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,13 +94,20 @@ public final class FeedEntryWriter {
     return malformed;
   }
 
-  public void beginSync() throws ApiException, InterruptedException {
+  /**
+   * Begins a resync.
+   *
+   * @param share see {@link FeedStream#reportSyncProgress}
+   */
+  public void beginSync(Supplier<OptionalDouble> share) throws ApiException, InterruptedException {
+    stream.reportSyncProgress(share);
     tracker.beginSync();
     put(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
   }
 
   /** Ends the resync. An incomplete one removes nothing. */
   public void endSync(boolean isComplete) throws ApiException, InterruptedException {
+    stream.reportSyncProgress(OptionalDouble::empty);
     put(Item.newBuilder().setEndSync(EndSync.newBuilder().setIncomplete(!isComplete)).build());
   }
 

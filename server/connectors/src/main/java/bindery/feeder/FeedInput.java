@@ -2,6 +2,7 @@ package bindery.feeder;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the input of a feed command one entry at a time, in bounded memory. Not thread-safe. */
@@ -14,4 +15,14 @@ public interface FeedInput extends Closeable {
 
   /** Returns the input size in bytes, or 0 if unknown. */
   long bytesTotal();
+
+  /**
+   * Returns the share of the input read so far, 0..1; empty if its size is unknown. Thread-safe.
+   */
+  default OptionalDouble shareRead() {
+    long total = bytesTotal();
+    return total <= 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(Math.min(1, (double) bytesRead() / total));
+  }
 }

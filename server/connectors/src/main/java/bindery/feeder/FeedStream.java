@@ -9,21 +9,25 @@ import bindery.model.HostPort;
 import bindery.model.LineLimit;
 import bindery.model.UpdateLimits;
 import bindery.v1.Ack;
+import bindery.v1.Batch;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
 import bindery.v1.Item;
+import bindery.v1.Open;
 import bindery.v1.Opened;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +83,8 @@ public final class FeedStream implements AutoCloseable {
   @GuardedBy("this") private long deliveredThrough;
 
   @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
+
+  @GuardedBy("this") private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -169,6 +175,16 @@ public final class FeedStream implements AutoCloseable {
       throw new IllegalStateException("the feed stream was never opened");
     }
     return opened;
+  }
+
+  /**
+   * Reports the progress of a resync with each batch from now on.
+   *
+   * @param share returns the share that has been read, 0..1, or empty if it is unknown or no resync
+   *     is running; called from any thread, and must not block
+   */
+  public synchronized void reportSyncProgress(Supplier<OptionalDouble> share) {
+    syncShare = share;
   }
 
   public synchronized long nextSequence() {
@@ -277,7 +293,7 @@ public final class FeedStream implements AutoCloseable {
     retryPolicy.startWaiting(System.nanoTime());
     try {
       call = new FeedCall(callbacks, servers.current());
-      call.start(feeder);
+      call.start(feeder, options.isService() ? Open.Mode.LONG_RUNNING : Open.Mode.ONE_TIME);
     } catch (RuntimeException e) {
       fail(new ApiException(Kind.OTHER, "cannot start a feed call to a node", e));
     }
@@ -299,12 +315,10 @@ public final class FeedStream implements AutoCloseable {
       if (idle) {
         retryPolicy.startWaiting(System.nanoTime());
       }
-      current.send(
-          FeedRequest.newBuilder()
-              .setBatch(
-                  next.batch().toBuilder()
-                      .setSourceClockMillis(options.sourceClockMillis().getAsLong()))
-              .build());
+      Batch.Builder batch =
+          next.batch().toBuilder().setSourceClockMillis(options.sourceClockMillis().getAsLong());
+      syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));
+      current.send(FeedRequest.newBuilder().setBatch(batch).build());
     }
   }
 

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the progress of a lease file tailer: a status line every minute if it changed, a warning
- * while the cluster acknowledges nothing, and a notice on recovery. Not thread-safe.
+ * Reports the progress of a lease file tailer: a status line every minute if it changed, the time
+ * left of a long resync, a warning while the cluster acknowledges nothing, and a notice on
+ * recovery. Not thread-safe.
  */
 final class TailerProgressReporter {
   private static final Logger LOG = LoggerFactory.getLogger(TailerProgressReporter.class);
@@ -32,6 +33,9 @@ final class TailerProgressReporter {
   private long reportedNanos;
   private boolean isStalled;
   private long warnedNanos;
+  private long estimatedResync; // the number of the resync that the estimate is for
+  private ProgressEstimate estimate = new ProgressEstimate(0);
+  private long estimatedNanos;
 
   TailerProgressReporter(
       FeedTracker tracker,
@@ -66,6 +70,7 @@ final class TailerProgressReporter {
           seconds,
           stallReason());
     }
+    reportResync(now);
     if (now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
       reportedNanos = now;
       String report = statusLine();
@@ -73,6 +78,22 @@ final class TailerProgressReporter {
         lastReport = report;
         reporter.accept(report);
       }
+    }
+  }
+
+  private void reportResync(long now) {
+    TailerState.ResyncStart start = state.resync();
+    if (start == null) {
+      return;
+    }
+    if (estimatedResync != state.resyncs()) {
+      estimatedResync = state.resyncs();
+      estimate = new ProgressEstimate(now);
+      estimatedNanos = now;
+    } else if (now - estimatedNanos >= ProgressEstimate.LOG_INTERVAL.toNanos() && !isStalled) {
+      estimatedNanos = now;
+      long lines = tracker.counts().read() - start.linesBefore();
+      reporter.accept("resync progress: " + estimate.update(now, lines, state.resyncShare()));
     }
   }
 

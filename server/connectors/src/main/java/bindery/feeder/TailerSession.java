@@ -180,8 +180,11 @@ final class TailerSession {
     // reset when a resync finishes
     resyncDelay =
         resyncDelay.isZero() ? RESYNC_DELAY_MIN : Backoff.longer(resyncDelay, RESYNC_DELAY_MAX);
+    long initialBytes;
     try {
-      tail = journal.open();
+      LeaseJournal.Tail opened = journal.open();
+      tail = opened;
+      initialBytes = opened.unreadBytes();
     } catch (NoSuchFileException e) {
       resyncDelay = previousDelay;
       if (missingWarnings.admits()) {
@@ -201,10 +204,10 @@ final class TailerSession {
     isCleanedUp = false;
     failedFileNumber = 0;
     enter(Phase.READING);
-    state.countResync();
+    state.beginResync(initialBytes, tracker.counts().read());
     reporter.accept("starting a full resync of " + options.file());
     if (options.isAuthoritative()) {
-      writer.beginSync();
+      writer.beginSync(state::resyncShare);
     }
   }
 

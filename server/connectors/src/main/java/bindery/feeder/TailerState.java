@@ -2,6 +2,7 @@ package bindery.feeder;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.util.OptionalDouble;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,13 +21,12 @@ final class TailerState {
   private final AtomicLong resyncs = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean caughtUp = new AtomicBoolean();
+  private volatile @Nullable ResyncStart resync;
 
   // the thread that is waiting for a server; safe to interrupt
-  @GuardedBy("this")
-  private @Nullable Thread waitingThread;
+  @GuardedBy("this") private @Nullable Thread waitingThread;
 
-  @GuardedBy("this")
-  private long waitingSinceNanos;
+  @GuardedBy("this") private long waitingSinceNanos;
 
   /** Requests a stop, and interrupts a thread that is waiting for a server. */
   synchronized void stop() {
@@ -92,8 +92,31 @@ final class TailerState {
     return gaps.get();
   }
 
-  void countResync() {
+  /**
+   * The start of a full resync.
+   *
+   * @param bytes the size of the files
+   * @param linesBefore the number of lines that the tailer had read before
+   */
+  record ResyncStart(long bytes, long linesBefore) {}
+
+  void beginResync(long bytes, long linesBefore) {
     resyncs.incrementAndGet();
+    unreadBytes.set(bytes);
+    resync = new ResyncStart(bytes, linesBefore);
+  }
+
+  /** Returns the start of the running resync, or null if none is running. */
+  @Nullable ResyncStart resync() {
+    return resync;
+  }
+
+  /** Returns the share of the files that the running resync has read; empty if none is running. */
+  OptionalDouble resyncShare() {
+    ResyncStart start = resync;
+    return start == null || start.bytes() == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(Math.max(0, 1 - (double) unreadBytes.get() / start.bytes()));
   }
 
   long resyncs() {
@@ -111,6 +134,9 @@ final class TailerState {
 
   void setCaughtUp(boolean value) {
     caughtUp.set(value);
+    if (value) {
+      resync = null;
+    }
   }
 
   /** Returns whether the initial contents of the file are acknowledged. */

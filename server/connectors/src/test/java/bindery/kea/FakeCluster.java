@@ -61,6 +61,8 @@ public final class FakeCluster implements AutoCloseable {
 
   @GuardedBy("this") private final List<Open> opens = new ArrayList<>();
 
+  @GuardedBy("this") private final List<Integer> syncPermilles = new ArrayList<>();
+
   @GuardedBy("this") private final Map<String, Link> links = new TreeMap<>();
 
   @GuardedBy("this") private boolean mayDelete = true;
@@ -167,6 +169,11 @@ public final class FakeCluster implements AutoCloseable {
   /** Stores a link as if another client had put it. */
   public synchronized void addLink(Link link) {
     links.put(link.getName(), link.toBuilder().setVersion(1).build());
+  }
+
+  /** Returns the resync progress of each batch that reported one. */
+  public synchronized List<Integer> syncPermilles() {
+    return List.copyOf(syncPermilles);
   }
 
   public synchronized long sourceClockMillis() {
@@ -285,6 +292,9 @@ public final class FakeCluster implements AutoCloseable {
     Ack.Builder ack =
         Ack.newBuilder().setThroughSequence(batch.getFirstSequence() + batch.getItemsCount() - 1);
     sourceClockMillis = batch.getSourceClockMillis();
+    if (batch.hasSyncPermille()) {
+      syncPermilles.add(batch.getSyncPermille());
+    }
     for (int i = 0; i < batch.getItemsCount(); i++) {
       long sequence = batch.getFirstSequence() + i;
       if (sequence <= lastSequence) {

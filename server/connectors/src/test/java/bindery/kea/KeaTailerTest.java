@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.feeder.TailerOptions;
 import bindery.v1.Item;
+import bindery.v1.Open;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +38,25 @@ final class KeaTailerTest extends TailerTestBase {
     assertThat(cluster.syncs()).isEqualTo(1);
     assertThat(cluster.sourceClockMillis()).isGreaterThan(CLTT);
     assertThat(cluster.items().get(0).hasBeginSync()).isTrue();
+  }
+
+  @Test
+  void run_cleanedUpFile_reportsProgress_andResumesAfterIt() throws Exception {
+    int rows = SortedRows.ROWS_MIN + 500;
+    kea.append(
+        IntStream.rangeClosed(1, rows)
+            .mapToObj(number -> KeaLeaseFileSimulator.grantRow(number, CLTT))
+            .toArray(String[]::new));
+    start().awaitCaughtUp().stop();
+    List<Integer> permilles = cluster.syncPermilles();
+    kea.append(KeaLeaseFileSimulator.endRow(1, CLTT));
+    start().awaitCaughtUp();
+
+    await().until(() -> cluster.exchanges() == rows + 1);
+    assertThat(cluster.activeLeases()).hasSize(rows - 1);
+    assertThat(permilles).isSorted().startsWith(0).last().matches(permille -> permille >= 500);
+    assertThat(cluster.syncPermilles()).isEqualTo(permilles);
+    assertThat(cluster.opens()).allMatch(open -> open.getMode() == Open.Mode.LONG_RUNNING);
   }
 
   @Test

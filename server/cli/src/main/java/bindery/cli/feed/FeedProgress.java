@@ -3,38 +3,58 @@ package bindery.cli.feed;
 import bindery.command.ProgressLine;
 import bindery.feeder.FeedInput;
 import bindery.feeder.FeedTracker;
+import bindery.feeder.ProgressEstimate;
 import java.io.PrintWriter;
-import java.util.Locale;
+import java.time.Duration;
+import java.util.OptionalDouble;
 
-/** Draws a progress bar for a feed on the terminal until closed. */
+/**
+ * Shows the rate and the time left of a feed until closed: as a progress bar on a terminal, and
+ * otherwise as an occasional line.
+ */
 final class FeedProgress implements AutoCloseable {
-  private static final int BAR_WIDTH = 24;
+  private static final int BAR_WIDTH = 20;
 
   private final FeedInput input;
+  private final boolean terminal;
+  private final ProgressEstimate estimate;
   private final ProgressLine line;
 
-  FeedProgress(PrintWriter err, boolean terminal, FeedInput input, FeedTracker tally) {
+  /**
+   * Creates the display without starting it.
+   *
+   * @param startNanos when the feed began, by {@link System#nanoTime}
+   */
+  FeedProgress(
+      PrintWriter err, boolean terminal, FeedInput input, FeedTracker tracker, long startNanos) {
     this.input = input;
-    long startNanos = System.nanoTime();
-    line =
-        new ProgressLine(
-            err, terminal, () -> format(tally.counts(), System.nanoTime() - startNanos));
+    this.terminal = terminal;
+    estimate = new ProgressEstimate(startNanos);
+    line = new ProgressLine(err, terminal, () -> format(tracker.counts(), System.nanoTime()));
   }
 
-  void start() {
-    line.start();
+  /** Starts drawing, or without a terminal, printing a line after each interval. */
+  void start(Duration logInterval) {
+    if (terminal) {
+      line.start();
+    } else {
+      line.startLogging(logInterval);
+    }
   }
 
+  /** Called by one thread at a time. */
   String format(FeedTracker.Counts counts, long nanos) {
     long done = counts.read() - counts.waiting();
-    String text =
-        String.format(Locale.ROOT, "%,d lines, %,.0f/s", done, done / Math.max(1e-3, nanos / 1e9));
-    long total = input.bytesTotal();
-    if (total <= 0) {
-      return text;
+    OptionalDouble share = input.shareRead();
+    if (share.isEmpty()) {
+      return (terminal ? "" : "progress: ") + estimate.update(nanos, done, share);
     }
-    int filled = (int) Math.min(BAR_WIDTH, input.bytesRead() * BAR_WIDTH / total);
-    return "[" + "#".repeat(filled) + " ".repeat(BAR_WIDTH - filled) + "] " + text;
+    double shareDone = share.getAsDouble() * done / Math.max(1, counts.read());
+    int filled = (int) (shareDone * BAR_WIDTH);
+    return (terminal
+            ? "[" + "#".repeat(filled) + " ".repeat(BAR_WIDTH - filled) + "] "
+            : "progress: ")
+        + estimate.update(nanos, done, OptionalDouble.of(shareDone));
   }
 
   @Override

@@ -17,6 +17,7 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.feeder.FeederId;
+import bindery.feeder.ProgressEstimate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -106,11 +107,11 @@ final class FeedRunner {
   }
 
   private void feed(FeedStream stream) throws ApiException, IOException, InterruptedException {
-    try (FeedProgress progress = new FeedProgress(err, terminal, input, tally)) {
-      progress.start();
+    try (FeedProgress progress = new FeedProgress(err, terminal, input, tally, System.nanoTime())) {
+      progress.start(ProgressEstimate.LOG_INTERVAL);
       FeedEntryWriter feed = new FeedEntryWriter(stream, tally);
       if (isSync) {
-        feed.beginSync();
+        feed.beginSync(input::shareRead);
       }
       try {
         FeedEntry entry = input.next();
@@ -144,17 +145,19 @@ final class FeedRunner {
       throws ApiException, InterruptedException {
     if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.UNFINISHED)) {
       rejected.add(
+          omitted.lines(),
           omitted.lines()
               + ": incomplete entry at the end of the file, ignored"); // at most one per file
     } else if (entry instanceof Ignored omitted && omitted.kind().equals(Ignored.EMPTY)) {
       rejected.add(
+          omitted.lines(),
           omitted.lines().name()
               + ": the file is empty (expected the header that the DHCPv6 server writes at"
               + " startup)");
     }
     Malformed error = feed.put(entry, EntryLocation.NONE);
     if (error != null) {
-      rejected.add(error.lines() + ": " + error.reason());
+      rejected.rejected(error.lines(), error.lease(), error.reason());
     }
   }
 

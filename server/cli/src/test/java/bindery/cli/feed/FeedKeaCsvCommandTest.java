@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.Checkout;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
+import bindery.v1.Open;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ final class FeedKeaCsvCommandTest {
     assertThat(node.exchanges.size()).isEqualTo(9_578);
     assertThat(node.opens.get(0).getSource()).isEqualTo("kea");
     assertThat(node.opens.get(0).getFeeder()).isEqualTo("kea-csv-once");
+    assertThat(node.opens.get(0).getMode()).isEqualTo(Open.Mode.ONE_TIME);
   }
 
   @Test

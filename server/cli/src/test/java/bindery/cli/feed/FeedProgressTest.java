@@ -43,25 +43,41 @@ final class FeedProgressTest {
     FeedTracker tally = tally();
     tally.recordMalformed(LineRange.of("f", 1), EntryLocation.NONE);
     try (FeedProgress progress =
-        new FeedProgress(new PrintWriter(err), true, new PartlyReadInput(1_000), tally)) {
-      progress.start();
+        new FeedProgress(
+            new PrintWriter(err), true, new PartlyReadInput(1_000), tally, System.nanoTime())) {
+      progress.start(Duration.ofDays(1));
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> err.toString().contains("[############            ] 1 lines, "));
+          .until(() -> err.toString().contains("[##########          ] 1 lines, "));
     }
 
-    assertThat(err.toString()).endsWith("\r\033[K");
+    assertThat(err.toString()).containsPattern("/s, 50%, [0-9ms ]+ left").endsWith("\r\033[K");
   }
 
   @Test
   void progress_withoutTerminal_isNotDrawn() {
     StringWriter err = new StringWriter();
     try (FeedProgress progress =
-        new FeedProgress(new PrintWriter(err), false, new PartlyReadInput(1_000), tally())) {
-      progress.start();
+        new FeedProgress(new PrintWriter(err), false, new PartlyReadInput(1_000), tally(), 0)) {
+      progress.start(Duration.ofDays(1));
     }
 
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void progress_longWithoutTerminal_isPrintedAsPlainLines() {
+    StringWriter err = new StringWriter();
+    FeedTracker tally = tally();
+    tally.recordMalformed(LineRange.of("f", 1), EntryLocation.NONE);
+    try (FeedProgress progress =
+        new FeedProgress(
+            new PrintWriter(err), false, new PartlyReadInput(1_000), tally, System.nanoTime())) {
+      progress.start(Duration.ofMillis(10));
+      await().atMost(Duration.ofSeconds(60)).until(() -> err.toString().contains("\n"));
+    }
+
+    assertThat(err.toString()).matches("(progress: 1 lines, [0-9,]+/s, 50%.*\n)+");
   }
 
   @Test
@@ -70,7 +86,7 @@ final class FeedProgressTest {
     tally.recordMalformed(LineRange.of("-", 1), EntryLocation.NONE);
     try (FeedProgress progress =
         new FeedProgress(
-            new PrintWriter(new StringWriter()), false, new PartlyReadInput(0), tally)) {
+            new PrintWriter(new StringWriter()), true, new PartlyReadInput(0), tally, 0)) {
       assertThat(progress.format(tally.counts(), 500_000_000L)).isEqualTo("1 lines, 2/s");
     }
   }
