@@ -27,6 +27,22 @@ groups:
         annotations:
           summary: "the cluster has no leader; updates and linearizable queries fail"
           runbook: docs/monitor.md#binderynoleader
+      - alert: BinderyClusterUnavailable
+        expr: min by (job) (bindery_cluster_state{state="unavailable"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "every reachable node reports that the cluster is unavailable"
+          runbook: docs/monitor.md#binderyclusterunavailable
+      - alert: BinderyClusterDegraded
+        expr: max by (job) (bindery_cluster_state{state="degraded"}) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the cluster is degraded; run bindery status for the reason"
+          runbook: docs/monitor.md#binderyclusterdegraded
       - alert: BinderyVoterMissing
         expr: bindery_raft_voters_heard < bindery_raft_voters
         for: 5m
@@ -139,6 +155,14 @@ groups:
         annotations:
           summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderycertificateendssoon
+      - alert: BinderySourceDisconnected
+        expr: max by (job, source) (bindery_source_disconnected) == 1
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: "no feeder of source {{ $labels.source }} is connected; new leases are missing"
+          runbook: docs/monitor.md#binderysourcedisconnected
       - alert: BinderySourceSilent
         expr: max by (job, source) (bindery_source_silent) == 1
         for: 1m
@@ -148,7 +172,7 @@ groups:
           summary: "source {{ $labels.source }} has stopped sending updates"
           runbook: docs/monitor.md#binderysourcesilent
       - alert: BinderySourceWarning
-        expr: max by (job, source, warning) (bindery_source_warning{warning!~"silent|sweep-held"}) == 1
+        expr: max by (job, source, warning) (bindery_source_warning{warning!~"disconnected|silent|sweep-held"}) == 1
         for: 30m
         labels:
           severity: warning
@@ -235,6 +259,49 @@ groups:
         annotations:
           summary: "the Java heap of {{ $labels.instance }} is almost full"
           runbook: docs/monitor.md#binderyheapfull
+  # For bindery feed kea-ha with --http, scraped as the job "bindery-kea", and for a feeder inside a node.
+  - name: bindery-kea
+    rules:
+      - alert: BinderyFeederDown
+        expr: up{job="bindery-kea"} == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Prometheus cannot scrape feeder {{ $labels.instance }}"
+          runbook: docs/monitor.md#binderyfeederdown
+      - alert: BinderyKeaUnreachable
+        expr: bindery_kea_up == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "feeder {{ $labels.instance }} reaches no Kea server that is serving clients"
+          runbook: docs/monitor.md#binderykeaunreachable
+      - alert: BinderyKeaPartnerUnreachable
+        expr: bindery_kea_unreachable_servers > 0 and bindery_kea_up == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "feeder {{ $labels.instance }} cannot read every Kea server of its source"
+          runbook: docs/monitor.md#binderykeapartnerunreachable
+      - alert: BinderyKeaGapOpen
+        expr: bindery_kea_gap_seconds > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "feeder {{ $labels.instance }} may have missed lease updates for {{ $value | humanizeDuration }}"
+          runbook: docs/monitor.md#binderykeagapopen
+      - alert: BinderyReconciliationFailing
+        expr: bindery_kea_last_reconciliation_failed == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "feeder {{ $labels.instance }} cannot complete a reconciliation with Kea"
+          runbook: docs/monitor.md#binderyreconciliationfailing
   # For relays that run bindery routes with --http. Scrape them as the job "bindery-routes".
   - name: bindery-routes
     rules:
@@ -255,10 +322,37 @@ groups:
           summary: "relay {{ $labels.instance }} has no route to {{ $value }} delegated prefixes"
           runbook: docs/monitor.md#binderyprefixeswithoutroute
       - alert: BinderyRoutesNotUpdated
-        expr: bindery_routes_answered == 0 or up{job="bindery-routes"} == 0
+        expr: bindery_routes_answered == 0 or bindery_routes_kernel_failing == 1 or up{job="bindery-routes"} == 0
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: "the routes of relay {{ $labels.instance }} are not being updated"
           runbook: docs/monitor.md#binderyroutesnotupdated
+      - alert: BinderyRoutesHeldBack
+        expr: bindery_routes_held_back > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "relay {{ $labels.instance }} keeps {{ $value }} routes that its server no longer reports"
+          runbook: docs/monitor.md#binderyroutesheldback
+  # For bindery-backup.service, whose result the node exporter reads from a file.
+  - name: bindery-backup
+    rules:
+      - alert: BinderyBackupFailed
+        expr: bindery_backup_failed == 1
+        for: 45m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the backup on {{ $labels.instance }} has failed"
+          runbook: docs/monitor.md#binderybackupfailed
+      - alert: BinderyBackupOverdue
+        expr: time() - bindery_backup_last_success_timestamp_seconds > 36 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has saved no backup in the last 36 hours"
+          runbook: docs/monitor.md#binderybackupoverdue

@@ -3,16 +3,23 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
+import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
+import bindery.kea.ha.FakeKeaHaServer;
+import bindery.tls.TlsFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -21,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the alert rules and the dashboard against a node's metrics, and the runbook against the
- * rules.
+ * Checks the alert rules and the dashboard against the metrics of a node, its Kea feeder and a
+ * backup, and the runbook against the rules.
  */
 final class MonitoringFilesTest {
   private static final Path ALERTS = Checkout.file("deploy", "etc", "prometheus", "alerts.yaml");
@@ -44,6 +51,7 @@ final class MonitoringFilesTest {
     for (String expression : expressions) {
       METRIC.matcher(expression).results().forEach(found -> names.add(found.group()));
     }
+    names.removeIf(name -> name.startsWith("bindery_routes_")); // see RouteMetricsTest
     return names;
   }
 
@@ -52,21 +60,35 @@ final class MonitoringFilesTest {
   @BeforeAll
   static void scrape(@TempDir Path directory) throws Exception {
     TestCertificates edge = new TestCertificates(directory.resolve("edge"), "bindery");
-    try (SingleNodeCluster node =
-        SingleNodeCluster.start(directory, edge.node("n1", "127.0.0.1"))) {
+    String listen;
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      listen = "127.0.0.1:" + socket.getLocalPort();
+    }
+    TlsFiles tls = edge.node("n1", "127.0.0.1");
+    try (FakeKeaHaServer kea = new FakeKeaHaServer();
+        SingleNodeCluster node =
+            SingleNodeCluster.start(
+                directory,
+                Map.of(
+                    "tls.ca", tls.ca().toString(),
+                    "tls.cert", tls.certificate().toString(),
+                    "tls.key", tls.key().toString(),
+                    "kea-ha.listen", listen,
+                    "kea-ha.urls", kea.uri().toString()))) {
       node.registerSource("kea");
       metrics = node.get("/metrics");
     }
+    // A failed backup writes the same metrics as a successful one.
+    Path backup = directory.resolve("backup.prom");
+    var unused =
+        CommandRun.of(
+            "snapshot", "save", directory.toString(), "--keep=0", "--metrics-file=" + backup);
+    metrics += Files.readString(backup);
   }
 
   @Test
   void metrics_usedByAlertsAndDashboard_areExported() throws Exception {
-    // RouteMetricsTest checks the rules for relays.
-    List<String> alerts =
-        rules().stream()
-            .map(rule -> rule.get("expr").asText())
-            .filter(expression -> !expression.contains("bindery_routes_"))
-            .toList();
+    List<String> alerts = rules().stream().map(rule -> rule.get("expr").asText()).toList();
     List<String> panels = new ArrayList<>();
     for (JsonNode panel : new ObjectMapper().readTree(DASHBOARD.toFile()).get("panels")) {
       panel.get("targets").forEach(target -> panels.add(target.get("expr").asText()));
@@ -91,6 +113,23 @@ final class MonitoringFilesTest {
         assertThat(name).endsWith("_seconds");
       }
     }
+  }
+
+  @Test
+  void alerts_each_fireInAPromtoolTest() throws IOException {
+    Set<String> tested = new TreeSet<>();
+    Path resources = Checkout.file("deploy", "src", "test", "resources");
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(resources, "alerts*.test.yaml")) {
+      for (Path file : files) {
+        new YAMLMapper()
+            .readTree(file.toFile())
+            .findParents("exp_alerts")
+            .forEach(test -> tested.add(test.get("alertname").asText()));
+      }
+    }
+
+    assertThat(tested)
+        .containsAll(rules().stream().map(rule -> rule.get("alert").asText()).toList());
   }
 
   @Test

@@ -1,0 +1,499 @@
+# Tests each alert that the other two files do not. Instance a has the problem from the start, and instance b never has it.
+rule_files: [ ../../../etc/prometheus/alerts.yaml ]
+evaluation_interval: 1m
+tests:
+  - name: BinderyNotReady
+    interval: 1m
+    input_series:
+      - { series: 'bindery_ready{job="bindery", instance="a"}', values: '0x2' }
+      - { series: 'bindery_ready{job="bindery", instance="b"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyNotReady }
+      - eval_time: 2m
+        alertname: BinderyNotReady
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: critical }
+            exp_annotations:
+              summary: "node a is not ready to serve"
+              runbook: docs/monitor.md#binderynotready
+  - name: BinderyClusterUnavailable
+    interval: 1m
+    input_series:
+      - { series: 'bindery_cluster_state{job="bindery", instance="a", state="unavailable"}', values: '1x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyClusterUnavailable }
+      - eval_time: 1m
+        alertname: BinderyClusterUnavailable
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: critical }
+            exp_annotations:
+              summary: "every reachable node reports that the cluster is unavailable"
+              runbook: docs/monitor.md#binderyclusterunavailable
+  - name: BinderyClusterDegraded
+    interval: 1m
+    input_series:
+      - { series: 'bindery_cluster_state{job="bindery", instance="a", state="degraded"}', values: '1x2' }
+      - { series: 'bindery_cluster_state{job="bindery", instance="b", state="degraded"}', values: '0x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyClusterDegraded }
+      - eval_time: 2m
+        alertname: BinderyClusterDegraded
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: warning }
+            exp_annotations:
+              summary: "the cluster is degraded; run bindery status for the reason"
+              runbook: docs/monitor.md#binderyclusterdegraded
+  - name: BinderyLeaderChanges
+    interval: 1m
+    input_series:
+      - { series: 'bindery_raft_leader_changes_total{job="bindery", instance="a"}', values: '0+1x15' }
+      - { series: 'bindery_raft_leader_changes_total{job="bindery", instance="b"}', values: '3x15' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyLeaderChanges }
+      - eval_time: 15m
+        alertname: BinderyLeaderChanges
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the leader changed 15 times in 15 minutes"
+              runbook: docs/monitor.md#binderyleaderchanges
+  - name: BinderyProposalsFail
+    interval: 1m
+    input_series:
+      - { series: 'bindery_raft_proposals_failed_total{job="bindery", instance="a"}', values: '0+60x10' }
+      - { series: 'bindery_raft_proposals_failed_total{job="bindery", instance="b"}', values: '0+1x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyProposalsFail }
+      - eval_time: 10m
+        alertname: BinderyProposalsFail
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "Raft proposals are failing on a"
+              runbook: docs/monitor.md#binderyproposalsfail
+  - name: BinderySnapshotOld
+    interval: 1m
+    input_series:
+      - { series: 'bindery_raft_snapshot_age_seconds{job="bindery", instance="a"}', values: '4000x10' }
+      - { series: 'bindery_raft_snapshot_age_seconds{job="bindery", instance="b"}', values: '600x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderySnapshotOld }
+      - eval_time: 10m
+        alertname: BinderySnapshotOld
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has taken no Raft snapshot for 4000 s"
+              runbook: docs/monitor.md#binderysnapshotold
+  - name: BinderyLogLarge
+    interval: 1m
+    input_series:
+      - { series: 'bindery_raft_log_bytes{job="bindery", instance="a"}', values: '5000000000x15' }
+      - { series: 'bindery_raft_log_bytes{job="bindery", instance="b"}', values: '1000000000x15' }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: BinderyLogLarge }
+      - eval_time: 15m
+        alertname: BinderyLogLarge
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the Raft log of a has grown to 5e+09 bytes"
+              runbook: docs/monitor.md#binderyloglarge
+  - name: BinderyDiskFault
+    interval: 1m
+    input_series:
+      - { series: 'bindery_disk_fault{job="bindery", instance="a"}', values: '1x1' }
+      - { series: 'bindery_disk_fault{job="bindery", instance="b"}', values: '0x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyDiskFault }
+      - eval_time: 1m
+        alertname: BinderyDiskFault
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: critical }
+            exp_annotations:
+              summary: "the disk of a is slow, fails writes or is low on space"
+              runbook: docs/monitor.md#binderydiskfault
+  - name: BinderyDiskFilling
+    interval: 1m
+    input_series:
+      - { series: 'bindery_disk_usable_bytes{job="bindery", instance="a"}', values: '1000000000-1000000x65' }
+      - { series: 'bindery_disk_usable_bytes{job="bindery", instance="b"}', values: '1000000000x65' }
+    alert_rule_test:
+      - { eval_time: 59m, alertname: BinderyDiskFilling }
+      - eval_time: 65m
+        alertname: BinderyDiskFilling
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the disk of a will be full within a day"
+              runbook: docs/monitor.md#binderydiskfilling
+  - name: BinderyWriteStopped
+    interval: 1m
+    input_series:
+      - { series: 'bindery_store_write_stopped{job="bindery", instance="a"}', values: '1x1' }
+      - { series: 'bindery_store_write_stopped{job="bindery", instance="b"}', values: '0x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyWriteStopped }
+      - eval_time: 1m
+        alertname: BinderyWriteStopped
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: critical }
+            exp_annotations:
+              summary: "RocksDB on a has stopped writes until compaction catches up"
+              runbook: docs/monitor.md#binderywritestopped
+  - name: BinderyCompactionBehind
+    interval: 1m
+    input_series:
+      - { series: 'bindery_store_compaction_pending_bytes{job="bindery", instance="a"}', values: '40000000000x30' }
+      - { series: 'bindery_store_compaction_pending_bytes{job="bindery", instance="b"}', values: '1000000000x30' }
+    alert_rule_test:
+      - { eval_time: 29m, alertname: BinderyCompactionBehind }
+      - eval_time: 30m
+        alertname: BinderyCompactionBehind
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "RocksDB compaction on a is 4e+10 bytes behind"
+              runbook: docs/monitor.md#binderycompactionbehind
+  - name: BinderyClockOff
+    interval: 1m
+    input_series:
+      - { series: 'bindery_clock_offset_seconds{job="bindery", instance="a"}', values: '3x2' }
+      - { series: 'bindery_clock_offset_seconds{job="bindery", instance="b"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyClockOff }
+      - eval_time: 2m
+        alertname: BinderyClockOff
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the clock of a differs from the median of the members' clocks by 3 s"
+              runbook: docs/monitor.md#binderyclockoff
+  - name: BinderySourceDisconnected
+    interval: 1m
+    input_series:
+      - { series: 'bindery_source_disconnected{job="bindery", instance="a", source="kea1"}', values: '1x1' }
+      - { series: 'bindery_source_disconnected{job="bindery", instance="b", source="kea1"}', values: '0x1' }
+      - { series: 'bindery_source_disconnected{job="bindery", instance="a", source="kea2"}', values: '0x1' }
+      - { series: 'bindery_source_disconnected{job="bindery", instance="b", source="kea2"}', values: '0x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderySourceDisconnected }
+      - eval_time: 1m
+        alertname: BinderySourceDisconnected
+        exp_alerts:
+          - exp_labels: { job: bindery, source: kea1, severity: critical }
+            exp_annotations:
+              summary: "no feeder of source kea1 is connected; new leases are missing"
+              runbook: docs/monitor.md#binderysourcedisconnected
+  - name: BinderySourceWarning
+    interval: 1m
+    input_series:
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="gap"}', values: '1x30' }
+      - { series: 'bindery_source_warning{job="bindery", instance="b", source="kea1", warning="gap"}', values: '0x30' }
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="disconnected"}', values: '1x30' }
+    alert_rule_test:
+      - { eval_time: 29m, alertname: BinderySourceWarning }
+      - eval_time: 30m
+        alertname: BinderySourceWarning
+        exp_alerts:
+          - exp_labels: { job: bindery, source: kea1, warning: gap, severity: warning }
+            exp_annotations:
+              summary: "source kea1 has the warning gap; run bindery status for details"
+              runbook: docs/monitor.md#binderysourcewarning
+  - name: BinderySweepHeld
+    interval: 1m
+    input_series:
+      - { series: 'bindery_jobs{job="bindery", instance="a", kind="sweep_held"}', values: '1x5' }
+      - { series: 'bindery_jobs{job="bindery", instance="b", kind="sweep_held"}', values: '0x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderySweepHeld }
+      - eval_time: 5m
+        alertname: BinderySweepHeld
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: warning }
+            exp_annotations:
+              summary: "a resync is on hold because it would remove more leases than sweep-limit allows"
+              runbook: docs/monitor.md#binderysweepheld
+  - name: BinderyFeedRejects
+    interval: 1m
+    input_series:
+      - { series: 'bindery_feed_rejects_total{job="bindery", instance="a", reason="bad_client"}', values: '0+1x20' }
+      - { series: 'bindery_feed_rejects_total{job="bindery", instance="b", reason="bad_client"}', values: '5x20' }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: BinderyFeedRejects }
+      - eval_time: 20m
+        alertname: BinderyFeedRejects
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, reason: bad_client, severity: warning }
+            exp_annotations:
+              summary: "a is rejecting lease updates: bad_client"
+              runbook: docs/monitor.md#binderyfeedrejects
+  - name: BinderyFeedSlow
+    interval: 1m
+    input_series:
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="a", le="1.0"}', values: '0x15' }
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="b", le="1.0"}', values: '0+10x15' }
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="a", le="5.0"}', values: '0x15' }
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="b", le="5.0"}', values: '0+10x15' }
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="a", le="+Inf"}', values: '0+10x15' }
+      - { series: 'bindery_feed_acknowledge_seconds_bucket{job="bindery", instance="b", le="+Inf"}', values: '0+10x15' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderyFeedSlow }
+      - eval_time: 15m
+        alertname: BinderyFeedSlow
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the 99th percentile of feed acknowledgement latency on a is 5 s"
+              runbook: docs/monitor.md#binderyfeedslow
+  - name: BinderyAnswersWithheld
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="a", reason="silent"}', values: '0+1x10' }
+      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="b", reason="silent"}', values: '5x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyAnswersWithheld }
+      - eval_time: 10m
+        alertname: BinderyAnswersWithheld
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, reason: silent, severity: warning }
+            exp_annotations:
+              summary: "a is withholding empty answers because its data may be incomplete: silent"
+              runbook: docs/monitor.md#binderyanswerswithheld
+  - name: BinderyAnswersTerminated
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="a", outcome="terminated"}', values: '0+1x10' }
+      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="b", outcome="terminated"}', values: '5x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyAnswersTerminated }
+      - eval_time: 10m
+        alertname: BinderyAnswersTerminated
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a is ending queries with QueryTerminated"
+              runbook: docs/monitor.md#binderyanswersterminated
+  - name: BinderyStaleReads
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_stale_reads_total{job="bindery", instance="a"}', values: '0+1x2' }
+      - { series: 'bindery_leasequery_stale_reads_total{job="bindery", instance="b"}', values: '5x2' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyStaleReads }
+      - eval_time: 2m
+        alertname: BinderyStaleReads
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has no quorum and is answering from data that may be stale"
+              runbook: docs/monitor.md#binderystalereads
+  - name: BinderyStalls
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_stalled_total{job="bindery", instance="a"}', values: '0+1x10' }
+      - { series: 'bindery_leasequery_stalled_total{job="bindery", instance="b"}', values: '5x10' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyStalls }
+      - eval_time: 10m
+        alertname: BinderyStalls
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a is disconnecting requestors that read answers too slowly"
+              runbook: docs/monitor.md#binderystalls
+  - name: BinderyConnectionsOverCap
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_wait_timeouts_total{job="bindery", instance="a"}', values: '0+1x2' }
+      - { series: 'bindery_leasequery_wait_timeouts_total{job="bindery", instance="b"}', values: '5x2' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyConnectionsOverCap }
+      - eval_time: 2m
+        alertname: BinderyConnectionsOverCap
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a is refusing requestors because of its connection limits"
+              runbook: docs/monitor.md#binderyconnectionsovercap
+  - name: BinderyUnknownRequestor
+    interval: 1m
+    input_series:
+      - { series: 'bindery_leasequery_turned_away_total{job="bindery", instance="a"}', values: '0+1x2' }
+      - { series: 'bindery_leasequery_turned_away_total{job="bindery", instance="b"}', values: '5x2' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyUnknownRequestor }
+      - eval_time: 2m
+        alertname: BinderyUnknownRequestor
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: info }
+            exp_annotations:
+              summary: "a refused a requestor that is not listed in leasequery.requestors"
+              runbook: docs/monitor.md#binderyunknownrequestor
+  - name: BinderyHeapFull
+    interval: 1m
+    input_series:
+      - { series: 'jvm_memory_used_bytes{job="bindery", instance="a", area="heap"}', values: '99x15' }
+      - { series: 'jvm_memory_used_bytes{job="bindery", instance="b", area="heap"}', values: '50x15' }
+      - { series: 'jvm_memory_max_bytes{job="bindery", instance="a", area="heap"}', values: '100x15' }
+      - { series: 'jvm_memory_max_bytes{job="bindery", instance="b", area="heap"}', values: '100x15' }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: BinderyHeapFull }
+      - eval_time: 15m
+        alertname: BinderyHeapFull
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, area: heap, severity: warning }
+            exp_annotations:
+              summary: "the Java heap of a is almost full"
+              runbook: docs/monitor.md#binderyheapfull
+  - name: BinderyFeederDown
+    interval: 1m
+    input_series:
+      - { series: 'up{job="bindery-kea", instance="a"}', values: '0x2' }
+      - { series: 'up{job="bindery-kea", instance="b"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyFeederDown }
+      - eval_time: 2m
+        alertname: BinderyFeederDown
+        exp_alerts:
+          - exp_labels: { job: bindery-kea, instance: a, severity: warning }
+            exp_annotations:
+              summary: "Prometheus cannot scrape feeder a"
+              runbook: docs/monitor.md#binderyfeederdown
+  - name: BinderyKeaUnreachable
+    interval: 1m
+    input_series:
+      - { series: 'bindery_kea_up{job="bindery-kea", instance="a"}', values: '0x2' }
+      - { series: 'bindery_kea_up{job="bindery-kea", instance="b"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyKeaUnreachable }
+      - eval_time: 2m
+        alertname: BinderyKeaUnreachable
+        exp_alerts:
+          - exp_labels: { job: bindery-kea, instance: a, severity: critical }
+            exp_annotations:
+              summary: "feeder a reaches no Kea server that is serving clients"
+              runbook: docs/monitor.md#binderykeaunreachable
+  - name: BinderyKeaPartnerUnreachable
+    interval: 1m
+    input_series:
+      - { series: 'bindery_kea_unreachable_servers{job="bindery-kea", instance="a"}', values: '1x10' }
+      - { series: 'bindery_kea_unreachable_servers{job="bindery-kea", instance="b"}', values: '0x10' }
+      - { series: 'bindery_kea_up{job="bindery-kea", instance="a"}', values: '1x10' }
+      - { series: 'bindery_kea_up{job="bindery-kea", instance="b"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderyKeaPartnerUnreachable }
+      - eval_time: 10m
+        alertname: BinderyKeaPartnerUnreachable
+        exp_alerts:
+          - exp_labels: { job: bindery-kea, instance: a, severity: warning }
+            exp_annotations:
+              summary: "feeder a cannot read every Kea server of its source"
+              runbook: docs/monitor.md#binderykeapartnerunreachable
+  - name: BinderyKeaGapOpen
+    interval: 1m
+    input_series:
+      - { series: 'bindery_kea_gap_seconds{job="bindery-kea", instance="a"}', values: '5+60x10' }
+      - { series: 'bindery_kea_gap_seconds{job="bindery-kea", instance="b"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderyKeaGapOpen }
+      - eval_time: 10m
+        alertname: BinderyKeaGapOpen
+        exp_alerts:
+          - exp_labels: { job: bindery-kea, instance: a, severity: warning }
+            exp_annotations:
+              summary: "feeder a may have missed lease updates for 10m 5s"
+              runbook: docs/monitor.md#binderykeagapopen
+  - name: BinderyReconciliationFailing
+    interval: 1m
+    input_series:
+      - { series: 'bindery_kea_last_reconciliation_failed{job="bindery-kea", instance="a"}', values: '1x10' }
+      - { series: 'bindery_kea_last_reconciliation_failed{job="bindery-kea", instance="b"}', values: '0x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderyReconciliationFailing }
+      - eval_time: 10m
+        alertname: BinderyReconciliationFailing
+        exp_alerts:
+          - exp_labels: { job: bindery-kea, instance: a, severity: warning }
+            exp_annotations:
+              summary: "feeder a cannot complete a reconciliation with Kea"
+              runbook: docs/monitor.md#binderyreconciliationfailing
+  - name: BinderyRoutesNotUpdated
+    interval: 1m
+    input_series:
+      - { series: 'up{job="bindery-routes", instance="a"}', values: '0x5' }
+      - { series: 'up{job="bindery-routes", instance="b"}', values: '1x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyRoutesNotUpdated }
+      - eval_time: 5m
+        alertname: BinderyRoutesNotUpdated
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: a, severity: critical }
+            exp_annotations:
+              summary: "the routes of relay a are not being updated"
+              runbook: docs/monitor.md#binderyroutesnotupdated
+  - name: BinderyRoutesNotUpdated
+    interval: 1m
+    input_series:
+      - { series: 'bindery_routes_kernel_failing{job="bindery-routes", instance="a"}', values: '1x5' }
+      - { series: 'bindery_routes_kernel_failing{job="bindery-routes", instance="b"}', values: '0x5' }
+      - { series: 'bindery_routes_answered{job="bindery-routes", instance="a"}', values: '1x5' }
+      - { series: 'bindery_routes_answered{job="bindery-routes", instance="b"}', values: '1x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyRoutesNotUpdated }
+      - eval_time: 5m
+        alertname: BinderyRoutesNotUpdated
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: a, severity: critical }
+            exp_annotations:
+              summary: "the routes of relay a are not being updated"
+              runbook: docs/monitor.md#binderyroutesnotupdated
+  - name: BinderyRoutesHeldBack
+    interval: 1m
+    input_series:
+      - { series: 'bindery_routes_held_back{job="bindery-routes", instance="a"}', values: '30x5' }
+      - { series: 'bindery_routes_held_back{job="bindery-routes", instance="b"}', values: '0x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyRoutesHeldBack }
+      - eval_time: 5m
+        alertname: BinderyRoutesHeldBack
+        exp_alerts:
+          - exp_labels: { job: bindery-routes, instance: a, severity: warning }
+            exp_annotations:
+              summary: "relay a keeps 30 routes that its server no longer reports"
+              runbook: docs/monitor.md#binderyroutesheldback
+  - name: BinderyBackupFailed
+    interval: 1m
+    input_series:
+      - { series: 'bindery_backup_failed{job="node", instance="a"}', values: '1x45' }
+      - { series: 'bindery_backup_failed{job="node", instance="b"}', values: '0x45' }
+    alert_rule_test:
+      - { eval_time: 44m, alertname: BinderyBackupFailed }
+      - eval_time: 45m
+        alertname: BinderyBackupFailed
+        exp_alerts:
+          - exp_labels: { job: node, instance: a, severity: warning }
+            exp_annotations:
+              summary: "the backup on a has failed"
+              runbook: docs/monitor.md#binderybackupfailed
+  - name: BinderyBackupOverdue
+    interval: 1m
+    input_series:
+      - { series: 'bindery_backup_last_success_timestamp_seconds{job="node", instance="a"}', values: '-130000x60' }
+      - { series: 'bindery_backup_last_success_timestamp_seconds{job="node", instance="b"}', values: '-86400x60' }
+    alert_rule_test:
+      - { eval_time: 59m, alertname: BinderyBackupOverdue }
+      - eval_time: 60m
+        alertname: BinderyBackupOverdue
+        exp_alerts:
+          - exp_labels: { job: node, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has saved no backup in the last 36 hours"
+              runbook: docs/monitor.md#binderybackupoverdue
+  - name: one node that is cut off does not make the cluster unavailable
+    interval: 1m
+    input_series:
+      - { series: 'bindery_cluster_state{job="bindery", instance="a", state="unavailable"}', values: '1x5' }
+      - { series: 'bindery_cluster_state{job="bindery", instance="b", state="unavailable"}', values: '0x5' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: BinderyClusterUnavailable }
