@@ -63,7 +63,7 @@ final class KeaHaRun {
   }
 
   /** Starts the HA connector and waits for its first reconciliation with Kea. */
-  static RestartableProcess startConnector(KeaTestbed testbed) {
+  static RestartableProcess startConnector(KeaTestbed testbed, String... options) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -76,9 +76,10 @@ final class KeaHaRun {
                 "--source",
                 "kea1"));
     command.addAll(KeaTestbed.serverOptions());
+    command.addAll(List.of(options));
     RestartableProcess feeder = testbed.startFeeder("kea-ha", command);
     await()
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(50))
         .failFast(feeder::requireAlive)
         .until(() -> feeder.log().contains("event=kea_gap_closed"));

@@ -119,10 +119,17 @@ final class KeaProcess implements AutoCloseable {
 
   /** Sends a command to the control socket and returns the JSON response. */
   JsonNode command(String name) throws IOException {
+    return send("{ \"command\": \"%s\" }".formatted(name));
+  }
+
+  /** Sends a command whose arguments are a JSON object. */
+  JsonNode command(String name, String arguments) throws IOException {
+    return send("{ \"command\": \"%s\", \"arguments\": %s }".formatted(name, arguments));
+  }
+
+  private JsonNode send(String command) throws IOException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(controlSocket))) {
-      ByteBuffer request =
-          ByteBuffer.wrap(
-              "{ \"command\": \"%s\" }".formatted(name).getBytes(StandardCharsets.UTF_8));
+      ByteBuffer request = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
       while (request.hasRemaining()) {
         channel.write(request);
       }

@@ -112,6 +112,10 @@ final class KeaTestbedNode {
         : new InetSocketAddress(InetAddress.getLoopbackAddress(), port(number, LEASEQUERY));
   }
 
+  String httpAddress() {
+    return endpoint(number, HTTP);
+  }
+
   RestartableProcess process() {
     return process;
   }

@@ -1,5 +1,6 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.fault.SystemCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a long-lived child process that a test can stop, kill and restart. */
@@ -37,7 +40,9 @@ public final class RestartableProcess implements AutoCloseable {
   public RestartableProcess(
       String name, List<String> command, Map<String, String> environment, Path log) {
     this.name = name;
-    this.command = List.copyOf(command);
+    // If the tests run under nohup, the process would otherwise ignore a reload.
+    this.command =
+        Stream.concat(Stream.of("env", "--default-signal=HUP"), command.stream()).toList();
     this.environment = Map.copyOf(environment);
     this.log = log;
   }
@@ -78,6 +83,12 @@ public final class RestartableProcess implements AutoCloseable {
 
   int startCount() {
     return startCount;
+  }
+
+  /** Sends SIGHUP to the running process, as {@code systemctl reload} does. */
+  void reload() {
+    requireAlive();
+    SystemCommands.run(List.of("sh", "-c", "kill -HUP " + Objects.requireNonNull(process).pid()));
   }
 
   /** Kills the process with SIGKILL. */

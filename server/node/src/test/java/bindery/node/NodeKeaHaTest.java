@@ -84,7 +84,7 @@ final class NodeKeaHaTest {
   }
 
   @Test
-  void node_withKeaEndpoint_feedsUpdatesAndSurvivesBeingFenced() throws Exception {
+  void node_withKeaEndpoint_feedsUpdatesReloadsAndSurvivesBeingFenced() throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer()) {
       kea.configure("{ \"subnet6\": [ { \"id\": 5, \"subnet\": \"2001:db8:5::/64\" } ] }");
       kea.addLease(7);
@@ -99,6 +99,14 @@ final class NodeKeaHaTest {
                 () ->
                     assertThat(get(metrics, "/metrics"))
                         .contains("bindery_kea_reconciliations_total{outcome=\"whole\"} 1.0"));
+        kea.addLease(8);
+        node.reload();
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(get(metrics, "/metrics"))
+                        .contains("bindery_kea_corrected_leases_total{change=\"updated\"} 2.0"));
         assertThat(bulkApply(listen)).contains("Bulk apply of 1 IPv6 leases completed.");
         assertThat(get(metrics, "/metrics"))
             .contains("bindery_kea_leases_total{outcome=\"committed\"} 1.0", "bindery_kea_up 1.0");

@@ -1,0 +1,200 @@
+package bindery.deploy.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.ParsedClientData;
+import bindery.deploy.fault.SystemCommands;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs {@link FailureAlertsIT} in its own namespaces: {@code FailureAlertsRun DIR}. It starts Kea,
+ * its feeder, three nodes, a relay's route service and Prometheus. It first tests reloads, which
+ * need the same programs.
+ */
+final class FailureAlertsRun {
+  private static final String FEEDER_HTTP = "127.0.0.1:5475";
+  private static final String ROUTES_HTTP = "127.0.0.1:5474";
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String LINK = "2001:db8:a::1";
+
+  private final KeaTestbed testbed;
+  private final PrometheusProcess prometheus;
+  private final RestartableProcess feeder;
+  private final RestartableProcess routes;
+
+  private FailureAlertsRun(
+      KeaTestbed testbed,
+      PrometheusProcess prometheus,
+      RestartableProcess feeder,
+      RestartableProcess routes) {
+    this.testbed = testbed;
+    this.prometheus = prometheus;
+    this.feeder = feeder;
+    this.routes = routes;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    String config = KeaTestConfig.build(KeaTestConfig.haBackupLines(false));
+    KeaTestbed.run(directory, config, 0, FailureAlertsRun::run);
+  }
+
+  private static void run(KeaTestbed testbed) throws Exception {
+    Path etc = testbed.program().binDirectory().resolveSibling("etc");
+    Map<String, List<String>> jobs =
+        Map.of(
+            "bindery", testbed.nodes().stream().map(KeaTestbedNode::httpAddress).toList(),
+            "bindery-kea", List.of(FEEDER_HTTP),
+            "bindery-routes", List.of(ROUTES_HTTP));
+    try (PrometheusProcess prometheus =
+        PrometheusProcess.start(testbed.directory(), etc.resolve("prometheus/alerts.yaml"), jobs)) {
+      addLease(testbed, 1);
+      addLease(testbed, 2);
+      RestartableProcess feeder = KeaHaRun.startConnector(testbed, "--http", FEEDER_HTTP);
+      addRelayInterface();
+      String server = testbed.nodes().get(0).leasequeryAddress();
+      RestartableProcess routes =
+          testbed.startFeeder(
+              "routes",
+              List.of("routes", "--server", server, "--link", LINK, "--http", ROUTES_HTTP));
+      prometheus.awaitSeries("up == 1", KeaTestbed.NODE_COUNT + 2);
+      prometheus.awaitSeries("bindery_routes_kept == 2", 1);
+      prometheus.awaitAlerts();
+
+      FailureAlertsRun run = new FailureAlertsRun(testbed, prometheus, feeder, routes);
+      run.reloadAfterAdministratorsCommands();
+      run.checkDashboard(etc.resolve("grafana/bindery.json"));
+      run.loseRoutes();
+      run.killKea();
+      run.killFeeder();
+      run.killNode();
+    }
+  }
+
+  private static void addLease(KeaTestbed testbed, int client) throws IOException {
+    String lease =
+        """
+        { "type": "IA_PD", "ip-address": "3fff:a:%1$d::", "prefix-len": 56, "subnet-id": 1,
+          "duid": "%3$s", "iaid": 1, "user-context": {
+            "ISC": { "relays": [ { "hop": 0, "link": "%2$s", "peer": "fe80::%1$d" } ] } } }
+        """
+            .formatted(client, LINK, duid(client));
+    assertSuccess(testbed.kea().command("lease6-add", lease));
+  }
+
+  private static String duid(int client) {
+    return "0003000102000000000" + client;
+  }
+
+  private static void assertSuccess(JsonNode response) {
+    assertThat(response.get("result").asInt()).as("%s", response).isZero();
+  }
+
+  private static void addRelayInterface() {
+    SystemCommands.run("ip link add access up type veth peer name cpe");
+    SystemCommands.run("ip link set cpe up");
+    SystemCommands.run("ip address add " + LINK + "/64 dev access nodad");
+  }
+
+  private static void awaitLog(RestartableProcess process, String text) {
+    await(text)
+        .atMost(TIMEOUT)
+        .failFast(process::requireAlive)
+        .until(() -> process.log().contains(text));
+  }
+
+  private void reloadAfterAdministratorsCommands() throws IOException {
+    awaitLog(feeder, "event=kea_corrected updated=2 removed=0 ");
+    assertSuccess(
+        testbed
+            .kea()
+            .command("lease6-del", "{ \"type\": \"IA_PD\", \"ip-address\": \"3fff:a:2::\" }"));
+    addLease(testbed, 3);
+    addLease(testbed, 4);
+
+    feeder.reload();
+
+    awaitLog(feeder, "event=kea_corrected updated=2 removed=1 ");
+    try (InputStream page = URI.create("http://" + FEEDER_HTTP + "/status").toURL().openStream()) {
+      assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+          .contains("reconciliation: complete\n", "changed: 2\n", "removed: 1\n");
+    }
+    for (KeaTestbedNode node : testbed.nodes()) {
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(
+              () ->
+                  assertThat(NodeLeaseQueries.byLink(node, LINK))
+                      .extracting(ParsedClientData::client)
+                      .containsExactlyInAnyOrder(duid(1), duid(3), duid(4)));
+    }
+    prometheus.awaitSeries("bindery_kea_corrected_leases_total{change='removed'} == 1", 1);
+
+    RestartableProcess node = testbed.nodes().get(1).process();
+    node.reload();
+    awaitLog(node, "event=reload_ignored");
+    routes.reload();
+    awaitLog(routes, "event=routes_resync_requested");
+    prometheus.awaitSeries("bindery_routes_kept == 3", 1);
+    prometheus.awaitAlerts();
+  }
+
+  // Prometheus must accept every query, and those about the cluster, Kea and routes must have data.
+  private void checkDashboard(Path dashboard) throws IOException {
+    for (String panel : new ObjectMapper().readTree(dashboard.toFile()).findValuesAsText("expr")) {
+      String query =
+          panel
+              .replace("$job", "bindery")
+              .replace("$instance", ".*")
+              .replace("$__rate_interval", "1m");
+      if (query.matches(".*bindery_(cluster|kea|routes)_.*")) {
+        prometheus.awaitSeries("count(" + query + ")", 1);
+      } else {
+        assertThat(prometheus.query(query)).as(query).isNotNull();
+      }
+    }
+  }
+
+  private void loseRoutes() {
+    SystemCommands.run("ip link delete access");
+    prometheus.awaitAlerts("BinderyRoutesMissing");
+
+    addRelayInterface();
+    prometheus.awaitAlerts();
+  }
+
+  private void killKea() {
+    testbed.kea().process().kill();
+    prometheus.awaitAlerts("BinderyKeaUnreachable", "BinderyKeaGapOpen");
+  }
+
+  private void killFeeder() {
+    prometheus.awaitSeries("bindery_source_disconnected == 0", KeaTestbed.NODE_COUNT);
+    feeder.kill();
+    prometheus.awaitSeries("bindery_source_disconnected == 1", KeaTestbed.NODE_COUNT);
+    prometheus.awaitAlerts("BinderyFeederDown", "BinderySourceDisconnected");
+  }
+
+  // It is also the relay's only server.
+  private void killNode() {
+    testbed.nodes().get(0).process().kill();
+    prometheus.awaitAlerts(
+        "BinderyNodeDown",
+        "BinderyClusterDegraded",
+        "BinderyVoterMissing",
+        "BinderyRoutesNotUpdated",
+        "BinderyFeederDown",
+        "BinderySourceDisconnected");
+  }
+}
