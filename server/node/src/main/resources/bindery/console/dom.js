@@ -16,6 +16,11 @@ export const note = (...children) => element("p", "note", ...children);
 
 export const notice = (tone, ...children) => element("p", `notice ${tone}`, ...children);
 
+// The node's messages may start with a name, so they are not capitalized.
+export const errorNotice = (error) => notice("bad", `Error: ${error.message}`);
+
+export const warningNotice = (text) => notice("warn", `Warning: ${text}`);
+
 // Isolates the text's writing direction, so that it cannot reorder its neighbours.
 export const identifier = (text) => element("bdi", "id", text);
 

@@ -5,9 +5,6 @@ export const number = (value) => Number(value).toLocaleString("en");
 
 export const plural = (count, noun) => `${number(count)} ${noun}${Number(count) === 1 ? "" : "s"}`;
 
-export const sentence = (text) =>
-  text.charAt(0).toUpperCase() + text.slice(1) + (text.endsWith(".") ? "" : ".");
-
 export function duration(millis) {
   const seconds = Math.floor(millis / 1000);
   if (seconds < 120) return `${seconds} s`;

@@ -1,8 +1,8 @@
 // Shows the relays and each requestor's last query. Without access to lease data, it shows only the
 // relay-IDs from the node's status.
 
-import { badge, byId, detail, element, identifier, note, notice, table, update } from "./dom.js";
-import { dateTime, number, plural, sentence } from "./format.js";
+import { badge, byId, detail, element, identifier, note, table, update, warningNotice } from "./dom.js";
+import { dateTime, number, plural } from "./format.js";
 import { lookup } from "./lookup.js";
 
 const INTERVAL_MILLIS = 30000;
@@ -42,7 +42,7 @@ function filteredTable(section, columns) {
     const text = filter.value.trim().toLowerCase();
     const matches = items.filter((item) => Object.values(item).join(" ").toLowerCase().includes(text));
     update(section.querySelector(".content"),
-      ...notices.map((warning) => notice("warn", warning)),
+      ...notices.map(warningNotice),
       matches.length > 0 ? table(columns, matches.slice(0, ROWS_MAX)) : "",
       matches.length === 0 && items.length > 0 ? note("Nothing matches the filter.") : "",
       matches.length > ROWS_MAX ? note(`Showing ${ROWS_MAX} of ${number(matches.length)}. Filter to see others.`) : "");
@@ -76,9 +76,9 @@ async function refresh(status) {
       list.relays);
     showQueryTable(`${plural(list.last_queries.length, "requestor")}. Refreshed every ${INTERVAL_MILLIS / 1000} s.`,
       list.last_queries,
-      list.unreachable_nodes.map(({ node, reason }) => sentence(`Queries on ${node} are missing: ${reason}`)));
+      list.unreachable_nodes.map(({ node, reason }) => `the queries on ${node} are missing: ${reason}`));
   } catch (error) {
-    showCensus(status, sentence(`Cannot list the queries: ${error.message}`));
+    showCensus(status, `Cannot list the queries: ${error.message}`);
   } finally {
     nextRefresh = performance.now() + INTERVAL_MILLIS;
   }

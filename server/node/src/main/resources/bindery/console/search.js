@@ -1,8 +1,8 @@
 // Runs the search form, and shows its progress and results. Nothing is stored in the URL or in the
 // browser.
 
-import { badge, byId, detail, element, link, note, notice, table, update } from "./dom.js";
-import { dateTime, number, plural, sentence } from "./format.js";
+import { badge, byId, detail, element, errorNotice, link, note, notice, table, update, warningNotice } from "./dom.js";
+import { dateTime, number, plural } from "./format.js";
 import { HOLDER_COLUMNS, leaseName } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
@@ -64,7 +64,7 @@ function showSummary(summary, count, interpretations) {
   statusArea.replaceChildren(
     note(`${found} for `, element("bdi", "", interpretations.join(" or ")), ".",
       summary.truncated ? " Use bindery lease find to list all of them." : ""),
-    ...summary.warnings.map((warning) => notice("warn", sentence(warning))));
+    ...summary.warnings.map(warningNotice));
 }
 
 // An address that nobody holds now can still have a history.
@@ -101,7 +101,7 @@ async function search(key, value) {
     const subject = timelineSubject(key, value, leases);
     if (subject) openTimeline(subject);
   } catch (error) {
-    if (!request.signal.aborted) statusArea.replaceChildren(notice("bad", sentence(error.message)));
+    if (!request.signal.aborted) statusArea.replaceChildren(errorNotice(error));
   } finally {
     if (running === request) progress.hidden = true;
   }

@@ -1,7 +1,7 @@
 // Shows the cluster's state at the top of the page, or that the page is out of date.
 
 import { badge, byId, element, link, update } from "./dom.js";
-import { dateTime, number, sentence } from "./format.js";
+import { dateTime, number } from "./format.js";
 import { isSourceOk } from "./sources.js";
 
 const STATES = {
@@ -26,7 +26,7 @@ export function showState(status) {
   lastStatus = status;
   document.body.classList.remove("stale");
   const { tone, verdict } = STATES[status.cluster_state];
-  showVerdict(tone, verdict, sentence(status.cluster_state_reason));
+  showVerdict(tone, verdict, status.cluster_state_reason);
   update(byId("node"), status.node + (status.cluster ? ` in cluster ${status.cluster}` : ""));
   update(byId("version"), `Bindery ${status.version}, updated at ${dateTime(status.millis / 1000)} UTC`);
 
@@ -42,7 +42,7 @@ export function showState(status) {
   const problems = status.checks.filter((check) => check.verdict !== "ok");
   update(byId("problems"), ...problems.map((check) => element("li", "",
     badge(check.verdict === "failed" ? "bad" : "warn", check.name),
-    element("span", "excerpt", sentence(check.text)), link("#checks", "Details"))));
+    element("span", "excerpt", check.text), link("#checks", "Details"))));
 }
 
 export function showStale(error) {
@@ -51,5 +51,5 @@ export function showStale(error) {
     ? ` The data on this page is from ${dateTime(lastStatus.millis / 1000)} UTC and is out of date.`
     : "";
   showVerdict("unknown", `No status from ${lastStatus?.node ?? "this node"}`,
-    `${sentence(error.message)}${age} Retrying; another node may know the cluster's state.`);
+    `Retrying, because ${error.message}.${age} Another node may know the cluster's state.`);
 }

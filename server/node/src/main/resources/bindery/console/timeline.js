@@ -1,7 +1,7 @@
 // Shows who held an address or prefix over time, and for which times that is unknown.
 
-import { badge, byId, detail, element, identifier, notice, table } from "./dom.js";
-import { dateTime, sentence } from "./format.js";
+import { badge, byId, detail, element, errorNotice, identifier, notice, table, warningNotice } from "./dom.js";
+import { dateTime } from "./format.js";
 import { HOLDER_COLUMNS, leaseName } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { timelineChart } from "./timeline-chart.js";
@@ -47,7 +47,7 @@ function intervals(history) {
 
 function state(interval) {
   if (interval.kind === "vacant") return badge("neutral", "nobody");
-  if (interval.kind === "unknown") return [badge("warn", "unknown"), detail(sentence(interval.description))];
+  if (interval.kind === "unknown") return [badge("warn", "unknown"), detail(interval.description)];
   return [badge("accent", "held"), detail(leaseName(interval.lease))];
 }
 
@@ -106,11 +106,11 @@ async function load() {
     statusArea.replaceChildren(
       isSingleTime ? answer(history) : "",
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
-      ...warnings.map((warning) => notice("warn", sentence(warning))));
+      ...warnings.map(warningNotice));
     if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
     byId("timeline-table").append(table(columns(history), all.reverse()));
   } catch (error) {
-    if (!signal.aborted) statusArea.replaceChildren(notice("bad", sentence(error.message)));
+    if (!signal.aborted) statusArea.replaceChildren(errorNotice(error));
   }
 }
 
