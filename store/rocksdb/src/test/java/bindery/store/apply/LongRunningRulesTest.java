@@ -1,0 +1,45 @@
+package bindery.store.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.OpenSession;
+import bindery.log.v1.Source;
+import bindery.store.StoreView;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when the store records that a source has had a long-running feeder. */
+final class LongRunningRulesTest {
+  private static Source open(ApplyFixture store, boolean isLongRunning) {
+    OpenSession.Builder open =
+        OpenSession.newBuilder()
+            .setSource("kea")
+            .setFeeder("a")
+            .setEpoch(1)
+            .setLongRunning(isLongRunning);
+    assertThat(store.apply(Command.newBuilder().setOpenSession(open)).hasOpen()).isTrue();
+    try (StoreView view = store.view()) {
+      return view.sources().get(0);
+    }
+  }
+
+  @Test
+  void open_longRunning_isStoredFromLevel5AndNeverMakesTheSourceSilent(@TempDir Path directory) {
+    try (ApplyFixture store = new ApplyFixture(directory)) {
+      for (int level = 2; level <= 4; level++) {
+        var unused = store.apply(ApplyFixture.level(level));
+      }
+      assertThat(open(store, true).getLongRunning()).isFalse();
+
+      var unused = store.apply(ApplyFixture.level(5));
+      assertThat(open(store, false).getLongRunning()).isFalse();
+      assertThat(open(store, true).getLongRunning()).isTrue();
+
+      Source afterImport = open(store, false);
+      assertThat(afterImport.getLongRunning()).isTrue();
+      assertThat(afterImport.getFollows()).isFalse();
+    }
+  }
+}
