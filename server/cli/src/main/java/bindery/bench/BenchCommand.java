@@ -25,6 +25,7 @@ public final class BenchCommand implements Runnable {
     return new CommandLine(new BenchCommand())
         .addSubcommand(new FeedBench())
         .addSubcommand(new FollowBench())
+        .addSubcommand(new HistoryBench())
         .addSubcommand(new LookupBench())
         .addSubcommand(new QueryBench())
         .addSubcommand(new ScanBench())

@@ -1,13 +1,6 @@
 package bindery.bench;
 
-import bindery.feed.ItemMapper;
-import bindery.feed.LinkHandler;
-import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
-import bindery.log.v1.Group;
-import bindery.log.v1.OpenSession;
-import bindery.log.v1.PutLink;
-import bindery.log.v1.Result;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
@@ -25,6 +18,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,9 +36,6 @@ import picocli.CommandLine.Spec;
         "Measures a new store alone, without Raft or network, by applying generated log entries.",
     mixinStandardHelpOptions = true)
 final class StoreBench implements Callable<Integer> {
-  private static final String NAME = "bench";
-  private static final long START_MILLIS = 1_700_000_000_000L;
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
@@ -71,9 +62,6 @@ final class StoreBench implements Callable<Integer> {
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
   private final OperatingSystemMXBean process =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  private long index;
-  private long session;
-  private long sequence;
 
   @Override
   public Integer call() throws InvalidProtocolBufferException {
@@ -90,10 +78,10 @@ final class StoreBench implements Callable<Integer> {
     }
     BenchData data = clients.dataWithOffset(0);
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
-      initialize(store, data);
-      measure("fresh", store, data, clients.count(), i -> i);
+      BenchLog log = new BenchLog(store, BindingStore.LEVEL_SUPPORTED, data);
+      measure("fresh", log, data, clients.count(), i -> i);
       SplittableRandom random = new SplittableRandom(1);
-      measure("renewals", store, data, renewals, i -> random.nextInt(clients.count()));
+      measure("renewals", log, data, renewals, i -> random.nextInt(clients.count()));
       measureScan(store, data);
     }
     long bytes = StoreCompaction.run(directory, StoreOptions.DEFAULT);
@@ -107,43 +95,18 @@ final class StoreBench implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  private void initialize(BindingStore store, BenchData data) {
-    for (bindery.v1.Link link : data.links()) {
-      apply(
-          store,
-          command().setPutLink(PutLink.newBuilder().setLink(LinkHandler.validate(link))).build());
-    }
-    Result opened =
-        apply(
-            store,
-            command()
-                .setOpenSession(
-                    OpenSession.newBuilder().setSource(NAME).setFeeder(NAME).setEpoch(1))
-                .build());
-    session = opened.getOpen().getSession();
-  }
-
-  private static Command.Builder command() {
-    return Command.newBuilder().setLevel(1);
-  }
-
-  private Result apply(BindingStore store, Command command) {
-    index++;
-    return store.apply(1, index, command);
-  }
-
   private void measure(
-      String phase, BindingStore store, BenchData data, int items, IntUnaryOperator clientOf)
+      String phase, BenchLog log, BenchData data, int items, IntUnaryOperator clientOf)
       throws InvalidProtocolBufferException {
     long applyNanos = 0;
     long generatingCpu = 0;
     long cpuBefore = process.getProcessCpuTime();
     for (int done = 0; done < items; done += perEntry) {
       long threadCpuBefore = threads.getCurrentThreadCpuTime();
-      byte[] encoded = entry(data, done, Math.min(items, done + perEntry), clientOf);
+      byte[] encoded = entry(log, data, done, Math.min(items, done + perEntry), clientOf);
       generatingCpu += threads.getCurrentThreadCpuTime() - threadCpuBefore;
       long started = System.nanoTime();
-      var unused = apply(store, Command.parseFrom(encoded));
+      var unused = log.apply(Command.parseFrom(encoded));
       applyNanos += System.nanoTime() - started;
     }
     double cpuSeconds = (process.getProcessCpuTime() - cpuBefore - generatingCpu) / 1e9;
@@ -154,22 +117,12 @@ final class StoreBench implements Callable<Integer> {
         phase, leases, applyNanos / 1e9, leases / (applyNanos / 1e9), cpuSeconds * 1e6 / leases);
   }
 
-  private byte[] entry(BenchData data, int from, int to, IntUnaryOperator clientOf) {
-    Group.Builder group =
-        Group.newBuilder()
-            .setSource(NAME)
-            .setFeeder(NAME)
-            .setSession(session)
-            .setFirstSequence(sequence + 1);
-    long cltt = START_MILLIS / 1_000 + index / 100;
-    for (int i = from; i < to; i++) {
-      group.addItems(ItemMapper.map(data.exchange(clientOf.applyAsInt(i), cltt)).item());
-    }
-    sequence += to - from;
-    return command()
-        .setProposedAtMillis(START_MILLIS + index * 10)
-        .setApply(Apply.newBuilder().addGroups(group))
-        .build()
+  private static byte[] entry(
+      BenchLog log, BenchData data, int from, int to, IntUnaryOperator clientOf) {
+    return log.entry(
+            IntStream.range(from, to)
+                .mapToObj(i -> data.exchange(clientOf.applyAsInt(i), log.now()))
+                .toList())
         .toByteArray();
   }
 
