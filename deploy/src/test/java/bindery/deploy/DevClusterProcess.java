@@ -7,6 +7,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,6 +114,18 @@ final class DevClusterProcess implements AutoCloseable {
 
   int httpPort(int node) {
     return basePort + 10 * (node - 1) + 4;
+  }
+
+  /** Returns a node's value of a metric that has no labels; 0 if it is absent. */
+  double metric(int node, String name) throws IOException, InterruptedException {
+    URI uri = URI.create("http://127.0.0.1:" + httpPort(node) + "/metrics");
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+        .sum();
   }
 
   String apiAddress(int node) {

@@ -99,6 +99,26 @@ final class ResyncIT {
   }
 
   @Test
+  void resync_ofUnchangedLeases_replicatesOnlyTheirKeys_andStillRemovesTheRest() throws Exception {
+    run("", 1, "link", "put", "same", "2001:db8:d::/64");
+    run(lines("2001:db8:d", 2_000), 2, "feed", "json", "-", "--sync", "--source", "same");
+    awaitClientCountOnAllNodes("2001:db8:d::1", 2_000);
+
+    // Repeated, because a follower that has not applied the session yet sends everything in full.
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              double before = cluster.metric(2, "bindery_feed_unchanged_total");
+              run(lines("2001:db8:d", 1_990), 2, "feed", "json", "-", "--sync", "--source", "same");
+              return cluster.metric(2, "bindery_feed_unchanged_total") - before > 1_900;
+            });
+
+    awaitClientCountOnAllNodes("2001:db8:d::1", 1_990);
+    assertThat(run("", 1, "hash").exitCode()).isZero();
+  }
+
+  @Test
   void link_addedAfterItsBindings_rehomesThemInStepsOnEveryNode() {
     run(lines("2001:db8:f", MANY), 1, "feed", "json", "-", "--source", "late");
     PackagedProgram.CommandResult put = run("", 2, "link", "put", "late", "2001:db8:f::/64");

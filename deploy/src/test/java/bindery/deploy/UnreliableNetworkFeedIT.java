@@ -7,10 +7,6 @@ import bindery.deploy.SocketRequestor.Answer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -168,16 +164,7 @@ final class UnreliableNetworkFeedIT {
   private static double metric(String name) throws Exception {
     double sum = 0;
     for (int node = 1; node <= 3; node++) {
-      URI uri = URI.create("http://127.0.0.1:" + cluster.httpPort(node) + "/metrics");
-      String body =
-          HttpClient.newHttpClient()
-              .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-              .body();
-      sum +=
-          body.lines()
-              .filter(line -> line.startsWith(name + " "))
-              .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-              .sum();
+      sum += cluster.metric(node, name);
     }
     return sum;
   }

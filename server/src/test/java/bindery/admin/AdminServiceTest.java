@@ -196,6 +196,17 @@ final class AdminServiceTest {
   }
 
   @Test
+  void setSettings_retainHistoryBelowItsLevel_namesTheUpgrade() {
+    SetSettingsRequest request =
+        SetSettingsRequest.newBuilder().setRetainHistorySeconds(60).build();
+
+    assertThatThrownBy(() -> node.setSettings(request))
+        .hasMessageContaining("FAILED_PRECONDITION")
+        .hasMessageContaining("bindery upgrade finalize");
+    assertThat(status().getSettingsMap()).containsEntry("retain-history", "24h");
+  }
+
+  @Test
   void setSettings_outOfRangeOrEmpty_isRejected() {
     for (SetSettingsRequest.Builder wrong :
         List.of(

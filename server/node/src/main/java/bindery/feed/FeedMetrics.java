@@ -16,6 +16,7 @@ final class FeedMetrics {
   private final Counter items;
   private final Counter entries;
   private final Counter segments;
+  private final Counter unchanged;
   private final Gauge sessions;
   private final Counter rejects;
   private final Counter warnings;
@@ -40,6 +41,12 @@ final class FeedMetrics {
             .help(
                 "Segments of feed batches proposed in Raft log entries. Exceeds the number of"
                     + " entries when several batches share an entry.")
+            .register(registry);
+    unchanged =
+        Counter.builder()
+            .name("bindery_feed_unchanged_total")
+            .help(
+                "Exchanges of resyncs that changed nothing, so that only their lease keys were replicated.")
             .register(registry);
     sessions =
         Gauge.builder()
@@ -95,6 +102,10 @@ final class FeedMetrics {
       withResult++;
     }
     items.labelValues("accepted").inc(Math.max(0, count - withResult));
+  }
+
+  void recordUnchanged(long count) {
+    unchanged.inc(count);
   }
 
   void recordWarning(ItemWarning warning) {

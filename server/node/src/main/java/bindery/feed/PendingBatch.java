@@ -1,6 +1,7 @@
 package bindery.feed;
 
 import bindery.feed.BatchSegment.Commit;
+import bindery.log.v1.Item;
 import bindery.v1.Ack;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
@@ -18,6 +19,7 @@ final class PendingBatch {
   private final long startNanos = System.nanoTime();
   private int segmentsLeft;
   private long revision;
+  private long unchanged;
   private final SortedMap<Long, ItemResult> results = new TreeMap<>();
   private final List<ItemWarning> warnings;
 
@@ -45,6 +47,7 @@ final class PendingBatch {
             segment.firstSequence() + index, result(segment.firstSequence() + index, logResult));
       }
     }
+    unchanged += segment.items().stream().filter(Item::hasUnchanged).count();
     segmentsLeft--;
     return segmentsLeft == 0;
   }
@@ -77,6 +80,7 @@ final class PendingBatch {
 
   void recordMetrics(FeedMetrics metrics) {
     metrics.recordAck(items, results.values(), System.nanoTime() - startNanos);
+    metrics.recordUnchanged(unchanged);
     warnings.forEach(metrics::recordWarning);
   }
 }

@@ -22,6 +22,8 @@ final class SettingsSetCommandTest {
               "2.5%",
               "--retain-ended",
               "7d",
+              "--retain-history",
+              "90d",
               "--server",
               node.address());
 
@@ -32,6 +34,7 @@ final class SettingsSetCommandTest {
               SetSettingsRequest.newBuilder()
                   .setSweepLimitPermille(25)
                   .setRetainEndedSeconds(604_800)
+                  .setRetainHistorySeconds(7_776_000)
                   .build());
     }
   }
