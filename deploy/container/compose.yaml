@@ -5,7 +5,7 @@
 x-node: &node
   image: bindery:@project.version@
   restart: on-failure
-  stop_grace_period: 90s
+  stop_grace_period: 120s
   read_only: true
   tmpfs: [ /tmp ]
   cap_drop: [ ALL ]

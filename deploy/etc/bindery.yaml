@@ -210,6 +210,19 @@ leasequery:
   # No default; an example:
   #requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::1", query-types: [ 3 ] } ]
 
+  # Addresses or prefixes of TCP proxies such as HAProxy. They must send a PROXY protocol header
+  # (version 1 or 2), and other hosts must not. leasequery.requestors, the limits and the logs then
+  # use the address in the header, so list only hosts that you trust. Changes to this list in the
+  # file apply within seconds, without a restart.
+  # No default; an example:
+  #proxies: [ "2001:db8:ff::1" ]
+
+  # How long a stopping node keeps serving after /readyz starts to fail, so that load balancers can
+  # notice. Running answers then get up to 15s to finish. With 0s, they get QueryTerminated at once.
+  # If unset, 5s if leasequery.proxies is set, and otherwise 0s.
+  # No default; an example:
+  #stop-delay: 5s
+
   # Codes of client options that are never returned, even if requested (RFC 5007 5). 47 hides all
   # relay data; single relay options cannot be hidden. If unset, any stored option is returned on
   # request.

@@ -55,6 +55,8 @@ data:
     leasequery:
       tls-listen: "[::]:5473"
       requestors: [ "::1", "127.0.0.1", "2001:db8:ff::/48" ]
+      # A stopping pod keeps answering until the load balancer has removed it.
+      stop-delay: 15s
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -79,8 +81,8 @@ spec:
       automountServiceAccountToken: false
       # Service links would set variables that begin with BINDERY_, the prefix of the node's own options.
       enableServiceLinks: false
-      # Enough time for a node to transfer leadership, finish its answers and close its store.
-      terminationGracePeriodSeconds: 90
+      # Enough time for a node to wait for stop-delay, finish its answers, transfer leadership and close its store.
+      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         runAsUser: 10547

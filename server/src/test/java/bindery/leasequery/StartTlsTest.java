@@ -6,10 +6,12 @@ import static bindery.query.QueryStoreFixture.address;
 import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import bindery.cli.cert.TestCertificates;
 import bindery.leasequery.RawRequestor.Message;
 import bindery.query.QueryStoreFixture;
+import bindery.tls.CapturedLog;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
@@ -32,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests upgrading a plain connection with STARTTLS (RFC 7653 8.2, 9.1), using JDK sockets. */
+/**
+ * Tests upgrading a plain connection with STARTTLS (RFC 7653 8.2, 9.1), and TLS behind a proxy,
+ * using JDK sockets.
+ */
 final class StartTlsTest {
   private static final int START_TLS = 23;
   private static final int TLS_REPLY = 7;
@@ -110,6 +115,42 @@ final class StartTlsTest {
 
       assertThat(reply.type()).isEqualTo(RawRequestor.REPLY);
       assertThat(reply.status()).isZero();
+    }
+  }
+
+  @Test
+  void startTls_behindAProxy_isAnsweredUnderTls() throws Exception {
+    fixture.server().setProxies(List.of("127.0.0.1"));
+    fixture.server().setRequestors(List.of(RequestorRule.of(ProxyHeaders.RELAY)));
+    Socket plain = connect();
+    Message agreed =
+        new RawRequestor(plain).send(ProxyHeaders.OF_RELAY + frame(START_TLS, 4, "")).read();
+    assertThat(agreed.type()).isEqualTo(TLS_REPLY);
+
+    try (RawRequestor requestor = upgrade(plain, edge.client("relay", Role.VIEWER))) {
+      assertThat(requestor.send(ACTIVE).read().status()).isZero();
+    }
+  }
+
+  @Test
+  void tlsPort_behindAProxy_readsTheHeaderBeforeTheHandshake() throws Exception {
+    fixture.server().setProxies(List.of("127.0.0.1"));
+    fixture.server().setRequestors(List.of(RequestorRule.of(ProxyHeaders.RELAY)));
+    Socket plain = new RawRequestor(fixture.tlsAddress()).send(ProxyHeaders.OF_RELAY).socket();
+
+    try (RawRequestor requestor = upgrade(plain, edge.client("relay", Role.VIEWER))) {
+      assertThat(requestor.send(ACTIVE).read().status()).isZero();
+    }
+  }
+
+  @Test
+  void tlsPort_headerFromAnUnlistedProxy_isNamedInTheLog() throws Exception {
+    try (CapturedLog log = new CapturedLog(UnlistedProxyDetector.class);
+        RawRequestor proxy = new RawRequestor(fixture.tlsAddress())) {
+      proxy.send(ProxyHeaders.OF_RELAY);
+
+      await().until(() -> !log.lines().isEmpty());
+      assertThat(log.lines().get(0)).contains("event=proxy_not_listed");
     }
   }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +23,22 @@ public final class ReadinessMonitor implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("readiness-watch"));
   private final Readiness readiness;
+  private final BooleanSupplier isStopping;
   private final Consumer<Boolean> listener;
 
   // Confined to the polling thread; null before the first poll.
   private @Nullable Boolean last;
 
-  ReadinessMonitor(Readiness readiness, Consumer<Boolean> listener) {
+  ReadinessMonitor(Readiness readiness, BooleanSupplier isStopping, Consumer<Boolean> listener) {
     this.readiness = readiness;
+    this.isStopping = isStopping;
     this.listener = listener;
   }
 
   /** Starts polling. The listener gets the initial state and each change, and must not block. */
-  public static ReadinessMonitor start(Readiness readiness, Consumer<Boolean> listener) {
-    ReadinessMonitor monitor = new ReadinessMonitor(readiness, listener);
+  public static ReadinessMonitor start(
+      Readiness readiness, BooleanSupplier isStopping, Consumer<Boolean> listener) {
+    ReadinessMonitor monitor = new ReadinessMonitor(readiness, isStopping, listener);
     var unused =
         monitor.scheduler.scheduleWithFixedDelay(
             monitor::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -50,7 +54,8 @@ public final class ReadinessMonitor implements AutoCloseable {
       listener.accept(isReady);
       if (isReady) {
         LOG.info("event=ready the node has passed its readiness checks and can serve requests");
-      } else if (last != null) { // a starting node is expected to be unready
+      } else if (last != null && !isStopping.getAsBoolean()) {
+        // A node that starts or stops is expected to be unready.
         LOG.warn(
             "event=not_ready {}; the node is not ready to serve until these checks pass;"
                 + " run bindery health",

@@ -9,7 +9,6 @@ import bindery.wire.Incoming;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +76,7 @@ final class ActiveAnswerPump {
       QueryScope scope,
       ServerContext serverContext,
       ActiveQueryContext activeContext,
-      InetSocketAddress requestor,
+      Requestor requestor,
       Channel channel,
       Listener listener) {
     this.query = query;
@@ -88,7 +87,7 @@ final class ActiveAnswerPump {
     this.listener = listener;
     loop = channel.eventLoop();
     writer = new PageWriter(channel, serverContext.stats(), this::onProgress, this::onPageWritten);
-    audit = QueryAudit.of(Transport.TCP, requestor, new Incoming.Active(query));
+    audit = QueryAudit.of(requestor, new Incoming.Active(query));
   }
 
   /** Starts when the query's admission succeeds or fails. */
@@ -169,9 +168,8 @@ final class ActiveAnswerPump {
           e);
       isAbandoned = true;
     }
-    ActiveAnswer current = answer;
-    if (isFinished && current != null) {
-      current.close();
+    if (isFinished) {
+      release();
     }
     ByteBuf filled = page;
     boolean isLast = isFinished;
@@ -179,12 +177,25 @@ final class ActiveAnswerPump {
     try {
       loop.execute(() -> onStepDone(filled, isLast, morePages));
     } catch (RejectedExecutionException e) {
-      if (current != null) {
-        current.close();
-      }
+      release();
       if (filled != null) {
         filled.release();
       }
+    }
+  }
+
+  // Never throws: the step must complete, or the subscription would keep its slot forever.
+  private void release() {
+    try {
+      if (answer != null) {
+        answer.close();
+      }
+    } catch (RuntimeException | Error e) {
+      LOG.error(
+          "event=answer_unreleased xid={} cannot release the resources of a finished active"
+              + " leasequery; a restart releases them; report a bug",
+          query.transactionId(),
+          e);
     }
   }
 

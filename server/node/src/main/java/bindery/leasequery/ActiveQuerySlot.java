@@ -5,7 +5,6 @@ import bindery.wire.Incoming;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
 import io.netty.channel.Channel;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +24,7 @@ final class ActiveQuerySlot {
           "an ACTIVELEASEQUERY cannot share a connection with other queries; open another"
               + " connection");
 
-  private final InetSocketAddress requestor;
+  private final Requestor requestor;
   private final ServerContext serverContext;
   private final Channel channel;
   private final ConnectionHandler owner;
@@ -40,10 +39,7 @@ final class ActiveQuerySlot {
    * @param owner notified when the query ends, and must then call {@link #free}
    */
   ActiveQuerySlot(
-      InetSocketAddress requestor,
-      ServerContext serverContext,
-      Channel channel,
-      ConnectionHandler owner) {
+      Requestor requestor, ServerContext serverContext, Channel channel, ConnectionHandler owner) {
     this.requestor = requestor;
     this.serverContext = serverContext;
     this.channel = channel;

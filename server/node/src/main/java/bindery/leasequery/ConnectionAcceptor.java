@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets up the Netty pipeline of each new TCP connection, or closes the connection if its address is
- * not in the access list or a connection limit is reached (S-03, S-04). Thread-safe.
+ * not in the access list or a connection limit is reached (S-03, S-04). For a connection from a
+ * listed proxy, both checks use the address in its PROXY header. Thread-safe.
  */
 // The result of closing a rejected connection does not matter.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -22,6 +23,7 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
   private final LeasequeryLimits limits;
   private final ServerContext serverContext;
   private final Supplier<AccessList> access;
+  private final Supplier<ProxyList> proxies;
   private final TlsMode tlsMode;
 
   /**
@@ -36,29 +38,61 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
       LeasequeryLimits limits,
       ServerContext serverContext,
       Supplier<AccessList> access,
+      Supplier<ProxyList> proxies,
       TlsMode tlsMode) {
     this.limits = limits;
     this.serverContext = serverContext;
     this.access = access;
+    this.proxies = proxies;
     this.tlsMode = tlsMode;
   }
 
   @Override
   protected void initChannel(SocketChannel channel) {
-    InetSocketAddress requestor = channel.remoteAddress();
-    AccessList accessList = access.get();
-    Optional<RequestorRule> rule =
-        requestor == null ? Optional.empty() : accessList.find(requestor);
-    if (requestor == null || rule.isEmpty()) {
-      serverContext.stats().count(LeasequeryCounter.TURNED_AWAY);
-      if (serverContext.logLimiter().admits()) {
-        LOG.warn(
-            "event=requestor_not_listed from={} option=leasequery.requestors refused a"
-                + " leasequery connection from an address that is not listed; if it is a relay,"
-                + " add it to this option",
-            requestor);
-      }
+    InetSocketAddress peer = channel.remoteAddress();
+    if (peer == null) {
       channel.close();
+      return;
+    }
+    FrameReadAllocator reads = new FrameReadAllocator();
+    channel.config().setRecvByteBufAllocator(reads);
+    if (proxies.get().contains(peer.getAddress())) {
+      awaitProxyHeader(channel, peer, reads);
+    } else {
+      accept(channel, Requestor.direct(peer), reads);
+    }
+  }
+
+  private void awaitProxyHeader(
+      SocketChannel channel, InetSocketAddress proxy, FrameReadAllocator reads) {
+    ConnectionRegistry.Admission admission = serverContext.connections().addPending(channel);
+    if (admission != ConnectionRegistry.Admission.ADMITTED) {
+      reject(channel, Requestor.direct(proxy), admission, limits.maxOpen());
+      return;
+    }
+    ProxyHeaderDecoder decoder = new ProxyHeaderDecoder();
+    reads.limitTo(decoder::missingBytes);
+    channel
+        .pipeline()
+        .addLast(
+            decoder,
+            new ProxyHeaderHandler(
+                proxy,
+                serverContext,
+                requestor -> {
+                  if (proxies.get().contains(proxy.getAddress())) {
+                    accept(channel, requestor, reads);
+                  } else {
+                    channel.close(); // the list was reloaded meanwhile
+                  }
+                }));
+  }
+
+  private void accept(SocketChannel channel, Requestor requestor, FrameReadAllocator reads) {
+    AccessList accessList = access.get();
+    Optional<RequestorRule> rule = accessList.find(requestor.address());
+    if (rule.isEmpty()) {
+      rejectUnlisted(channel, requestor);
       return;
     }
     FrameDecoder frames = new FrameDecoder();
@@ -73,20 +107,33 @@ final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> {
     }
     serverContext.stats().countAccepted();
     serverContext.connections().evictIdle();
-    channel
-        .config()
-        .setRecvByteBufAllocator(
-            new FrameReadAllocator(
-                () -> connection.isTls() ? TLS_RECORD_BYTES_MAX : connection.nextReadSize()));
+    reads.limitTo(() -> connection.isTls() ? TLS_RECORD_BYTES_MAX : connection.nextReadSize());
     channel.pipeline().addLast(frames, connection);
     if (tlsMode.isImplicit()) {
       connection.enableTls();
     }
+    if (requestor.proxy() == null) {
+      channel.pipeline().addFirst(new UnlistedProxyDetector(requestor, serverContext));
+    }
+  }
+
+  // Nothing is read from an unlisted peer, so the log line cannot say whether it is a proxy.
+  private void rejectUnlisted(SocketChannel channel, Requestor requestor) {
+    serverContext.stats().count(LeasequeryCounter.TURNED_AWAY);
+    if (serverContext.logLimiter().admits()) {
+      LOG.warn(
+          "event=requestor_not_listed from={} option=leasequery.requestors refused a"
+              + " leasequery connection from an address that is not listed; if it is a relay,"
+              + " add it to this option{}",
+          requestor,
+          requestor.proxy() == null ? "; if it is a proxy, add it to leasequery.proxies" : "");
+    }
+    channel.close();
   }
 
   private void reject(
       SocketChannel channel,
-      InetSocketAddress requestor,
+      Requestor requestor,
       ConnectionRegistry.Admission reason,
       int requestorLimit) {
     String warning = "";

@@ -18,7 +18,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * it is read, so that thousands of waiting connections use little memory.
  *
  * <p>Confined to the connection's event loop, except {@link #onPermitGranted}, {@link #evict},
- * {@link #stop} and {@link #forceClose}.
+ * {@link #finish}, {@link #stop} and {@link #forceClose}.
  */
 // Failed writes and closes are reported as channel events.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -59,6 +58,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   /** The largest frame that is read without a slot. A relay's query is less than half this size. */
   static final int SMALL_FRAME_BYTES_MAX = 512;
 
+  // A relay that sends one query after another pauses for less than this.
+  private static final Duration FINISH_IDLE_TIME = Duration.ofSeconds(1);
+
   private enum State {
     OPEN,
     /** No longer reading; running queries finish. */
@@ -68,7 +70,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     CLOSED
   }
 
-  private final InetSocketAddress requestor;
+  private final Requestor requestor;
   private final ServerContext serverContext;
   private final Supplier<AccessList> access;
   private final Channel channel;
@@ -96,7 +98,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private @Nullable ScheduledFuture<?> tick;
 
   ConnectionHandler(
-      InetSocketAddress requestor,
+      Requestor requestor,
       RequestorRule rule,
       ServerContext serverContext,
       Supplier<AccessList> access,
@@ -122,16 +124,20 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   }
 
   private SlotQueue.Ticket newTicket(Consumer<SlotQueue.Ticket> onGrant) {
-    lastRule = access.get().find(requestor).orElse(lastRule);
+    lastRule = access.get().find(requestor.address()).orElse(lastRule);
     return new SlotQueue.Ticket(
-        requestor.getAddress(),
+        requestor.address(),
         AccessList.network(lastRule.from()),
         serverContext.limits().maxConnections(lastRule),
         onGrant);
   }
 
-  InetSocketAddress requestor() {
+  Requestor requestor() {
     return requestor;
+  }
+
+  Channel channel() {
+    return channel;
   }
 
   int nextReadSize() {
@@ -147,7 +153,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     isTls = true;
     isStartingTls = false;
     isHandshaking = true;
-    SslHandler handler = tls.newHandler(channel);
+    SslHandler handler = tls.newHandler(channel, requestor);
     handler
         .handshakeFuture()
         .addListener(
@@ -362,7 +368,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
 
   private void startActiveQuery(ActiveQuery query) {
     serverContext.stats().count(LeasequeryCounter.ACTIVE_QUERIES);
-    Optional<RequestorRule> rule = access.get().find(requestor);
+    Optional<RequestorRule> rule = access.get().find(requestor.address());
     if (rule.isEmpty()) {
       discard(new Incoming.Active(query), NOT_LISTED);
     } else {
@@ -385,7 +391,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   void rulesChanged(AccessList next) {
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
-      ctx.executor().execute(() -> activeSlot.rulesChanged(next.find(requestor)));
+      ctx.executor().execute(() -> activeSlot.rulesChanged(next.find(requestor.address())));
     }
   }
 
@@ -396,12 +402,12 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
 
   /** Starts the answer, or defers the query if the requestor is at its query limit. */
   private void startQuery(Incoming incoming) {
-    Optional<RequestorRule> rule = access.get().find(requestor);
+    Optional<RequestorRule> rule = access.get().find(requestor.address());
     if (rule.isEmpty()) {
       discard(incoming, NOT_LISTED);
     } else if (serverContext
         .queryLimiter()
-        .acquireOrEnqueue(requestor.getAddress(), maxQueries(rule), this)) {
+        .acquireOrEnqueue(requestor.address(), maxQueries(rule), this)) {
       answer(incoming, rule.get().scope());
     } else {
       deferredQuery = incoming;
@@ -415,7 +421,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private void releasePermit() {
     serverContext
         .queryLimiter()
-        .release(requestor.getAddress(), maxQueries(access.get().find(requestor)));
+        .release(requestor.address(), maxQueries(access.get().find(requestor.address())));
   }
 
   @Override
@@ -437,7 +443,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private void answerDeferredQuery() {
     Incoming query = deferredQuery;
     deferredQuery = null;
-    Optional<RequestorRule> rule = access.get().find(requestor);
+    Optional<RequestorRule> rule = access.get().find(requestor.address());
     if (query != null && rule.isPresent()) {
       answer(query, rule.get().scope());
       return;
@@ -492,7 +498,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
             transactionId,
             QueryAudit.queryType(incoming),
             opener,
-            QueryAudit.of(Transport.TCP, requestor, incoming),
+            QueryAudit.of(requestor, incoming),
             serverContext.scanExecutor(),
             serverContext.stats(),
             channel,
@@ -502,7 +508,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   }
 
   private void discard(Incoming query, String reason) {
-    QueryAudit.of(Transport.TCP, requestor, query).logUnanswered(QueryOutcome.DISCARDED);
+    QueryAudit.of(requestor, query).logUnanswered(QueryOutcome.DISCARDED);
     discard(QueryAudit.queryType(query), reason);
   }
 
@@ -675,7 +681,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private Duration dataTimeout() {
     return access
         .get()
-        .find(requestor)
+        .find(requestor.address())
         .flatMap(RequestorRule::dataTimeout)
         .orElse(serverContext.limits().dataTimeout());
   }
@@ -722,7 +728,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     Incoming deferred = takeDeferredQuery();
     if (deferred != null) {
       serverContext.stats().queries().add(QueryAudit.queryType(deferred), QueryOutcome.CUT_OFF);
-      QueryAudit.of(Transport.TCP, requestor, deferred).logUnanswered(QueryOutcome.CUT_OFF);
+      QueryAudit.of(requestor, deferred).logUnanswered(QueryOutcome.CUT_OFF);
     }
     List.copyOf(outstanding.values()).forEach(AnswerPump::abandon);
     activeSlot.abandon();
@@ -733,7 +739,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private @Nullable Incoming takeDeferredQuery() {
     Incoming deferred = deferredQuery;
     deferredQuery = null;
-    serverContext.queryLimiter().cancelWait(requestor.getAddress(), this);
+    serverContext.queryLimiter().cancelWait(requestor.address(), this);
     return deferred;
   }
 
@@ -744,6 +750,25 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
       isUnregistered = true;
       serverContext.connections().remove(this);
       serverContext.stats().countClosed();
+    }
+  }
+
+  /**
+   * Closes the connection if the requestor has no more queries. An active answer would never end,
+   * so it gets QueryTerminated. Thread-safe.
+   */
+  void finish(String reason) {
+    ChannelHandlerContext ctx = context;
+    if (ctx != null) {
+      ctx.executor()
+          .execute(
+              () -> {
+                activeSlot.terminate(reason);
+                if (activity() == ConnectionRegistry.Activity.IDLE
+                    && deadlines.isIdleOverdue(System.nanoTime(), FINISH_IDLE_TIME)) {
+                  drain(ctx);
+                }
+              });
     }
   }
 
@@ -767,7 +792,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     slot.cancel();
     Incoming deferred = takeDeferredQuery();
     if (deferred != null) {
-      serverContext.queryLimiter().forceAcquire(requestor.getAddress());
+      serverContext.queryLimiter().forceAcquire(requestor.address());
       answer(deferred, QueryScope.ALL); // it gets only QueryTerminated, so the scope is unused
     }
     List.copyOf(outstanding.values()).forEach(pump -> pump.terminate(reason));

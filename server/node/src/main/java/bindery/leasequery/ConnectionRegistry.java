@@ -1,10 +1,12 @@
 package bindery.leasequery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,8 @@ import java.util.Set;
  *
  * <p>Up to {@code max-connections} plus {@code max-waiting} may be open; {@link SlotQueue} decides
  * which of them are answered. While more than {@code max-connections} are open, the longest-idle
- * ones are closed (RFC 5460 7.4). Active leasequery subscriptions are counted separately.
+ * ones are closed (RFC 5460 7.4). Active leasequery subscriptions are counted separately. A
+ * connection that waits for its PROXY header is <i>pending</i>, and counts as open.
  *
  * <p>Thread-safe.
  */
@@ -62,7 +65,7 @@ final class ConnectionRegistry {
 
     TrackedConnection(ConnectionHandler connection, String entry) {
       this.connection = connection;
-      this.address = connection.requestor().getAddress();
+      this.address = connection.requestor().address();
       this.entry = entry;
     }
   }
@@ -70,6 +73,8 @@ final class ConnectionRegistry {
   private final LeasequeryLimits limits;
 
   @GuardedBy("this") private final Map<ConnectionHandler, TrackedConnection> connections = new HashMap<>();
+
+  @GuardedBy("this") private final Set<Channel> pending = new HashSet<>();
 
   // Longest idle first.
   @GuardedBy("this") private final Set<TrackedConnection> idle = new LinkedHashSet<>();
@@ -91,8 +96,34 @@ final class ConnectionRegistry {
     this.limits = limits;
   }
 
+  /** Registers a connection whose requestor is not known yet, if the total limit allows it. */
+  synchronized Admission addPending(Channel channel) {
+    if (isClosed) {
+      return Admission.STOPPING;
+    }
+    if (free() <= 0) {
+      return Admission.FULL;
+    }
+    pending.add(channel);
+    return Admission.ADMITTED;
+  }
+
+  synchronized void removePending(Channel channel) {
+    if (pending.remove(channel)) {
+      notifyAll();
+    }
+  }
+
+  synchronized List<Channel> pending() {
+    return List.copyOf(pending);
+  }
+
+  @GuardedBy("this") private int free() {
+    return limits.maxOpen() - open - pending.size();
+  }
+
   /**
-   * Registers a new connection, if the limits allow it.
+   * Registers a new or pending connection, if the limits allow it.
    *
    * @param rule the entry that matches the requestor
    * @param reservedFor for whom the end of the wait queue is reserved
@@ -101,7 +132,8 @@ final class ConnectionRegistry {
       ConnectionHandler connection, RequestorRule rule, ReservedFor reservedFor) {
     TrackedConnection tracked = new TrackedConnection(connection, AccessList.network(rule.from()));
     int addressCount = openByAddress.getOrDefault(tracked.address, 0);
-    int free = limits.maxOpen() - open;
+    removePending(connection.channel());
+    int free = free();
     if (isClosed) {
       return Admission.STOPPING;
     }
@@ -137,7 +169,7 @@ final class ConnectionRegistry {
 
   /** Counts a connection as a subscription, unless its address already has {@code limit}. */
   synchronized boolean subscribe(ConnectionHandler connection, int limit) {
-    if (subscribedByAddress.getOrDefault(connection.requestor().getAddress(), 0) >= limit) {
+    if (subscribedByAddress.getOrDefault(connection.requestor().address(), 0) >= limit) {
       return false;
     }
     update(connection, Activity.SUBSCRIBED);
@@ -221,7 +253,7 @@ final class ConnectionRegistry {
   /** Waits until no connection is left; returns false on timeout. */
   synchronized boolean awaitEmpty(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!connections.isEmpty()) {
+    while (!connections.isEmpty() || !pending.isEmpty()) {
       long remaining = deadline - System.nanoTime();
       if (remaining <= 0) {
         return false;

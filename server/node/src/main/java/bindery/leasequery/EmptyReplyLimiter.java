@@ -1,6 +1,5 @@
 package bindery.leasequery;
 
-import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,11 +10,11 @@ import org.slf4j.LoggerFactory;
 final class EmptyReplyLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(EmptyReplyLimiter.class);
 
-  private final InetSocketAddress requestor;
+  private final Requestor requestor;
   private final ServerContext serverContext;
   private int consecutive;
 
-  EmptyReplyLimiter(InetSocketAddress requestor, ServerContext serverContext) {
+  EmptyReplyLimiter(Requestor requestor, ServerContext serverContext) {
     this.requestor = requestor;
     this.serverContext = serverContext;
   }

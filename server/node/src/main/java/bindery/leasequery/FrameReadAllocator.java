@@ -11,10 +11,14 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
   // A size prefix can announce 65,535 bytes that never arrive, so allocate in small steps.
   private static final int READ_BYTES_MAX = 4_096;
 
-  private final IntSupplier missingBytes;
+  private IntSupplier missingBytes = () -> 1; // confined to the event loop
 
-  FrameReadAllocator(IntSupplier missingBytes) {
+  FrameReadAllocator() {
     super(1);
+  }
+
+  /** Sets the source of the limit. Netty ignores a new allocator after a channel's first read. */
+  void limitTo(IntSupplier missingBytes) {
     this.missingBytes = missingBytes;
   }
 

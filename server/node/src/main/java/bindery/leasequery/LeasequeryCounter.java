@@ -11,6 +11,9 @@ public enum LeasequeryCounter {
   TURNED_AWAY(
       "Connections rejected because the address is not in leasequery.requestors, or because the TLS"
           + " handshake or the certificate check failed."),
+  PROXY_HEADER_ERRORS(
+      "Connections rejected because a listed proxy sent no valid PROXY header, or because another"
+          + " peer sent one."),
   OVER_CAP("Connections closed because the wait queue was full."),
   OVER_REQUESTOR_CAP(
       "Connections closed because their address had used its share of the wait queue."),

@@ -18,6 +18,7 @@ import java.util.Set;
  *     least 10 ms
  * @param scanThreads threads that read the store for answers, 1..256
  * @param requestors the access list; empty allows loopback only (S-04)
+ * @param proxies the addresses or prefixes of the peers that send a PROXY header
  * @param sensitiveOptions option codes that are never returned, even if requested (S-53)
  * @param udp empty if UDP is not offered
  * @param tls empty if TLS is not offered
@@ -29,6 +30,7 @@ public record LeasequeryOptions(
     LeasequeryLimits limits,
     int scanThreads,
     List<RequestorRule> requestors,
+    List<String> proxies,
     Set<Integer> sensitiveOptions,
     Optional<UdpOptions> udp,
     Optional<LeasequeryTlsOptions> tls,
@@ -39,6 +41,7 @@ public record LeasequeryOptions(
   public LeasequeryOptions {
     listen = List.copyOf(listen);
     requestors = List.copyOf(requestors);
+    proxies = List.copyOf(proxies);
     sensitiveOptions = Set.copyOf(sensitiveOptions);
     if (listen.isEmpty()) {
       throw new IllegalArgumentException("no address to listen on (expected at least one)");

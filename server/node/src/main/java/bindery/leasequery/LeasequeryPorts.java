@@ -108,13 +108,18 @@ public final class LeasequeryPorts implements AutoCloseable {
 
   static String bindFailure(InetSocketAddress address, Kind kind, Throwable cause) {
     String text = String.valueOf(cause.getMessage());
+    String virtualAdvice =
+        text.contains("Cannot assign requested address")
+            ? "; for a virtual address, set the sysctl net.ipv6.ip_nonlocal_bind=1, or"
+                + " net.ipv4.ip_nonlocal_bind=1"
+            : "";
     String advice =
         text.contains("Permission denied")
             ? " (a port below 1024 needs the capability CAP_NET_BIND_SERVICE; grant it to the"
                 + " process, or set another port in "
                 + kind.option
                 + ")"
-            : " (set another address or port in " + kind.option + ")";
+            : " (set another address or port in " + kind.option + virtualAdvice + ")";
     return "cannot listen for leasequery on " + address + ": " + text + advice;
   }
 

@@ -13,6 +13,7 @@ import bindery.store.model.StoreException;
 import io.netty.bootstrap.AbstractBootstrap;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -21,6 +22,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,9 +33,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +84,7 @@ public final class LeasequeryServer implements AutoCloseable {
   private final LeasequeryOptions options;
   private final AnswerFactory answers;
   private volatile AccessList access;
+  private volatile ProxyList proxies;
   private final LeasequeryStats stats = new LeasequeryStats();
   private final ConnectionRegistry connections;
   private final ServerContext serverContext;
@@ -105,6 +110,7 @@ public final class LeasequeryServer implements AutoCloseable {
     this.tlsConnections = tlsConnections;
     this.options = options;
     access = new AccessList(options.requestors());
+    proxies = new ProxyList(options.proxies());
     LeasequeryLimits limits = options.limits();
     connections = new ConnectionRegistry(limits);
     scanExecutor =
@@ -303,7 +309,8 @@ public final class LeasequeryServer implements AutoCloseable {
             new WriteBufferWaterMark(
                 options.limits().pageBytes() / 4, options.limits().pageBytes() / 2))
         .childHandler(
-            new ConnectionAcceptor(options.limits(), serverContext, () -> access, tlsMode));
+            new ConnectionAcceptor(
+                options.limits(), serverContext, () -> access, () -> proxies, tlsMode));
   }
 
   private Bootstrap udpBootstrap(UdpOptions udp) {
@@ -322,7 +329,7 @@ public final class LeasequeryServer implements AutoCloseable {
     AccessList next = new AccessList(rules);
     access = next;
     connections.all().stream()
-        .filter(connection -> !next.allows(connection.requestor()))
+        .filter(connection -> !next.allows(connection.requestor().socketAddress()))
         .forEach(connection -> connection.stop(ConnectionHandler.NOT_LISTED));
     connections.all().forEach(connection -> connection.rulesChanged(next));
     serverContext
@@ -339,6 +346,22 @@ public final class LeasequeryServer implements AutoCloseable {
             + " this many entries",
         rules.size());
     warnIfLoopbackOnly();
+  }
+
+  /** Replaces the list of proxies, and closes the connections of those that were removed. */
+  public void setProxies(List<String> prefixes) {
+    ProxyList next = new ProxyList(prefixes);
+    proxies = next;
+    for (ConnectionHandler connection : connections.all()) {
+      InetSocketAddress proxy = connection.requestor().proxy();
+      if (proxy != null && !next.contains(proxy.getAddress())) {
+        connection.stop("this proxy was removed from the list of proxies");
+      }
+    }
+    LOG.info(
+        "event=proxies_changed entries={} reloaded leasequery.proxies, which now has this many"
+            + " entries",
+        prefixes.size());
   }
 
   public boolean isLoopbackOnly() {
@@ -359,7 +382,7 @@ public final class LeasequeryServer implements AutoCloseable {
         "event=leasequery_listening on={} connections={} queries={} page={}"
             + " answer_memory_max={} waiting={} accepting leasequery connections over TCP; the"
             + " numbers are limits, with page and memory in bytes",
-        addresses(),
+        addresses().stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(",")),
         limits.maxConnections(),
         limits.maxQueriesPerConnection(),
         limits.pageBytes(),
@@ -385,7 +408,7 @@ public final class LeasequeryServer implements AutoCloseable {
         "event=leasequery_udp_listening on={} relayed={} queries={} queries_each={} rate={}"
             + " accepting leasequeries over UDP; the numbers limit concurrent queries in total"
             + " and per address, and datagrams per second per address",
-        udpAddress().orElseThrow(),
+        NetUtil.toSocketAddressString(udpAddress().orElseThrow()),
         udp.answersRelayed(),
         udp.maxQueries(),
         udp.maxQueriesPerRequestor(),
@@ -432,6 +455,22 @@ public final class LeasequeryServer implements AutoCloseable {
   }
 
   /**
+   * Prepares a planned stop, after the node has started to report that it is not ready; see {@link
+   * PlannedStop}. Blocks for at most the delay plus {@link PlannedStop#FINISH_TIMEOUT}. Call {@link
+   * #close} afterwards.
+   *
+   * @param delay how long load balancers need to notice; if empty, it depends on whether proxies
+   *     are listed. With zero, this method returns at once
+   * @param isAborted polled while waiting; true ends the wait
+   */
+  public void prepareStop(Optional<Duration> delay, BooleanSupplier isAborted) {
+    Duration wait = delay.orElse(proxies.isEmpty() ? Duration.ZERO : PlannedStop.PROXY_DELAY);
+    if (isListening() && !wait.isZero()) {
+      new PlannedStop(ports, connections, isAborted).run(wait);
+    }
+  }
+
+  /**
    * Stops accepting connections, ends every answer with QueryTerminated if its socket still accepts
    * data, and waits until all snapshots are released. Blocks for at most {@link #CLOSE_TIMEOUT}.
    * Idempotent.
@@ -440,7 +479,8 @@ public final class LeasequeryServer implements AutoCloseable {
   public void close() {
     ports.close();
     List<ConnectionHandler> open = connections.close();
-    open.forEach(connection -> connection.stop("the node is stopping"));
+    open.forEach(connection -> connection.stop(PlannedStop.REASON));
+    connections.pending().forEach(Channel::close);
     try {
       if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
         open.forEach(ConnectionHandler::forceClose);

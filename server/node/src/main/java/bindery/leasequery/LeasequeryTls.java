@@ -14,9 +14,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.AttributeKey;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
@@ -27,6 +28,8 @@ import javax.net.ssl.SSLSession;
  */
 final class LeasequeryTls {
   private static final long HANDSHAKE_TIMEOUT_MILLIS = 10_000;
+  private static final AttributeKey<Requestor> REQUESTOR =
+      AttributeKey.valueOf(LeasequeryTls.class, "requestor");
 
   private final CertificateAuthenticator authenticator;
   private final SslContext context;
@@ -56,7 +59,7 @@ final class LeasequeryTls {
         .revocationReason(sslHandler.engine().getSession())
         .ifPresent(
             reason -> {
-              logRefused(String.valueOf(connection.remoteAddress()), reason);
+              logRefused(connection.attr(REQUESTOR).get(), reason);
               var unused = connection.close();
             });
   }
@@ -64,7 +67,8 @@ final class LeasequeryTls {
   /**
    * Creates the handler for one connection, which is closed if its client certificate is revoked.
    */
-  SslHandler newHandler(Channel channel) {
+  SslHandler newHandler(Channel channel, Requestor requestor) {
+    channel.attr(REQUESTOR).set(requestor);
     SslHandler handler = context.newHandler(channel.alloc());
     handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     handler.handshakeFuture().addListener(done -> openChannels.add(channel));
@@ -86,11 +90,8 @@ final class LeasequeryTls {
     }
   }
 
-  void logRefused(InetSocketAddress from, String reason) {
-    logRefused(String.valueOf(from), reason);
-  }
-
-  private void logRefused(String from, String reason) {
-    refusals.write(from.replaceFirst("^/", ""), reason);
+  // Omits the proxy, whose changing port would keep the log from merging repeated refusals.
+  void logRefused(Requestor from, String reason) {
+    refusals.write(NetUtil.toSocketAddressString(from.socketAddress()), reason);
   }
 }

@@ -9,6 +9,7 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@code event=query by=tcp from=[2001:db8:ff::1]:49152 xid=0a1b2c type=3 relay=00:03:00:01:aa
  * link=:: revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered}
+ *
+ * <p>Behind a proxy, {@code from} is the requestor's own address, and {@code proxy=} follows it.
  */
 final class QueryAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
@@ -30,6 +33,7 @@ final class QueryAudit {
   private final InetSocketAddress from;
   private final int transactionId;
   private final Supplier<String> description;
+  private @Nullable InetSocketAddress proxy; // set before the record is shared
 
   private QueryAudit(
       Transport transport,
@@ -58,6 +62,13 @@ final class QueryAudit {
       return of(transport, from, active.query());
     }
     throw new IllegalArgumentException("not a query: " + incoming);
+  }
+
+  /** Creates the audit record of a query over TCP, with the proxy if there is one. */
+  static QueryAudit of(Requestor requestor, Incoming incoming) {
+    QueryAudit audit = of(Transport.TCP, requestor.socketAddress(), incoming);
+    audit.proxy = requestor.proxy();
+    return audit;
   }
 
   /** Returns the query type code for the metrics; 0 if there is none. */
@@ -133,7 +144,7 @@ final class QueryAudit {
           "event=query by={} from={} xid={} {} revision={} bindings={} octets={} ms={}"
               + " outcome={}{}",
           transport.label(),
-          from(),
+          new Requestor(from, proxy),
           String.format(Locale.ROOT, "%06x", transactionId),
           description.get(),
           revision,

@@ -1,12 +1,11 @@
 package bindery.leasequery;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs and counts a connection that is dropped for making too little progress. Thread-safe. */
-record StallReporter(InetSocketAddress requestor, LeasequeryStats stats) {
+record StallReporter(Requestor requestor, LeasequeryStats stats) {
   private static final Logger LOG = LoggerFactory.getLogger(StallReporter.class);
 
   private static final String DATA_TIMEOUT_OPTION =

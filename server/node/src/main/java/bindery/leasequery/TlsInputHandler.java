@@ -9,7 +9,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,7 +25,7 @@ import java.util.function.IntSupplier;
 // A failed close is reported as a channel event.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TlsInputHandler extends ChannelDuplexHandler {
-  private final InetSocketAddress requestor;
+  private final Requestor requestor;
   private final LeasequeryTls tls;
   private final LeasequeryStats stats;
   private final IntSupplier missingBytes;
@@ -39,10 +38,7 @@ final class TlsInputHandler extends ChannelDuplexHandler {
   private boolean isShutdownFired;
 
   TlsInputHandler(
-      InetSocketAddress requestor,
-      LeasequeryTls tls,
-      LeasequeryStats stats,
-      IntSupplier missingBytes) {
+      Requestor requestor, LeasequeryTls tls, LeasequeryStats stats, IntSupplier missingBytes) {
     this.requestor = requestor;
     this.tls = tls;
     this.stats = stats;

@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -233,7 +234,7 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
             "event=links_left_out from={} count={}: a UDP reply omits links of the client, because"
                 + " all their addresses resolve to other links; give each link its own prefix or"
                 + " alias with bindery link put",
-            udpQuery.from(),
+            NetUtil.toSocketAddressString(udpQuery.from()),
             reply.omittedLinks());
       }
     }
@@ -253,7 +254,7 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       LOG.warn(
           "event=datagram_dropped from={} why={} reason=\"{}\" dropped a UDP datagram"
               + " without a reply; many of these suggest a scan or forged source addresses",
-          from,
+          NetUtil.toSocketAddressString(from),
           dropReason,
           reason);
     }

@@ -42,6 +42,7 @@ final class ComponentOptions {
         FileDescriptorBudget.leasequeryLimits(FileDescriptorBudget.limit(), config),
         Math.max(2, Runtime.getRuntime().availableProcessors()),
         section.requestors(),
+        section.proxies(),
         Set.copyOf(section.sensitiveOptions()),
         section.udp(),
         section.tlsListen().flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),

@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 final class ReadinessMonitorTest {
   private final FakeReadiness readiness = new FakeReadiness();
   private final List<Boolean> notifications = new ArrayList<>();
-  private final ReadinessMonitor monitor = new ReadinessMonitor(readiness, notifications::add);
+  private boolean isStopping;
+  private final ReadinessMonitor monitor =
+      new ReadinessMonitor(readiness, () -> isStopping, notifications::add);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger(ReadinessMonitor.class);
 
@@ -56,6 +58,17 @@ final class ReadinessMonitorTest {
 
     assertThat(notifications).containsExactly(false);
     assertThat(log.list).isEmpty();
+  }
+
+  @Test
+  void poll_stoppingNode_isReportedWithoutAWarning() {
+    monitor.poll();
+    isStopping = true;
+    readiness.readinessChecks.add(HealthCheck.failed(CheckType.START, "the node is stopping"));
+    monitor.poll();
+
+    assertThat(notifications).containsExactly(true, false);
+    assertThat(log.list).noneMatch(event -> event.getMessage().contains("event=not_ready"));
   }
 
   @Test

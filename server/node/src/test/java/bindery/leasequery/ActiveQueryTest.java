@@ -22,6 +22,8 @@ import bindery.log.v1.Lease;
 import bindery.model.DhcpTime;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
+import bindery.store.ChangeListener;
+import bindery.store.ChangeSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -638,5 +640,29 @@ final class ActiveQueryTest {
       await().untilAsserted(() -> assertThat(fixture.stats().activeQueries()).isZero());
       assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
     }
+  }
+
+  @Test
+  void subscription_whoseReleaseFails_returnsItsSlot() throws IOException {
+    fixture.changes =
+        new ChangeSource() {
+          @Override
+          public void addListener(ChangeListener listener) {
+            store.changes().addListener(listener);
+          }
+
+          @Override
+          public void removeListener(ChangeListener listener) {
+            store.changes().removeListener(listener);
+            if (fixture.stats().activeQueries() > 0) {
+              throw new IllegalStateException("cannot remove the listener");
+            }
+          }
+        };
+    fixture.start();
+
+    subscribe("").close();
+
+    await().until(() -> fixture.stats().activeQueries() == 0 && fixture.stats().connections() == 0);
   }
 }

@@ -89,7 +89,7 @@ final class ConnectionHandlerTest {
         .addLast(
             frames,
             new ConnectionHandler(
-                requestor,
+                Requestor.direct(requestor),
                 access.find(requestor).orElseThrow(),
                 serverContext,
                 () -> access,

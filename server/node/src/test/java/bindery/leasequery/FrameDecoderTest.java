@@ -74,7 +74,8 @@ final class FrameDecoderTest {
   void readSize_neverExceedsFrame() {
     int[] missing = {2, 60, 65_535};
     for (int bytes : missing) {
-      FrameReadAllocator reads = new FrameReadAllocator(() -> bytes);
+      FrameReadAllocator reads = new FrameReadAllocator();
+      reads.limitTo(() -> bytes);
       assertThat(reads.newHandle().guess()).isEqualTo(Math.min(bytes, 4_096));
     }
   }

@@ -3,6 +3,7 @@ package bindery.leasequery;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
 import bindery.query.ReadMode;
+import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
 import bindery.store.model.StoreException;
 import java.io.IOException;
@@ -34,13 +35,15 @@ final class LeasequeryFixture implements AutoCloseable {
   int pageBytes = 128 << 10;
   int minProgressBytes = 64 << 10;
   List<RequestorRule> requestors = List.of(RequestorRule.of("::1"), RequestorRule.of("127.0.0.1"));
+  List<String> proxies = List.of();
   Set<Integer> sensitive = Set.of();
   Optional<UdpOptions> udp = Optional.empty();
   Optional<LeasequeryTlsOptions> tls = Optional.empty();
   // firstBarrier is used until the server listens, barrier for every query.
   ActiveQueryOptions active = ActiveQueryOptions.OFF;
+  ChangeSource changes;
   ReadBarrier firstBarrier;
-  ReadBarrier barrier;
+  volatile ReadBarrier barrier;
 
   final Queue<StoreException> storeFailures = new ConcurrentLinkedQueue<>();
 
@@ -50,6 +53,7 @@ final class LeasequeryFixture implements AutoCloseable {
 
   LeasequeryFixture(QueryStoreFixture store) {
     this.store = store;
+    changes = store.changes();
     firstBarrier = store::barrier;
     barrier = store::barrier;
   }
@@ -73,6 +77,7 @@ final class LeasequeryFixture implements AutoCloseable {
             waiting),
         2,
         requestors,
+        proxies,
         sensitive,
         udp,
         tls,
@@ -94,7 +99,7 @@ final class LeasequeryFixture implements AutoCloseable {
             options,
             this::barrier,
             store::view,
-            store.changes(),
+            changes,
             storeFailures::add);
     return this;
   }

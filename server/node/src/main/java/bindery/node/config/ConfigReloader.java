@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the configuration file and applies changes to its list of requestors. An invalid file is
- * logged and ignored. Other options take effect at the next start.
+ * Polls the configuration file and applies changes to its lists of requestors and proxies. An
+ * invalid file is logged and ignored. Other options take effect at the next start.
  */
 public final class ConfigReloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
@@ -23,6 +23,7 @@ public final class ConfigReloader implements AutoCloseable {
 
   private final ConfigSource source;
   private final Consumer<List<RequestorRule>> requestorListener;
+  private final Consumer<List<String>> proxyListener;
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("config-watch"));
 
@@ -32,16 +33,23 @@ public final class ConfigReloader implements AutoCloseable {
   private Optional<String> fingerprint;
 
   private ConfigReloader(
-      ConfigSource source, NodeConfig current, Consumer<List<RequestorRule>> requestorListener) {
+      ConfigSource source,
+      NodeConfig current,
+      Consumer<List<RequestorRule>> requestorListener,
+      Consumer<List<String>> proxyListener) {
     this.source = source;
     this.current = current;
     this.requestorListener = requestorListener;
+    this.proxyListener = proxyListener;
     fingerprint = source.fingerprint();
   }
 
   public static ConfigReloader start(
-      ConfigSource source, NodeConfig current, Consumer<List<RequestorRule>> requestorListener) {
-    ConfigReloader reloader = new ConfigReloader(source, current, requestorListener);
+      ConfigSource source,
+      NodeConfig current,
+      Consumer<List<RequestorRule>> requestorListener,
+      Consumer<List<String>> proxyListener) {
+    ConfigReloader reloader = new ConfigReloader(source, current, requestorListener, proxyListener);
     var unused =
         reloader.scheduler.scheduleWithFixedDelay(
             reloader::poll,
@@ -88,16 +96,19 @@ public final class ConfigReloader implements AutoCloseable {
   }
 
   private void apply(NodeConfig next) {
-    if (!next.withRequestorsOf(current).equals(current)) {
+    if (!next.withReloadedOptionsOf(current).equals(current)) {
       LOG.warn(
-          "event=config_changed the configuration file has changed; only leasequery.requestors is"
-              + " reloaded, so restart the node to apply the other changes");
+          "event=config_changed the configuration file has changed; only leasequery.requestors and"
+              + " leasequery.proxies are reloaded, so restart the node to apply the other changes");
     }
     next.warnings().stream()
         .filter(warning -> !current.warnings().contains(warning))
         .forEach(warning -> LOG.warn("event=config_warning {}", warning));
     if (!next.leasequery().requestors().equals(current.leasequery().requestors())) {
       requestorListener.accept(next.leasequery().requestors());
+    }
+    if (!next.leasequery().proxies().equals(current.leasequery().proxies())) {
+      proxyListener.accept(next.leasequery().proxies());
     }
     current = next;
   }

@@ -3,6 +3,7 @@ package bindery.node.config;
 import bindery.base.Plural;
 import bindery.leasequery.ActiveQueryOptions;
 import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.ProxyList;
 import bindery.leasequery.RequestorRule;
 import bindery.leasequery.UdpOptions;
 import bindery.leasequery.WaitLimits;
@@ -93,6 +94,10 @@ final class ConfigValidator {
                     values.get(LeasequerySettings.UDP_MAX_RATE)));
   }
 
+  static List<String> proxies(ConfigValues values) {
+    return Objects.requireNonNullElse(values.find(LeasequerySettings.PROXIES), List.of());
+  }
+
   private static int clampToInt(long size) {
     return (int) Math.min(Integer.MAX_VALUE, size);
   }
@@ -131,6 +136,11 @@ final class ConfigValidator {
                 + rule.from()
                 + " is below 30s, which is not recommended (RFC 5460 5.6)");
       }
+    }
+    if (new ProxyList(proxies(values)).includesLoopback()) {
+      warnings.add(
+          "leasequery.proxies includes a loopback address, so bindery query on this host cannot"
+              + " connect directly; let the proxy connect from another address of this host");
     }
     Duration election = values.get(NodeSettings.RAFT_ELECTION_TIMEOUT).multipliedBy(2);
     if (values.get(LeasequerySettings.BARRIER_TIMEOUT).compareTo(election) < 0) {

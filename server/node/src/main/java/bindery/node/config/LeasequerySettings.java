@@ -2,6 +2,7 @@ package bindery.node.config;
 
 import bindery.leasequery.ActiveQueryOptions;
 import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.PlannedStop;
 import bindery.leasequery.RequestorRule;
 import bindery.leasequery.WaitLimits;
 import bindery.wire.QueryType;
@@ -243,6 +244,29 @@ public final class LeasequerySettings {
               + " (false denies active leasequery). Changes to this list in the file apply within"
               + " seconds, without a restart.");
 
+  static final Setting<List<String>> PROXIES =
+      Setting.withoutDefault(
+          "leasequery.proxies",
+          SettingType.PROXIES,
+          "[ \"2001:db8:ff::1\" ]",
+          "Addresses or prefixes of TCP proxies such as HAProxy. They must send a PROXY protocol"
+              + " header (version 1 or 2), and other hosts must not. leasequery.requestors, the"
+              + " limits and the logs then use the address in the header, so list only hosts that"
+              + " you trust. Changes to this list in the file apply within seconds, without a"
+              + " restart.");
+
+  static final Setting<Duration> STOP_DELAY =
+      Setting.withoutDefault(
+          "leasequery.stop-delay",
+          SettingType.delay(PlannedStop.DELAY_MAX.toSeconds() + "s"),
+          "5s",
+          "How long a stopping node keeps serving after /readyz starts to fail, so that load"
+              + " balancers can notice. Running answers then get up to "
+              + PlannedStop.FINISH_TIMEOUT.toSeconds()
+              + "s to finish. With 0s, they get QueryTerminated at once. If unset, "
+              + PlannedStop.PROXY_DELAY.toSeconds()
+              + "s if leasequery.proxies is set, and otherwise 0s.");
+
   static final Setting<List<Integer>> SENSITIVE_OPTIONS =
       Setting.withoutDefault(
           "leasequery.sensitive-options",
@@ -280,6 +304,8 @@ public final class LeasequerySettings {
           MAX_ACTIVE,
           STARTTLS,
           REQUESTORS,
+          PROXIES,
+          STOP_DELAY,
           SENSITIVE_OPTIONS);
 
   private LeasequerySettings() {}

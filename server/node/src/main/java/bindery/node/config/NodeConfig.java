@@ -47,7 +47,11 @@ public record NodeConfig(
   public record Raft(
       Duration electionTimeout, ReplicaOptions.Snapshots snapshots, long freeBytesMin) {}
 
-  /** Configures the leasequery server. Without requestors, only loopback is allowed. */
+  /**
+   * Configures the leasequery server. Without requestors, only loopback is allowed.
+   *
+   * @param stopDelay empty if the default applies, which depends on the proxies
+   */
   public record Leasequery(
       InetSocketAddress listen,
       Optional<InetSocketAddress> tlsListen,
@@ -57,6 +61,8 @@ public record NodeConfig(
       Duration barrierTimeout,
       LeasequeryLimits limits,
       List<RequestorRule> requestors,
+      List<String> proxies,
+      Optional<Duration> stopDelay,
       List<Integer> sensitiveOptions,
       ActiveQueryOptions active) {}
 
@@ -164,6 +170,8 @@ public record NodeConfig(
             values.get(LeasequerySettings.BARRIER_TIMEOUT),
             ConfigValidator.limits(values),
             requestors == null ? List.of() : List.copyOf(requestors),
+            ConfigValidator.proxies(values),
+            Optional.ofNullable(values.find(LeasequerySettings.STOP_DELAY)),
             sensitive == null ? List.of() : List.copyOf(sensitive),
             ConfigValidator.activeOptions(values)),
         Feed.of(values),
@@ -174,8 +182,8 @@ public record NodeConfig(
         ConfigValidator.warnings(values));
   }
 
-  /** Returns a copy with the requestors and warnings of {@code other}. */
-  NodeConfig withRequestorsOf(NodeConfig other) {
+  /** Returns a copy with the requestors, proxies and warnings of {@code other}. */
+  NodeConfig withReloadedOptionsOf(NodeConfig other) {
     Leasequery updated =
         new Leasequery(
             leasequery.listen,
@@ -186,6 +194,8 @@ public record NodeConfig(
             leasequery.barrierTimeout,
             leasequery.limits,
             other.leasequery.requestors,
+            other.leasequery.proxies,
+            leasequery.stopDelay,
             leasequery.sensitiveOptions,
             leasequery.active);
     return new NodeConfig(

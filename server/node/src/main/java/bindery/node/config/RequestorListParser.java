@@ -93,6 +93,28 @@ final class RequestorListParser {
     return rules;
   }
 
+  /**
+   * Parses comma-separated addresses or prefixes of proxies, by the same rules.
+   *
+   * @throws IllegalArgumentException listing every error and what was expected
+   */
+  static List<String> parseProxies(String text) {
+    List<RequestorRule> rules = new ArrayList<>();
+    ConfigProblems.readList(text, part -> rules.add(proxy(part.strip())));
+    checkDistinct(rules);
+    return rules.stream().map(RequestorRule::from).toList();
+  }
+
+  private static RequestorRule proxy(String prefix) {
+    RequestorRule rule = rule(prefix);
+    if (prefix.matches(".*/0+")) {
+      throw new IllegalArgumentException(
+          "this would let every host claim a relay's address (expected only the addresses of your"
+              + " proxies)");
+    }
+    return rule;
+  }
+
   private static String parenthesize(String from) {
     return from.isEmpty() ? "" : " (" + from + ")";
   }
@@ -115,7 +137,7 @@ final class RequestorListParser {
     if (zone >= 0) {
       throw new IllegalArgumentException(
           from
-              + " includes an interface name, but requestors are matched by address only (expected "
+              + " includes an interface name, but hosts are matched by address only (expected "
               + from.replaceFirst("%[^/]*", "")
               + ", which matches on every interface)");
     }

@@ -102,6 +102,12 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
           Shape.OBJECTS,
           RequestorListParser::parse);
 
+  static final SettingType<List<String>> PROXIES =
+      new SettingType<>(
+          "comma-separated addresses or prefixes such as 2001:db8::1 or 192.0.2.0/28",
+          Shape.LIST,
+          RequestorListParser::parseProxies);
+
   /** A positive count, or {@code unlimited}, which is parsed as 0. */
   static final SettingType<Integer> COUNT_OR_UNLIMITED =
       new SettingType<>(
@@ -137,6 +143,14 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     return new SettingType<>(
         "a duration from " + min + " to " + max + ", such as " + Quantity.DURATION.examples(),
         text -> checkRange(parseDuration(text), from, to));
+  }
+
+  /** Returns a duration type that also accepts {@code 0s}. */
+  static SettingType<Duration> delay(String max) {
+    SettingType<Duration> positive = duration("1ms", max);
+    return new SettingType<>(
+        "a duration from 0s to " + max + ", such as 5s",
+        text -> text.equals("0s") ? Duration.ZERO : positive.parser().apply(text));
   }
 
   /** Returns a byte size type with inclusive bounds. */

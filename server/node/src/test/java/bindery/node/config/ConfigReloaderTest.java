@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 final class ConfigReloaderTest {
   private final Queue<List<RequestorRule>> applied = new ConcurrentLinkedQueue<>();
+  private final Queue<List<String>> appliedProxies = new ConcurrentLinkedQueue<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger(ConfigReloader.class);
   private final Path file;
@@ -55,7 +56,7 @@ final class ConfigReloaderTest {
 
   private ConfigReloader startReloader() throws ConfigException {
     ConfigSource source = new ConfigSource(Map.of(), Map.of(), file);
-    return ConfigReloader.start(source, source.load(), applied::add);
+    return ConfigReloader.start(source, source.load(), applied::add, appliedProxies::add);
   }
 
   private boolean hasLogged(String text) {
@@ -76,6 +77,20 @@ final class ConfigReloaderTest {
       await().atMost(Duration.ofSeconds(60)).until(() -> !applied.isEmpty());
       assertThat(applied)
           .containsExactly(List.of(RequestorRule.of("::1"), RequestorRule.of("192.0.2.7")));
+      assertThat(hasLogged("event=config_changed")).isFalse();
+    }
+  }
+
+  @Test
+  void reload_proxiesChanged_needsNoRestart() throws Exception {
+    Files.writeString(file, "leasequery: { requestors: ['::1'] }");
+    try (ConfigReloader reloader = startReloader()) {
+      assertThat(reloader).isNotNull();
+      Files.writeString(file, "leasequery: { requestors: ['::1'], proxies: ['2001:db8::1'] }");
+
+      await().atMost(Duration.ofSeconds(60)).until(() -> !appliedProxies.isEmpty());
+      assertThat(appliedProxies).containsExactly(List.of("2001:db8::1"));
+      assertThat(applied).isEmpty();
       assertThat(hasLogged("event=config_changed")).isFalse();
     }
   }
