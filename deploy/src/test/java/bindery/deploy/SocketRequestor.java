@@ -156,7 +156,7 @@ public final class SocketRequestor {
     return send(node, query, connectTimeoutMillis, readTimeoutMillis, 0, () -> {});
   }
 
-  private static Answer send(
+  static Answer send(
       InetSocketAddress node,
       byte[] query,
       int connectTimeoutMillis,

@@ -27,6 +27,7 @@ import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;
 import bindery.leasequery.LeasequeryStats;
+import bindery.leasequery.PlannedStop;
 import bindery.lookup.LeaseLookup;
 import bindery.lookup.LookupContext;
 import bindery.lookup.LookupService;
@@ -71,7 +72,8 @@ public final class Node implements AutoCloseable {
       LeasequeryServer.CLOSE_TIMEOUT.plus(OTHER_COMPONENTS_STOP_TIMEOUT);
 
   /** How long a second call to {@link #close} waits for the first. */
-  static final Duration STOP_TIMEOUT = Duration.ofSeconds(70);
+  static final Duration STOP_TIMEOUT =
+      Duration.ofSeconds(70).plus(PlannedStop.DELAY_MAX).plus(PlannedStop.FINISH_TIMEOUT);
 
   enum State {
     STARTING,
@@ -221,7 +223,7 @@ public final class Node implements AutoCloseable {
                 });
     LeasequeryMetrics.register(
         metrics, leasequery.stats(), leasequery.withheld(), leasequery::staleReads);
-    add(ConfigReloader.start(source, config, leasequery::setRequestors));
+    add(ConfigReloader.start(source, config, leasequery::setRequestors, leasequery::setProxies));
     return leasequery;
   }
 
@@ -248,7 +250,7 @@ public final class Node implements AutoCloseable {
                 List.of(admin, watch, add(new LookupService(lookup))),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));
-    add(ReadinessMonitor.start(health, api::setReady));
+    add(ReadinessMonitor.start(health, () -> state.get() == State.STOPPING, api::setReady));
   }
 
   private LeaseLookup newLookup(Replica replica, LeasequeryStats stats) {
@@ -370,8 +372,9 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Stops all components in reverse start order. A second call waits up to {@link #STOP_TIMEOUT}
-   * for the first.
+   * Reports that the node is not ready, waits for load balancers if there are any, and stops all
+   * components in reverse start order. A second call waits up to {@link #STOP_TIMEOUT} for the
+   * first.
    */
   @Override
   public void close() {
@@ -380,6 +383,10 @@ public final class Node implements AutoCloseable {
       return;
     }
     LOG.info("event=stopping node={}", config.identity().node());
+    LeasequeryServer leasequery = leasequeryServer;
+    if (leasequery != null) {
+      leasequery.prepareStop(config.leasequery().stopDelay(), () -> fatalError.get() != null);
+    }
     components.closeAll();
     LOG.info("event=stopped node={}", config.identity().node());
     terminated.countDown();
