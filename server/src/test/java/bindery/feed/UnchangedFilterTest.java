@@ -137,6 +137,17 @@ final class UnchangedFilterTest {
   }
 
   @Test
+  void consecutiveAddresses_areNotMistakenForTheChangedOne() {
+    int count = 600;
+    assertThat(session.send(resync(puts(count)))).isEqualTo(count);
+    session.applyAll();
+    List<Item> items = new ArrayList<>(puts(count));
+    items.set(40, of(40, 20).put(lease(40)).item());
+
+    assertThat(session.send(resync(items))).isEqualTo(2);
+  }
+
+  @Test
   void belowTheLevel_everyExchangeIsSent() {
     try (Session older = new Session(directory.resolve("older"), BindingStore.LEVEL_OF_MARKS - 1)) {
       importAll(older);

@@ -2,9 +2,11 @@ package bindery.feed;
 
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Item;
+import bindery.model.Bytes;
 import bindery.store.StoreView;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.model.StoreException;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -29,9 +31,8 @@ final class UnchangedFilter {
   private final String feeder;
   private final long session;
 
-  // From the hash of a client or an address to the last item that touches it, oldest first. A
-  // collision only sends one more exchange in full.
-  private final Map<Integer, Long> inFlight = new LinkedHashMap<>();
+  // From a client's DUID or a lease's address to the last item that touches it, oldest first.
+  private final Map<Bytes, Long> inFlight = new LinkedHashMap<>();
   private long untrackedThrough;
 
   UnchangedFilter(Supplier<StoreView> views, String source, String feeder, long session) {
@@ -78,21 +79,26 @@ final class UnchangedFilter {
   }
 
   private boolean isInFlight(Exchange exchange) {
-    boolean found = inFlight.containsKey(exchange.getClient().hashCode());
+    boolean found = inFlight.containsKey(key(exchange.getClient()));
     for (int i = 0; !found && i < exchange.getLeasesCount(); i++) {
-      found = inFlight.containsKey(exchange.getLeases(i).getAddress().hashCode());
+      found = inFlight.containsKey(key(exchange.getLeases(i).getAddress()));
     }
     return found;
   }
 
-  private void track(Exchange exchange, long sequence) {
-    track(exchange.getClient().hashCode(), sequence);
-    exchange.getLeasesList().forEach(lease -> track(lease.getAddress().hashCode(), sequence));
+  // Unlike ByteString, it is comparable, so DUIDs with equal hash codes do not slow the map.
+  private static Bytes key(ByteString value) {
+    return Bytes.wrap(value.toByteArray());
   }
 
-  private void track(int hash, long sequence) {
-    Long earlier = inFlight.remove(hash); // moves it to the end
-    inFlight.put(hash, earlier == null ? sequence : Math.max(earlier, sequence));
+  private void track(Exchange exchange, long sequence) {
+    track(key(exchange.getClient()), sequence);
+    exchange.getLeasesList().forEach(lease -> track(key(lease.getAddress()), sequence));
+  }
+
+  private void track(Bytes key, long sequence) {
+    Long earlier = inFlight.remove(key); // moves it to the end
+    inFlight.put(key, earlier == null ? sequence : Math.max(earlier, sequence));
   }
 
   private void removeApplied(long lastSequence) {
