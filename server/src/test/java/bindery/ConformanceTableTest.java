@@ -72,7 +72,7 @@ final class ConformanceTableTest {
                 ids("D", 1, 16),
                 ids("U", 1, 17),
                 ids("A", 1, 39),
-                ids("P", 1, 23),
+                ids("P", 1, 25),
                 ids("E", 1, 78))
             .flatMap(stream -> stream)
             .toList();
@@ -88,7 +88,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 23).toList());
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 25).toList());
   }
 
   @Test
