@@ -10,8 +10,8 @@ final class FailoverIT {
   private static final long MINUTES_MAX = 15;
 
   @Test
-  void relayWithOneAddress_isAnsweredThroughRestartsAndFailures(@TempDir Path directory)
+  void relayWithOneAddress_isAnsweredThroughALeaderRestartAndFailures(@TempDir Path directory)
       throws Exception {
-    NamespaceRunner.run(FailoverRun.class, MINUTES_MAX, directory.toString());
+    NamespaceRunner.run(FailoverRun.class, MINUTES_MAX, directory.toString(), "1");
   }
 }

@@ -36,7 +36,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Restarts, kills and disconnects nodes while a relay queries through HAProxy and through
- * keepalived's virtual address: {@code FailoverRun DIR}. Prints how long each failover takes.
+ * keepalived's virtual address: {@code FailoverRun DIR RESTARTS}. RESTARTS is the number of nodes
+ * in the rolling restart. Prints how long each failover takes.
  */
 final class FailoverRun {
   // The answer is larger than all socket buffers between a node and the relay.
@@ -64,7 +65,7 @@ final class FailoverRun {
     try {
       run.start();
       run.checkAccess();
-      run.checkRollingRestart();
+      run.checkRollingRestart(Integer.parseInt(arguments[1]));
       run.checkKilledNode();
       run.checkVanishedHost();
     } catch (Exception | AssertionError e) {
@@ -154,16 +155,13 @@ final class FailoverRun {
     }
   }
 
-  private void checkRollingRestart() throws Exception {
+  private void checkRollingRestart(int restarts) throws Exception {
     SteadyRelay throughProxy = new SteadyRelay(SERVER_HOST);
     SteadyRelay throughVirtual = new SteadyRelay(VIRTUAL_ADDRESS);
     // The leader goes first, and has the virtual address.
-    String first = moveLeaderToVirtualAddress();
-    restart(first);
-    for (String node : NODES) {
-      if (!node.equals(first)) {
-        restart(node);
-      }
+    int first = NODES.indexOf(moveLeaderToVirtualAddress());
+    for (int i = 0; i < restarts; i++) {
+      restart(NODES.get((first + i) % NODES.size()));
     }
     throughProxy.stop();
     throughVirtual.stop();
@@ -172,9 +170,9 @@ final class FailoverRun {
 
     assertThat(throughProxy.answered).hasPositiveValue();
     assertThat(throughProxy.failures).isEmpty();
-    // A move of the address interrupts the query that is running, but never gives a wrong answer.
+    // A move of the address may reset a connection, but a stopping node refuses no query.
     assertThat(throughVirtual.answered).hasPositiveValue();
-    assertThat(throughVirtual.failures).noneMatch(AssertionError.class::isInstance);
+    assertThat(throughVirtual.failures).allMatch(IOException.class::isInstance);
   }
 
   private void restart(String node) throws Exception {

@@ -46,7 +46,8 @@ final class FailoverSite {
 
   void start() throws IOException {
     SystemCommands.run("mount -t tmpfs tmpfs /run");
-    SystemCommands.run("ip link add br0 up type bridge mcast_snooping 0");
+    // Without its own MAC address, the bridge would change it when a host is unplugged.
+    SystemCommands.run("ip link add br0 up address 02:00:5e:10:00:07 type bridge mcast_snooping 0");
     SystemCommands.run("ip addr add " + RELAY + "/64 dev br0 nodad");
     // Deprecated, so that only a socket that binds it uses it.
     SystemCommands.run("ip addr add " + UNLISTED_HOST + "/64 dev br0 nodad preferred_lft 0");
