@@ -2,11 +2,9 @@ package bindery.leasequery;
 
 import bindery.v1.RequestorQuery;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * Remembers the last query of each requestor address, for {@code bindery relay list}. When it is
@@ -15,27 +13,18 @@ import java.util.function.Supplier;
 public final class LastQueries {
   static final int REQUESTORS_MAX = 10_000;
 
-  @GuardedBy("this") private final Map<InetAddress, Supplier<RequestorQuery>> oldestFirst = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<String, RequestorQuery> oldestFirst = new LinkedHashMap<>();
 
-  /**
-   * Records a query that has ended.
-   *
-   * @param query called for each listing, so that the event loop formats nothing
-   */
-  synchronized void record(InetAddress requestor, Supplier<RequestorQuery> query) {
-    oldestFirst.remove(requestor);
-    oldestFirst.put(requestor, query);
+  synchronized void record(RequestorQuery query) {
+    oldestFirst.remove(query.getRequestor());
+    oldestFirst.put(query.getRequestor(), query);
     if (oldestFirst.size() > REQUESTORS_MAX) {
       oldestFirst.remove(oldestFirst.keySet().iterator().next());
     }
   }
 
   /** Returns the queries, oldest first and without the node's name. */
-  public List<RequestorQuery> list() {
-    List<Supplier<RequestorQuery>> queries;
-    synchronized (this) {
-      queries = List.copyOf(oldestFirst.values());
-    }
-    return queries.stream().map(Supplier::get).toList();
+  public synchronized List<RequestorQuery> list() {
+    return List.copyOf(oldestFirst.values());
   }
 }

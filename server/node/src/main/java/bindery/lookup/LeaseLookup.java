@@ -209,8 +209,18 @@ public final class LeaseLookup implements AutoCloseable {
 
   /** Reports who held an address or prefix during a time range. */
   public LeaseHistoryResponse history(LeaseHistoryRequest request, LookupCaller caller) {
-    throw new LookupException(
-        LookupException.Kind.UNAVAILABLE, "this version cannot read the lease history");
+    LeaseHistoryResponse.Builder response = LeaseHistoryResponse.newBuilder();
+    LookupAudit.run(
+        caller,
+        "history",
+        LookupAudit.describe(request),
+        response::getPeriodsCount,
+        () -> {
+          try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
+            response.mergeFrom(new HistoryReport(snapshot).build(request));
+          }
+        });
+    return response.build();
   }
 
   /** Runs the reader on a new snapshot, while it holds one of the permits if there are any. */

@@ -2,6 +2,7 @@ package bindery.lookup;
 
 import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
+import bindery.v1.LeaseHistoryRequest;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -59,6 +60,17 @@ final class LookupAudit {
       case ANY -> "any " + IdentifierText.strip(request.getAny());
       case KEY_NOT_SET -> "";
     };
+  }
+
+  static String describe(LeaseHistoryRequest request) {
+    return IdentifierText.strip(request.getAddress())
+        + describeTime("at", request.getAt())
+        + describeTime("from", request.getFrom())
+        + describeTime("to", request.getTo());
+  }
+
+  private static String describeTime(String name, String time) {
+    return time.isEmpty() ? "" : " " + name + " " + IdentifierText.strip(time);
   }
 
   // The caller's text must not be able to forge fields or lines.

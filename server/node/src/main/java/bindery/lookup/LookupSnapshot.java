@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /** Holds the snapshot that one lookup reads, with its time and its link and source names. */
@@ -43,9 +44,21 @@ final class LookupSnapshot implements AutoCloseable {
    * @throws LookupException if the barrier fails
    */
   static LookupSnapshot open(LookupContext context) {
-    ReadPoint point;
+    return pin(context, await(context.barrier().barrier()).clusterTimeMillis());
+  }
+
+  /**
+   * Like {@link #open}, but also advances the store's own cluster time, which is where its history
+   * ends. This commits a log entry.
+   */
+  static LookupSnapshot openTimed(LookupContext context) {
+    var unused = await(context.barrier().timedBarrier());
+    return pin(context, 0);
+  }
+
+  private static ReadPoint await(CompletionStage<ReadPoint> barrier) {
     try {
-      point = context.barrier().barrier().toCompletableFuture().get();
+      return barrier.toCompletableFuture().get();
     } catch (ExecutionException e) {
       Throwable cause = FutureFailure.cause(e);
       throw new LookupException(
@@ -57,7 +70,6 @@ final class LookupSnapshot implements AutoCloseable {
     } catch (InterruptedException e) {
       throw LookupException.interrupted();
     }
-    return pin(context, point.clusterTimeMillis());
   }
 
   /** Pins a snapshot without a barrier, so it may lack recent updates. The caller closes it. */

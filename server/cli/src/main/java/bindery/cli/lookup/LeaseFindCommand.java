@@ -10,9 +10,11 @@ import bindery.v1.FoundLease;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -142,8 +144,11 @@ final class LeaseFindCommand extends LookupCommand {
 
   private void printTable(List<FoundLease> leases) {
     try (TableWriter table = table("LEASE", "CLIENT", "LINK", "LAST SEEN", "VALID UNTIL")) {
+      // Host names belong to leases, but the details are printed once for each client.
+      Set<String> hostnames = new LinkedHashSet<>();
       for (int i = 0; i < leases.size(); i++) {
         FoundLease lease = leases.get(i);
+        hostnames.add(lease.getHolder().getHostname());
         table.row(
             List.of(
                 lease.getLease(),
@@ -153,14 +158,20 @@ final class LeaseFindCommand extends LookupCommand {
                 (lease.hasValidEnd() ? LeaseFields.time(lease.getValidEnd()) : "forever")
                     + (lease.getExpired() ? " (expired)" : "")));
         if (i + 1 == leases.size() || !hasSameDetails(lease, leases.get(i + 1))) {
-          LeaseFields.printDetails(table, lease.getHolder(), lease.getSourcesList());
+          hostnames.remove("");
+          LeaseFields.printDetails(
+              table,
+              lease.getHolder().toBuilder().setHostname(String.join(", ", hostnames)).build(),
+              lease.getSourcesList());
+          hostnames.clear();
         }
       }
     }
   }
 
   private static boolean hasSameDetails(FoundLease one, FoundLease other) {
-    return one.getHolder().equals(other.getHolder())
+    return one.getHolder().getClient().equals(other.getHolder().getClient())
+        && one.getHolder().getLink().equals(other.getHolder().getLink())
         && one.getSourcesList().equals(other.getSourcesList());
   }
 

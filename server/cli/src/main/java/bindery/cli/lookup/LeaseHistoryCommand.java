@@ -112,6 +112,7 @@ final class LeaseHistoryCommand extends LookupCommand {
     ObjectNode json =
         json("held", period.getSince(), until)
             .put("may_start_earlier", period.getMayStartEarlier())
+            .put("may_end_earlier", period.getMayEndEarlier())
             .put("end", end)
             .put("lease", period.getLease())
             .put("kind", LeaseFields.kind(period.getKind()));
@@ -121,7 +122,7 @@ final class LeaseHistoryCommand extends LookupCommand {
         List.of(
             LeaseFields.time(period.getSince())
                 + (period.getMayStartEarlier() ? " or earlier" : ""),
-            until == null ? "forever" : until,
+            until == null ? "forever" : until + (period.getMayEndEarlier() ? " or earlier" : ""),
             period.getHolder().getClient(),
             period.getLease(),
             LeaseFields.orDash(period.getHolder().getLink()),
@@ -184,8 +185,12 @@ final class LeaseHistoryCommand extends LookupCommand {
                   + subject
                   + (hasUnknown ? "; the records are incomplete where marked unknown" : ""));
       exitCode = ExitCode.OK;
-    } else if (hasUnknown) {
-      err().println("the cluster does not know who held " + subject);
+    } else if (hasUnknown || history.getSummary().getTruncated()) {
+      err()
+          .println(
+              "the cluster does not know who held "
+                  + subject
+                  + (history.getVacantCount() > 0 ? " where marked unknown" : ""));
       exitCode = ExitCode.INCOMPLETE;
     } else {
       err().println("nobody held " + subject);
@@ -193,7 +198,9 @@ final class LeaseHistoryCommand extends LookupCommand {
     }
     printWarnings(history.getSummary());
     if (history.getSummary().getTruncated()) {
-      err().println("Warning: there are more periods, so the range was shortened; use --from");
+      err()
+          .println(
+              "Warning: later periods are missing, because there are too many; narrow the range with --from");
       return ExitCode.INCOMPLETE;
     }
     return exitCode;

@@ -55,7 +55,7 @@ final class RelayListCommand extends LookupCommand {
     if (response.getRelaysCount() == 0) {
       err().println("no binding came through a relay");
     }
-    if (response.getLastQueriesCount() == 0) {
+    if (response.getLastQueriesCount() == 0 && response.getUnreachableNodesCount() == 0) {
       err().println("no leasequery has ended since the nodes started");
     }
     printWarnings(response.getSummary());

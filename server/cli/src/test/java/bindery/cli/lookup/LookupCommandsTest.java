@@ -221,7 +221,7 @@ final class LookupCommandsTest {
             .addUnknown(
                 UnknownInterval.newBuilder()
                     .setFrom(TIME)
-                    .setUntil(TIME + 1)
+                    .setUntil(TIME)
                     .setDescription("source kea was silent"))
             .build();
     CommandRun unknown = run("lease", "history", "2001:db8::1");
@@ -232,9 +232,7 @@ final class LookupCommandsTest {
         .doesNotContain("nobody");
 
     history =
-        at.toBuilder()
-            .addVacant(VacantInterval.newBuilder().setFrom(TIME).setUntil(TIME + 1))
-            .build();
+        at.toBuilder().addVacant(VacantInterval.newBuilder().setFrom(TIME).setUntil(TIME)).build();
     CommandRun vacant = run("lease", "history", "2001:db8::1");
     assertThat(vacant.exit()).isEqualTo(4);
     assertThat(vacant.err()).contains("nobody held 2001:db8::1 at 2026-03-17T14:00:00Z");

@@ -63,7 +63,9 @@ public final class LastQueriesExchange {
         switch (Status.fromThrowable(failure).getCode()) {
           case UNIMPLEMENTED -> "it runs an older version of Bindery";
           case DEADLINE_EXCEEDED -> "no reply within " + TIMEOUT.toSeconds() + " s";
-          default -> FutureFailure.rootText(failure);
+          // Netty's native transport puts the name of the system call first.
+          default ->
+              FutureFailure.rootText(failure).replaceFirst("^\\w+\\(\\.\\.\\) failed.*?: ", "");
         },
         failure);
   }

@@ -50,7 +50,7 @@ public record BindingCensus(
    * @param now seconds since 2000
    * @param onRow called for each row that is read
    */
-  public static BindingCensus take(
+  static BindingCensus take(
       PinnedSnapshot pinned, long revision, long now, long rowsMax, Runnable onRow) {
     Map<Integer, Long> byLink = new HashMap<>();
     Map<Duid, Long> byRelay = new HashMap<>();

@@ -208,6 +208,17 @@ public final class BindingSearch {
     return BindingCensus.take(pinned, revision, now, rowsMax, onRow);
   }
 
+  /** Counts the bindings without reading their rows, up to a limit. */
+  public long count(long rowsMax) {
+    long count = 0;
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
+      for (; count < rowsMax && scan.next(); count++) {
+        onRow.run();
+      }
+    }
+    return count;
+  }
+
   private boolean visitIndex(
       ColumnFamily index, byte[] prefix, Function<byte[], BindingKey> parser, Visitor visitor) {
     try (RangeScan scan = openRange(index, prefix)) {

@@ -2,6 +2,7 @@ package bindery.store.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.RocksDbFixture;
 import bindery.store.StoreSamples;
@@ -28,11 +29,16 @@ final class BindingCensusTest {
     return ExchangeBuilder.of(StoreSamples.client(client), clt).put(StoreSamples.address(address));
   }
 
+  private static BindingCensus census(StoreView view, long rowsMax) {
+    return view.search(() -> {})
+        .census(view.revision(), DhcpTime.ofUnixMillis(view.clusterTimeMillis()), rowsMax);
+  }
+
   @Test
   void census_emptyStore_isZero() {
     try (ApplyFixture store = new ApplyFixture(temp);
         StoreView view = store.view()) {
-      assertThat(view.census(ALL))
+      assertThat(census(view, ALL))
           .isEqualTo(new BindingCensus(view.revision(), 0, false, Map.of(), Map.of(), Map.of()));
     }
   }
@@ -52,7 +58,7 @@ final class BindingCensusTest {
       feed.send(exchange(2, 2, "2001:db8:a::2").relayed("y").relay(OTHER_RELAY)); // has moved
 
       try (StoreView view = store.view()) {
-        BindingCensus counted = view.census(ALL);
+        BindingCensus counted = census(view, ALL);
         assertThat(counted.revision()).isEqualTo(store.index());
         assertThat(counted.bindings()).isEqualTo(5);
         assertThat(counted.isPartial()).isFalse();
@@ -70,10 +76,10 @@ final class BindingCensusTest {
       try (StoreView view = fixture.view()) {
         fixture.write(
             batch -> StoreSamples.put(batch, StoreSamples.binding(1, StoreSamples.client(2))));
-        assertThat(view.census(ALL).bindings()).isEqualTo(1);
+        assertThat(census(view, ALL).bindings()).isEqualTo(1);
       }
       try (StoreView view = fixture.view()) {
-        assertThat(view.census(ALL).bindings()).isEqualTo(2);
+        assertThat(census(view, ALL).bindings()).isEqualTo(2);
       }
     }
   }
@@ -88,8 +94,8 @@ final class BindingCensusTest {
             }
           });
       try (StoreView view = fixture.view()) {
-        assertThat(view.census(11).isPartial()).isFalse();
-        BindingCensus counted = view.census(9);
+        assertThat(census(view, 11).isPartial()).isFalse();
+        BindingCensus counted = census(view, 9);
         assertThat(counted.isPartial()).isTrue();
         assertThat(counted.bindings()).isEqualTo(9);
         assertThat(counted.byLink()).isEqualTo(Map.of(1, 9L));
@@ -107,7 +113,7 @@ final class BindingCensusTest {
             }
           });
       try (StoreView view = fixture.view()) {
-        BindingCensus counted = view.census(ALL);
+        BindingCensus counted = census(view, ALL);
         assertThat(counted.isPartial()).isTrue();
         assertThat(counted.byLink()).hasSize(BindingCensus.GROUPS_MAX);
       }

@@ -1,0 +1,246 @@
+package bindery.lookup;
+
+import bindery.log.v1.LeasePeriod;
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.store.BindingStore;
+import bindery.store.history.LeaseTimeline;
+import bindery.store.history.LeaseTimeline.Period;
+import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.v1.HoldingPeriod;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.LookupSummary;
+import bindery.v1.UnknownInterval;
+import bindery.v1.VacantInterval;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Builds the response of GetLeaseHistory from the store's timeline. Times are seconds since 2000,
+ * and ranges include both ends.
+ */
+final class HistoryReport {
+  /** A requested time that is at most this far ahead is taken as the caller's "now". */
+  private static final long CLOCK_SKEW_SECONDS = 5;
+
+  /** No lease contains this prefix, so its timeline has only the unknown intervals. */
+  private static final Ipv6Prefix NO_LEASE = new Ipv6Prefix(Ipv6Address.UNSPECIFIED, 0);
+
+  /** For these, the recorded end is the time at which the cluster learned of it. */
+  private static final Set<HoldingPeriod.End> INFERRED_ENDS =
+      Set.of(HoldingPeriod.End.REMOVED, HoldingPeriod.End.SWEPT, HoldingPeriod.End.SOURCE_REMOVED);
+
+  private final LookupSnapshot snapshot;
+  private final List<Unknown> allUnknown;
+
+  private record Range(long from, long to) {}
+
+  HistoryReport(LookupSnapshot snapshot) {
+    this.snapshot = snapshot;
+    allUnknown = snapshot.view().timeline(NO_LEASE, 0, snapshot.now()).unknown();
+  }
+
+  /**
+   * Answers the request.
+   *
+   * @throws LookupException if it is invalid
+   */
+  LeaseHistoryResponse build(LeaseHistoryRequest request) {
+    Ipv6Prefix target = SearchKeyParser.parseAddress(request.getAddress());
+    Range range = parseRange(request);
+    LeaseTimeline timeline = snapshot.view().timeline(target, range.from(), range.to());
+    if (request.getAt().isEmpty() && request.getFrom().isEmpty()) {
+      range = new Range(Math.min(range.to(), oldestRecord(timeline)), range.to());
+    }
+    LeaseHistoryResponse.Builder response =
+        LeaseHistoryResponse.newBuilder()
+            .setAddress(target.length() == 128 ? target.address().toString() : target.toString())
+            .setFrom(DhcpTime.toUnixSeconds(range.from()))
+            .setTo(DhcpTime.toUnixSeconds(range.to()));
+    List<Range> covered = new ArrayList<>();
+    for (Period period : timeline.periods()) {
+      response.addPeriods(format(period));
+      covered.add(new Range(period.since(), Math.min(period.until(), range.to())));
+    }
+    for (Unknown unknown : timeline.unknown()) {
+      if (unknown.until() >= range.from()) {
+        response.addUnknown(format(unknown, Math.max(unknown.since(), range.from())));
+        covered.add(new Range(unknown.since(), unknown.until()));
+      }
+    }
+    if (!timeline.isTruncated()) {
+      response.addAllVacant(uncovered(range, covered));
+    }
+    return response.setSummary(summary(target, timeline)).build();
+  }
+
+  private Range parseRange(LeaseHistoryRequest request) {
+    if (!request.getAt().isEmpty()) {
+      if (!request.getFrom().isEmpty() || !request.getTo().isEmpty()) {
+        throw LookupException.invalid(
+            "both a single time and a range were given (expected either --at, or --from and --to)");
+      }
+      long at = parseTime(request.getAt());
+      return new Range(at, at);
+    }
+    long from = request.getFrom().isEmpty() ? 0 : parseTime(request.getFrom());
+    long to = request.getTo().isEmpty() ? snapshot.now() : parseTime(request.getTo());
+    if (from > to) {
+      throw LookupException.invalid(
+          "the range starts at " + text(from) + ", after its end at " + text(to));
+    }
+    return new Range(from, to);
+  }
+
+  private long parseTime(String typed) {
+    long now = snapshot.now();
+    long time = DhcpTime.ofUnixSeconds(TimeParser.parse(typed, DhcpTime.toUnixSeconds(now)));
+    // DHCPv6 times start in 2000, and the whole range before the records is unknown anyway.
+    return time > now && time <= now + CLOCK_SKEW_SECONDS ? now : Math.max(0, time);
+  }
+
+  private static Instant text(long time) {
+    return Instant.ofEpochSecond(DhcpTime.toUnixSeconds(time));
+  }
+
+  /** Returns the time at which complete records begin, or the end of an even older period. */
+  private long oldestRecord(LeaseTimeline timeline) {
+    long oldest = 0;
+    for (Unknown unknown : allUnknown) {
+      if (unknown.reason() == Unknown.Reason.BEFORE_RECORDS
+          || unknown.reason() == Unknown.Reason.PAST_RETENTION) {
+        oldest = Math.max(oldest, unknown.until() + 1);
+      }
+    }
+    return timeline.periods().stream().mapToLong(Period::until).reduce(oldest, Math::min);
+  }
+
+  private static List<VacantInterval> uncovered(Range range, List<Range> covered) {
+    List<Range> sorted = new ArrayList<>(covered);
+    sorted.add(new Range(range.to() + 1, range.to() + 1));
+    sorted.sort(Comparator.comparingLong(Range::from));
+    List<VacantInterval> vacant = new ArrayList<>();
+    long next = range.from();
+    for (Range part : sorted) {
+      if (part.from() > next) {
+        vacant.add(
+            VacantInterval.newBuilder()
+                .setFrom(DhcpTime.toUnixSeconds(next))
+                .setUntil(DhcpTime.toUnixSeconds(part.from() - 1))
+                .build());
+      }
+      next = Math.max(next, part.to() + 1);
+    }
+    return vacant;
+  }
+
+  private HoldingPeriod format(Period period) {
+    HoldingPeriod.End end = end(period.end());
+    HoldingPeriod.Builder formatted =
+        HoldingPeriod.newBuilder()
+            .setKind(LeaseBatcher.kind(period.lease()))
+            .setLease(LeaseBatcher.format(period.lease()))
+            .setHolder(
+                new ClientIdentifiers(
+                        period.binding().client(), period.hardwareAddress(), period.relayData())
+                    .format(period.relayIds(), period.remoteIds())
+                    .setLink(snapshot.linkName(period.binding().link()))
+                    .setHostname(period.hostname()))
+            .setSince(DhcpTime.toUnixSeconds(period.since()))
+            .setMayStartEarlier(isUnknown(period.since() - 1))
+            .setEnd(end)
+            .setMayEndEarlier(INFERRED_ENDS.contains(end));
+    if (!period.source().isEmpty()) {
+      formatted.addSources(period.source());
+    }
+    if (period.until() != Long.MAX_VALUE) {
+      formatted.setUntil(DhcpTime.toUnixSeconds(period.until()));
+    }
+    return formatted.build();
+  }
+
+  private boolean isUnknown(long time) {
+    return allUnknown.stream().anyMatch(part -> part.since() <= time && time <= part.until());
+  }
+
+  private static HoldingPeriod.End end(LeasePeriod.Reason reason) {
+    return switch (reason) {
+      case REASON_UNSPECIFIED -> HoldingPeriod.End.STILL_HELD;
+      case RELEASED -> HoldingPeriod.End.RELEASED;
+      case DECLINED -> HoldingPeriod.End.DECLINED;
+      case EXPIRED -> HoldingPeriod.End.EXPIRED;
+      case REMOVED -> HoldingPeriod.End.REMOVED;
+      case REASSIGNED -> HoldingPeriod.End.REASSIGNED;
+      case MOVED -> HoldingPeriod.End.MOVED;
+      case REHOMED -> HoldingPeriod.End.REHOMED;
+      case SWEPT -> HoldingPeriod.End.SWEPT;
+      case SOURCE_REMOVED -> HoldingPeriod.End.SOURCE_REMOVED;
+      case UNRECOGNIZED -> HoldingPeriod.End.END_UNSPECIFIED;
+    };
+  }
+
+  private static UnknownInterval format(Unknown unknown, long from) {
+    String source = "source " + unknown.source();
+    UnknownInterval.Builder interval =
+        switch (unknown.reason()) {
+          case BEFORE_RECORDS ->
+              interval(UnknownInterval.Reason.BEFORE_RECORDS, "before the cluster's records begin");
+          case PAST_RETENTION ->
+              interval(
+                  UnknownInterval.Reason.PAST_RETENTION,
+                  "older than the cluster setting retain-history allows");
+          case RESTORED ->
+              interval(
+                  UnknownInterval.Reason.LOST_IN_RESTORE,
+                  "the records were lost when the cluster was restored");
+          case SOURCE_NOT_FED ->
+              interval(
+                  UnknownInterval.Reason.SOURCE_NOT_FED,
+                  source + " had not completed its first resync");
+          case SOURCE_SILENT ->
+              interval(UnknownInterval.Reason.SOURCE_SILENT, source + " was silent");
+          case SOURCE_GAP ->
+              interval(
+                  UnknownInterval.Reason.SOURCE_GAP,
+                  "updates of " + source + " may have been missed");
+          case FUTURE -> interval(UnknownInterval.Reason.FUTURE, "in the future");
+        };
+    return interval
+        .setFrom(DhcpTime.toUnixSeconds(from))
+        .setUntil(DhcpTime.toUnixSeconds(unknown.until()))
+        .setSource(unknown.source())
+        .build();
+  }
+
+  private static UnknownInterval.Builder interval(UnknownInterval.Reason reason, String text) {
+    return UnknownInterval.newBuilder().setReason(reason).setDescription(text);
+  }
+
+  private LookupSummary summary(Ipv6Prefix target, LeaseTimeline timeline) {
+    LookupSummary.Builder summary =
+        snapshot
+            .summary()
+            .setResults(timeline.periods().size())
+            .setTruncated(timeline.isTruncated());
+    if (snapshot.view().level() < BindingStore.LEVEL_OF_TIMELINE) {
+      summary.addWarnings(
+          "the cluster is at level "
+              + snapshot.view().level()
+              + " and keeps complete history only from level "
+              + BindingStore.LEVEL_OF_TIMELINE
+              + " on; run bindery upgrade finalize");
+    }
+    if (target.length() < 128 && timeline.periods().isEmpty()) {
+      summary.addWarnings(
+          "addresses and longer prefixes inside "
+              + target
+              + " were not searched; ask for each of them");
+    }
+    return summary.build();
+  }
+}

@@ -1,0 +1,187 @@
+package bindery.lookup;
+
+import static bindery.lookup.LookupFixture.ascii;
+import static bindery.lookup.LookupFixture.grant;
+import static bindery.lookup.LookupFixture.relayed;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Lease;
+import bindery.lookup.LookupFixture.Hop;
+import bindery.query.QueryStoreFixture;
+import bindery.v1.HoldingPeriod;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.UnknownInterval;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests the history response. Alice holds a prefix from second 10 until it expires at 40, and Bob
+ * holds it from 60 on. The source is then silent from 100 to 5000.
+ */
+final class LeaseHistoryTest {
+  private static final long START = QueryStoreFixture.NOW;
+  private static final long END = 5_050;
+  private static final String ALICE = "00020000abcd01";
+  private static final String BOB = "00020000abcd02";
+  private static final String PREFIX = "3fff:0:0:100::/56";
+
+  private static LookupFixture fixture;
+
+  @BeforeAll
+  static void feed(@TempDir Path directory) {
+    fixture =
+        new LookupFixture(
+            QueryStoreFixture.open(directory, 5)
+                .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")));
+    fixture.store.feed(grant("00020000abcd09", "2001:db8:a::9")).heartbeat();
+    fixture
+        .store
+        .at(START + 10)
+        .feed(relayed(delegate(ALICE, 10, 30), new Hop("2001:db8:a::1", Map.of(18, ascii("e0")))));
+    fixture.store.at(START + 60).feed(delegate(BOB, 60, 3_600));
+    fixture.store.at(START + 100).heartbeat();
+    fixture.store.at(START + 5_000).heartbeat();
+    fixture.store.at(START + END).heartbeat();
+  }
+
+  private static Exchange.Builder delegate(String client, long second, int lifetime) {
+    Lease lease = QueryStoreFixture.delegated(PREFIX, lifetime, lifetime);
+    return grant(client)
+        .setCltt(START + second)
+        .addLeases(lease.toBuilder().setGranted(START + second));
+  }
+
+  @AfterAll
+  static void close() {
+    fixture.close();
+  }
+
+  private static LeaseHistoryRequest.Builder request() {
+    return LeaseHistoryRequest.newBuilder().setAddress("3fff:0:0:1ab::5");
+  }
+
+  private static String time(long second) {
+    return "@" + (START + second);
+  }
+
+  private static LeaseHistoryResponse history(LeaseHistoryRequest.Builder request) {
+    return fixture.lookup.history(request.build(), LookupFixture.CALLER);
+  }
+
+  @Test
+  void history_withoutTimes_listsHoldersAndGapsSinceTheRecordsBegin() {
+    LeaseHistoryResponse history = history(request());
+
+    assertThat(history.getFrom()).isBetween(START, START + 1);
+    assertThat(history.getTo()).isEqualTo(START + END);
+    assertThat(history.getPeriodsList())
+        .extracting(
+            period -> period.getHolder().getClient(),
+            period -> period.getSince() - START,
+            period -> period.getUntil() - START,
+            HoldingPeriod::getEnd,
+            HoldingPeriod::getMayStartEarlier)
+        .containsExactly(
+            tuple(ALICE, 10L, 40L, HoldingPeriod.End.EXPIRED, false),
+            tuple(BOB, 60L, 3_660L, HoldingPeriod.End.EXPIRED, false));
+    assertThat(history.getPeriods(0).getHolder().getInterfaceIdsList()).containsExactly("e0");
+    assertThat(history.getPeriods(0).getSourcesList()).containsExactly("kea");
+    assertThat(history.getUnknownList())
+        .extracting(UnknownInterval::getDescription)
+        .contains("source kea was silent");
+    assertThat(history.getVacantList())
+        .extracting(part -> part.getFrom() - START, part -> part.getUntil() - START)
+        .contains(tuple(41L, 59L));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-100, unknown",
+    "9, nobody",
+    "10, held",
+    "50, nobody",
+    "200, held unknown",
+    "4000, unknown",
+    "5020, nobody",
+    "5053, nobody",
+    "6000, unknown"
+  })
+  void history_atOneTime_saysNobodyOnlyIfThatIsKnown(long second, String expected) {
+    LeaseHistoryResponse history = history(request().setAt(time(second)));
+
+    assertThat(history.getPeriodsCount() > 0).isEqualTo(expected.contains("held"));
+    assertThat(history.getUnknownCount() > 0).isEqualTo(expected.contains("unknown"));
+    assertThat(history.getVacantCount() > 0).isEqualTo(expected.contains("nobody"));
+  }
+
+  @Test
+  void history_randomRanges_markEachSecondVacantExactlyIfNothingElseCoversIt() {
+    Random random = new Random(45);
+    for (int i = 0; i < 50; i++) {
+      long from = random.nextInt(120) - 20 + (random.nextBoolean() ? 4_950 : 0);
+      LeaseHistoryResponse history =
+          history(request().setFrom(time(from)).setTo(time(from + random.nextInt(150))));
+      for (long second = history.getFrom() - 1; second <= history.getTo() + 1; second++) {
+        long t = second;
+        boolean isCovered =
+            t < history.getFrom()
+                || t > history.getTo()
+                || history.getPeriodsList().stream()
+                    .anyMatch(part -> part.getSince() <= t && t <= part.getUntil())
+                || history.getUnknownList().stream()
+                    .anyMatch(part -> part.getFrom() <= t && t <= part.getUntil());
+        assertThat(history.getVacantList())
+            .filteredOn(part -> part.getFrom() <= t && t <= part.getUntil())
+            .hasSize(isCovered ? 0 : 1);
+      }
+    }
+  }
+
+  @Test
+  void history_leaseFromTheFirstImport_mayHaveStartedEarlier() {
+    assertThat(history(request().setAddress("2001:db8:a::9")).getPeriods(0).getMayStartEarlier())
+        .isTrue();
+  }
+
+  @Test
+  void history_ofAPool_warnsThatItsLeasesWereNotSearched() {
+    assertThat(history(request().setAddress("3fff::/32")).getSummary().getWarningsList())
+        .singleElement()
+        .asString()
+        .contains("inside 3fff::/32 were not searched");
+  }
+
+  @Test
+  void history_invalidRequest_isRefused() {
+    assertThatThrownBy(() -> history(request().setAt("now").setTo("now")))
+        .hasMessageContaining("either --at");
+    assertThatThrownBy(() -> history(request().setFrom(time(9)).setTo(time(8))))
+        .hasMessageContaining("after its end");
+    assertThatThrownBy(() -> history(request().setAddress("02:00:00:00:00:01")))
+        .hasMessageContaining("not an IPv6 address or prefix");
+  }
+
+  @Test
+  void history_beforeTheUpgradeIsFinalized_isUnknownAndSaysWhy(@TempDir Path directory) {
+    try (LookupFixture old = new LookupFixture(QueryStoreFixture.open(directory, 4))) {
+      old.store.at(START + 100).tick();
+      LeaseHistoryResponse history = old.lookup.history(request().build(), LookupFixture.CALLER);
+
+      assertThat(history.getVacantList()).isEmpty();
+      assertThat(history.getUnknownList()).isNotEmpty();
+      assertThat(history.getSummary().getWarnings(0)).contains("bindery upgrade finalize");
+    }
+  }
+}
