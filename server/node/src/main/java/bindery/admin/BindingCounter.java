@@ -1,7 +1,6 @@
 package bindery.admin;
 
 import bindery.store.StoreView;
-import bindery.store.scan.BindingCensus;
 
 /**
  * Counts the bindings in a store: exactly if there are few, otherwise by RocksDB's estimate. The
@@ -23,7 +22,7 @@ final class BindingCounter {
     if (estimate > 4 * exactCountMax) {
       return estimate;
     }
-    BindingCensus census = view.census(exactCountMax);
-    return census.isPartial() ? Math.max(estimate, census.bindings()) : census.bindings();
+    long counted = view.search(() -> {}).count(exactCountMax);
+    return counted < exactCountMax ? counted : Math.max(estimate, counted);
   }
 }

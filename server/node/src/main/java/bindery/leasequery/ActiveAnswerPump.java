@@ -305,6 +305,7 @@ final class ActiveAnswerPump {
     serverContext.stats().queries().add(QueryAudit.queryType(new Incoming.Active(query)), outcome);
     if (current != null) {
       audit.log(
+          serverContext.stats().lastQueries(),
           current.revision(),
           current.bindings(),
           bytesSent,
@@ -312,7 +313,7 @@ final class ActiveAnswerPump {
           outcome,
           current.status());
     } else {
-      audit.logUnanswered(outcome);
+      audit.logUnanswered(serverContext.stats().lastQueries(), outcome);
     }
     serverContext.stats().activeQueryEnded();
     listener.onActiveAnswerEnded();

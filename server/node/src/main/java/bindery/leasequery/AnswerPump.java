@@ -390,6 +390,7 @@ final class AnswerPump {
     long elapsedNanos = ageNanos(System.nanoTime());
     stats.answerEnded(this, outcome, elapsedNanos);
     audit.log(
+        stats.lastQueries(),
         finished == null ? -1 : finished.revision(),
         finished == null ? 0 : finished.bindings(),
         tracker.bytesSent(),

@@ -508,7 +508,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   }
 
   private void discard(Incoming query, String reason) {
-    QueryAudit.of(requestor, query).logUnanswered(QueryOutcome.DISCARDED);
+    QueryAudit.of(requestor, query)
+        .logUnanswered(serverContext.stats().lastQueries(), QueryOutcome.DISCARDED);
     discard(QueryAudit.queryType(query), reason);
   }
 
@@ -728,7 +729,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     Incoming deferred = takeDeferredQuery();
     if (deferred != null) {
       serverContext.stats().queries().add(QueryAudit.queryType(deferred), QueryOutcome.CUT_OFF);
-      QueryAudit.of(requestor, deferred).logUnanswered(QueryOutcome.CUT_OFF);
+      QueryAudit.of(requestor, deferred)
+          .logUnanswered(serverContext.stats().lastQueries(), QueryOutcome.CUT_OFF);
     }
     List.copyOf(outstanding.values()).forEach(AnswerPump::abandon);
     activeSlot.abandon();

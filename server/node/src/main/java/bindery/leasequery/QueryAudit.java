@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.v1.RequestorQuery;
 import bindery.wire.ActiveQuery;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
@@ -33,17 +34,20 @@ final class QueryAudit {
   private final InetSocketAddress from;
   private final int transactionId;
   private final Supplier<String> description;
+  private final Supplier<String> summary;
   private @Nullable InetSocketAddress proxy; // set before the record is shared
 
   private QueryAudit(
       Transport transport,
       InetSocketAddress from,
       int transactionId,
-      Supplier<String> description) {
+      Supplier<String> description,
+      Supplier<String> summary) {
     this.transport = transport;
     this.from = from;
     this.transactionId = transactionId;
     this.description = description;
+    this.summary = summary;
   }
 
   /**
@@ -83,7 +87,8 @@ final class QueryAudit {
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, LeaseQuery query) {
-    return new QueryAudit(transport, from, query.transactionId(), () -> describe(query));
+    return new QueryAudit(
+        transport, from, query.transactionId(), () -> describe(query), () -> summarize(query));
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, ActiveQuery query) {
@@ -91,7 +96,8 @@ final class QueryAudit {
         transport,
         from,
         query.transactionId(),
-        () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"));
+        () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"),
+        () -> "active " + query.filter().map(QueryAudit::summarize).orElse("all"));
   }
 
   private static String describe(LeaseQuery query) {
@@ -106,7 +112,22 @@ final class QueryAudit {
   private static QueryAudit of(
       Transport transport, InetSocketAddress from, Incoming.Refused refused) {
     return new QueryAudit(
-        transport, from, refused.transactionId(), () -> "type=" + refused.queryType());
+        transport,
+        from,
+        refused.transactionId(),
+        () -> "type=" + refused.queryType(),
+        () -> "type " + refused.queryType());
+  }
+
+  private static String summarize(LeaseQuery query) {
+    String value = query.key().text();
+    String link = "link " + query.linkAddress();
+    return value.isEmpty()
+        ? link
+        : query.key().word()
+            + " "
+            + value
+            + (query.linkAddress().isUnspecified() ? "" : " " + link);
   }
 
   private static String describe(QueryKey key) {
@@ -122,23 +143,36 @@ final class QueryAudit {
     return description.get();
   }
 
-  void logUnanswered(QueryOutcome outcome) {
-    log(-1, 0, 0, 0, outcome, Status.SUCCESS);
+  void logUnanswered(LastQueries lastQueries, QueryOutcome outcome) {
+    log(lastQueries, -1, 0, 0, 0, outcome, Status.SUCCESS);
   }
 
   /**
-   * Logs a query that has ended.
+   * Logs a query that has ended, and records it as its requestor's last one.
    *
    * @param revision of the answer's snapshot; -1 if there was none
    * @param status omitted from the line if it is Success
    */
   void log(
+      LastQueries lastQueries,
       long revision,
       long bindings,
       long bytesSent,
       long elapsedNanos,
       QueryOutcome outcome,
       Status status) {
+    String outcomeName = outcome.name().toLowerCase(Locale.ROOT);
+    lastQueries.record(
+        RequestorQuery.newBuilder()
+            .setRequestor(NetUtil.toAddressString(from.getAddress()))
+            .setEndMillis(System.currentTimeMillis())
+            .setTransport(transport.label())
+            .setQuery(summary.get())
+            .setBindings(bindings)
+            .setDurationMillis(elapsedNanos / 1_000_000)
+            .setOutcome(outcomeName)
+            .setStatus(status.isSuccess() ? "" : status.toString())
+            .build());
     if (LOG.isInfoEnabled()) {
       LOG.info(
           "event=query by={} from={} xid={} {} revision={} bindings={} octets={} ms={}"
@@ -151,7 +185,7 @@ final class QueryAudit {
           bindings,
           bytesSent,
           elapsedNanos / 1_000_000,
-          outcome.name().toLowerCase(Locale.ROOT),
+          outcomeName,
           status.isSuccess() ? "" : " status=\"" + status + "\"");
     }
   }

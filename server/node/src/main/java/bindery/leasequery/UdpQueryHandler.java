@@ -239,12 +239,21 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       }
     }
     long nanos = System.nanoTime() - startNanos;
-    udpQuery.audit().log(reply.revision(), reply.bindings(), size, nanos, outcome, reply.status());
+    udpQuery
+        .audit()
+        .log(
+            serverContext.stats().lastQueries(),
+            reply.revision(),
+            reply.bindings(),
+            size,
+            nanos,
+            outcome,
+            reply.status());
   }
 
   private void drop(UdpDropReason dropReason, UdpQuery udpQuery, String reason) {
     stats.queries().add(udpQuery.type(), QueryOutcome.UNANSWERED);
-    udpQuery.audit().logUnanswered(QueryOutcome.UNANSWERED);
+    udpQuery.audit().logUnanswered(serverContext.stats().lastQueries(), QueryOutcome.UNANSWERED);
     drop(dropReason, udpQuery.from(), reason);
   }
 

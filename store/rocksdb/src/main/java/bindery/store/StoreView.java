@@ -41,7 +41,6 @@ import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import bindery.store.scan.AddressSearch;
-import bindery.store.scan.BindingCensus;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
@@ -223,20 +222,6 @@ public final class StoreView implements AutoCloseable {
   /** Returns RocksDB's statistics. Reflects the live store, not this snapshot. */
   public synchronized RocksDbStats stats() {
     return checkOpen().database().stats();
-  }
-
-  /**
-   * Counts the bindings by link and by relay. Blocks while it reads the rows.
-   *
-   * @param rowsMax the maximum number of bindings to count
-   */
-  public BindingCensus census(long rowsMax) {
-    PinnedSnapshot snapshot = pin();
-    try {
-      return BindingCensus.take(snapshot, revision(), time.second(), rowsMax, () -> {});
-    } finally {
-      snapshot.release();
-    }
   }
 
   /**
