@@ -387,7 +387,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     long released = 0;
     synchronized (this) {
       PendingBatch oldest = pending.peek();
-      if (state != State.OPEN || oldest == null) {
+      if (state != State.OPEN || oldest == null || activity == null) {
         return;
       }
       if (oldest.recordCommit(segment, commit)) {
@@ -395,6 +395,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         pendingBytes -= oldest.bytes();
         released = oldest.bytes();
         oldest.recordMetrics(metrics);
+        activity.acknowledge();
         feeder.onNext(FeedResponse.newBuilder().setAck(oldest.toAck()).build());
         completeIfDone();
       }

@@ -5,6 +5,8 @@ import bindery.v1.Item;
 import bindery.v1.Open;
 import bindery.v1.SyncProgress;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,15 @@ final class SessionActivity {
 
   @GuardedBy("this") private long syncStartNanos;
 
-  @GuardedBy("this") private long leases;
+  @GuardedBy("this") private long receivedLeases;
+
+  @GuardedBy("this") private long leasesBeforeSync;
+
+  // Only acknowledged leases are shown, because the feeder sends the others again after a failover.
+  @GuardedBy("this") private long acknowledgedLeases;
+
+  // The value of receivedLeases after each unacknowledged batch, oldest first.
+  @GuardedBy("this") private final Deque<Long> unacknowledged = new ArrayDeque<>();
 
   @GuardedBy("this") private int startPermille = UNKNOWN;
 
@@ -51,11 +61,12 @@ final class SessionActivity {
       switch (item.getKindCase()) {
         case BEGIN_SYNC -> beginSync(nowNanos);
         case END_SYNC -> isSyncOpen = false;
-        case EXCHANGE -> leases += item.getExchange().getLeasesCount();
+        case EXCHANGE -> receivedLeases += item.getExchange().getLeasesCount();
         case ALIVE -> hasSentHeartbeat = true;
         case KIND_NOT_SET -> {}
       }
     }
+    unacknowledged.add(receivedLeases);
     if (batch.hasSyncPermille()) {
       permille = (int) Math.min(WHOLE_PERMILLE, Integer.toUnsignedLong(batch.getSyncPermille()));
       if (startPermille == UNKNOWN) {
@@ -68,9 +79,14 @@ final class SessionActivity {
     isSyncOpen = true;
     isSyncResumed = false;
     syncStartNanos = nowNanos;
-    leases = 0;
+    leasesBeforeSync = receivedLeases;
     startPermille = 0;
     permille = UNKNOWN;
+  }
+
+  /** Records the acknowledgement of the oldest batch. */
+  synchronized void acknowledge() {
+    acknowledgedLeases = unacknowledged.remove();
   }
 
   synchronized void end(long lastContactNanos) {
@@ -98,6 +114,7 @@ final class SessionActivity {
   }
 
   @GuardedBy("this") private SyncProgress progress(long nowNanos) {
+    long leases = Math.max(0, acknowledgedLeases - leasesBeforeSync);
     // The first batches arrive at once, so a shorter time would exaggerate the rate.
     long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));
     SyncProgress.Builder progress =

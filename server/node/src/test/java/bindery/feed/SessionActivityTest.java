@@ -40,6 +40,9 @@ final class SessionActivityTest {
         batch(10).addItems(BEGIN).addAllItems(items(1, 100)).setSyncPermille(250).build(),
         10,
         seconds(50));
+    activity.acknowledge();
+    assertThat(activity.snapshot(seconds(51)).sync().orElseThrow().getLeases()).isZero();
+    activity.acknowledge();
     assertThat(activity.snapshot(seconds(60)).sync())
         .contains(
             SyncProgress.newBuilder()
@@ -60,6 +63,10 @@ final class SessionActivityTest {
     activity.observe(batch(4_990).addAllItems(items(1, 30)).setSyncPermille(500).build(), 5_000, 0);
     assertThat(activity.snapshot(0).sync().orElseThrow().hasSecondsLeft()).isFalse();
     activity.observe(batch(5_020).addAllItems(items(1, 30)).setSyncPermille(600).build(), 5_020, 0);
+
+    for (int batch = 0; batch < 3; batch++) {
+      activity.acknowledge();
+    }
 
     SessionSnapshot snapshot = activity.snapshot(seconds(10));
 
