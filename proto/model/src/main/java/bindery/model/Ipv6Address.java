@@ -80,10 +80,12 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
     while (index < length) {
       int start = index;
       int group = 0;
-      int digit;
-      while (index < length && (digit = HexDigits.value(text.charAt(index))) >= 0) {
+      for (; index < length; index++) {
+        int digit = HexDigits.value(text.charAt(index));
+        if (digit < 0) {
+          break;
+        }
         group = group << 4 | digit;
-        index++;
       }
       if (index == start || index - start > 4 || size == SIZE) {
         return null;

@@ -91,7 +91,7 @@ final class SortedRows {
     }
   }
 
-  /** Consecutive rows of one subnet. Both ends advance: {@code to} in the first pass. */
+  /** Consecutive rows of one subnet. The first pass advances its end, and the second its start. */
   private static final class Section {
     final long subnetId;
     long from;

@@ -6,6 +6,7 @@ import bindery.feeder.FileSignature;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.zip.CRC32;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,9 +31,8 @@ final class DhcpdTokenizerTest {
       for (int i = 1; i <= count; i++) {
         int from = (int) tokenizer.offset();
         tokenizer.mark();
-        Declaration declaration = Declaration.read(tokenizer);
+        Declaration declaration = Objects.requireNonNull(Declaration.read(tokenizer));
 
-        assertThat(declaration).isNotNull();
         assertThat(declaration.state()).isEqualTo(Declaration.State.UNTERMINATED);
         assertThat(declaration.tokens())
             .extracting(Token::text)
