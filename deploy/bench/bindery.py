@@ -1,4 +1,4 @@
-"""A three-node cluster of the packaged program on this machine, for whatever measures it."""
+"""Starts, controls and measures a three-node cluster of the packaged program on this machine."""
 import glob
 import json
 import os

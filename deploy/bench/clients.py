@@ -1,4 +1,4 @@
-"""The clients that Bindery and what stands beside it are given alike: each has an address and a delegated prefix, and is known by the relay that it is behind."""
+"""Defines the generated clients. Each has an address and a delegated prefix, and is behind one relay."""
 import ipaddress
 import struct
 

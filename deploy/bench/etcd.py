@@ -1,4 +1,4 @@
-"""Three etcd nodes on this machine, fsync on, and loads of requests, for measurements beside it. Needs Debian's etcd-server and python3-grpcio."""
+"""Runs three etcd nodes with fsync on this machine, and sends them requests. Needs Debian's etcd-server and python3-grpcio."""
 import functools
 import os
 import shutil

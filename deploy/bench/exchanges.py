@@ -1,4 +1,4 @@
-"""A relay whose clients each ask a DHCPv6 server for an address and a prefix, as fast as it grants them: a new one asks when another is answered."""
+"""Simulates a relay whose clients each request an address and a prefix. A new client starts as soon as another gets its reply."""
 import socket
 import struct
 import time

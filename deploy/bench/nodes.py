@@ -1,4 +1,4 @@
-"""What measurements need of the processes that they measure, whichever program they are of."""
+"""Reads the CPU time, memory and disk writes of processes from /proc."""
 import os
 import time
 

@@ -1,4 +1,4 @@
-"""Bindery and what stands beside it, measured in turn, and the ratio of the two in each turn."""
+"""Measures Bindery and another program in alternating runs, and computes the ratio for each run."""
 import statistics
 
 

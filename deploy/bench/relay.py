@@ -1,4 +1,4 @@
-"""A relay that asks for bindings, for the measurements beside it: nothing of it is shared with the program."""
+"""Implements a minimal bulk leasequery requestor that shares no code with Bindery."""
 import socket
 import struct
 import time
