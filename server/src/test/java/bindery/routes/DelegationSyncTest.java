@@ -101,6 +101,25 @@ final class DelegationSyncTest {
   }
 
   @Test
+  void requestResync_whileSubscribed_queriesAgain(@TempDir Path directory) throws IOException {
+    host = RouteSamples.host(PORT);
+    try (QueryStoreFixture store =
+            QueryStoreFixture.open(directory)
+                .level(3)
+                .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
+                .feed(exchange(1, "a").addLeases(delegated("3fff:0:100::/56", 3_600, 7_200)));
+        ActiveServersFixture servers = new ActiveServersFixture(store, 1);
+        RunningSync running = startSync(servers.addresses())) {
+      await().until(() -> running.sync().subscribedCount() == 1 && fullAnswerCount() > 0);
+      long before = fullAnswerCount();
+
+      running.sync().requestResync();
+
+      await().until(() -> fullAnswerCount() > before);
+    }
+  }
+
+  @Test
   void interface_addedLater_getsExistingDelegations(@TempDir Path directory) throws IOException {
     host = RouteSamples.host(PORT);
     try (QueryStoreFixture store =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.tls.Role;
 import bindery.v1.AdminGrpc;
 import bindery.v1.FeedGrpc;
+import bindery.v1.LookupGrpc;
 import bindery.v1.WatchGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
@@ -20,6 +21,7 @@ final class ApiPermissionTest {
         Stream.of(
                 AdminGrpc.getServiceDescriptor(),
                 FeedGrpc.getServiceDescriptor(),
+                LookupGrpc.getServiceDescriptor(),
                 WatchGrpc.getServiceDescriptor(),
                 HealthGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())

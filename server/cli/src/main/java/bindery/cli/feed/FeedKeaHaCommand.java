@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
           + " role backup (see docs/kea.md). Runs until stopped.",
       "Each update is acknowledged to Kea once it is committed, or after --ack-within at the"
           + " latest. Missed updates are repaired by reconciliation with Kea: at startup, after"
-          + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the listener shows the last result."
+          + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
+          + " listener shows the last result."
     },
     footer = {
       "",
