@@ -73,7 +73,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 25),
-                ids("E", 1, 78))
+                ids("E", 1, 79))
             .flatMap(stream -> stream)
             .toList();
 
