@@ -292,7 +292,7 @@ public final class Node implements AutoCloseable {
     if (connector == null || !connector.requestReconciliation()) {
       LOG.info(
           "event=reload_ignored this node has no running listener for Kea, so there is nothing to"
-              + " reconcile; a changed configuration needs a restart");
+              + " reconcile; a reload does not read the configuration");
     }
   }
 
