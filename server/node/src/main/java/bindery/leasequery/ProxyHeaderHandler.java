@@ -129,7 +129,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
               + " invalid PROXY header; configure the proxy to send version 2 for TCP clients"
               + " (HAProxy: send-proxy-v2)",
           Requestor.direct(proxy),
-          reason.replace('"', '\''));
+          reason.replace("\"", "'"));
     }
   }
 
