@@ -42,7 +42,7 @@ final class ContainerFilesIT {
   private static final long TIMEOUT_SECONDS = 60;
   private static final Pattern VARIABLE = Pattern.compile("BINDERY_[A-Z_]+");
   private static final Pattern PORT = Pattern.compile(":(\\d+)\"?$");
-  private static final int GRACE_SECONDS = 90; // as in the Debian systemd unit
+  private static final int GRACE_SECONDS = 120; // as in the Debian systemd unit
   private static final Set<String> PORTS = Set.of("547", "5470", "5471", "5472", "5473");
 
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
