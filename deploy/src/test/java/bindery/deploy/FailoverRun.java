@@ -8,7 +8,7 @@ import static bindery.deploy.FailoverSite.VIRTUAL_ADDRESS;
 import static bindery.deploy.FailoverSite.port;
 import static bindery.deploy.FailoverSite.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import bindery.deploy.fault.SystemCommands;
 import java.io.IOException;
@@ -18,6 +18,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -255,7 +256,13 @@ final class FailoverRun {
   }
 
   private static void retry(PausedAnswer interrupted, String address) {
-    assertThatThrownBy(interrupted::finish).hasCauseInstanceOf(IOException.class);
+    Throwable failure = catchThrowable(interrupted::finish);
+    assertThat(failure).hasCauseInstanceOf(IOException.class);
+    if (address.equals(SERVER_HOST)) {
+      assertThat(failure.getCause())
+          .as("HAProxy closes the connection")
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
     queryUntilAnswered(address);
   }
 
