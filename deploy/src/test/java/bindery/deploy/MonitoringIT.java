@@ -214,18 +214,42 @@ final class MonitoringIT {
   }
 
   @Test
+  @Order(5)
+  void timeline_reassignedAddress_showsBothHoldersAndAnswersForATime() throws Exception {
+    long first = Instant.now().getEpochSecond();
+    cluster.feed(1, put(FIRST_HOLDER, first));
+    await().until(() -> Instant.now().getEpochSecond() > first + 1);
+    cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
+
+    search("value", MOVED_ADDRESS);
+    tab.awaitText(
+        "#timeline-table", FIRST_HOLDER, "assigned to another client", SECOND_HOLDER, "still held");
+    assertThat(tab.evaluate("document.querySelectorAll('.bar.held').length")).isEqualTo("2");
+
+    tab.type("#timeline-from", Instant.ofEpochSecond(first + 1).toString());
+    tab.pressEnter();
+    tab.awaitText("#timeline-status", "it was held by " + FIRST_HOLDER);
+
+    tab.type("#timeline-from", "2020-02-03 04:05");
+    tab.pressEnter();
+    tab.awaitText("#timeline-status", "At 2020-02-03 04:05:00 UTC, the holder is unknown");
+    assertThat(tab.text("#timeline")).doesNotContain("nobody");
+  }
+
+  @Test
   @Order(6)
   void search_markupFromClientAndRelay_staysTextAndFitsEveryScreen() throws Exception {
-    cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
     search("interface_id", MARKUP);
     tab.awaitText("#search-results", "Host name " + MARKUP, "Interface-id " + MARKUP);
+    tab.awaitText("#timeline-table", MARKUP);
     assertThat(tab.evaluate("document.querySelectorAll('main img, main b').length")).isEqualTo("0");
 
     for (int width : new int[] {1_280, 980, 360}) {
       tab.setScreen(width, /* isDark= */ width == 360);
+      tab.awaitTrue("innerWidth == " + width);
       tab.awaitTrue(
-          "innerWidth == %d && document.documentElement.scrollWidth <= innerWidth"
-              .formatted(width));
+          "[...document.querySelectorAll('html, :has(> table), ol, .plot')]"
+              + ".every(box => box.scrollWidth <= box.clientWidth)");
       tab.screenshot(SCREENSHOTS.resolve("console-" + width + ".png"));
     }
     assertThat(tab.errors()).isEmpty();

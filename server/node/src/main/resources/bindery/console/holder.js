@@ -1,4 +1,4 @@
-// Defines the table columns that describe a lease, its client and its location.
+// Defines the table cells that describe a lease, its client and its location.
 
 import { detail, element, identifier } from "./dom.js";
 
@@ -9,16 +9,14 @@ function labelled(label, values) {
   return [values].flat().filter(Boolean).map((value) => detail(`${label} `, identifier(value)));
 }
 
-// Items without a holder get empty cells.
-export const HOLDER_COLUMNS = [
-  {
-    title: "Client",
-    cell: ({ holder }) => (!holder ? [] : [
-      identifier(holder.client),
-      ...labelled("MAC", holder.hardware_address),
-      ...labelled("Host name", holder.hostname),
-    ]),
-  },
+// Here and below, an item without a holder gets an empty cell.
+export const clientCell = ({ holder }) => (!holder ? [] : [
+  identifier(holder.client),
+  ...labelled("MAC", holder.hardware_address),
+  ...labelled("Host name", holder.hostname),
+]);
+
+export const LOCATION_COLUMNS = [
   {
     title: "Link and relay",
     cell: ({ holder }) => (!holder ? [] : [

@@ -12,7 +12,9 @@ function name(member) {
 }
 
 function state(member) {
-  if (member.heard) return member.ready ? badge("good", "ready") : badge("warn", "not ready");
+  if (member.heard) {
+    return [member.ready ? badge("good", "ready") : badge("warn", "not ready"), detail(member.role)];
+  }
   const lastSeen = member.heard_millis < 0 ? "never seen" : `last seen ${ago(member.heard_millis)}`;
   return [badge("bad", "unreachable"), detail(lastSeen)];
 }
@@ -20,7 +22,6 @@ function state(member) {
 const COLUMNS = [
   { title: "Node", cell: (member) => [name(member), detail(identifier(member.address))] },
   { title: "State", cell: state },
-  { title: "Role", cell: (member) => member.role },
   {
     title: "Lag (entries)",
     isNumeric: true,

@@ -11,8 +11,10 @@ const ROWS_MAX = 20;
 const COMPLETE_OUTCOMES = ["answered", "empty"];
 
 const RELAY_COLUMNS = [
-  { title: "Relay", cell: (relay) => identifier(relay.relay_id ?? relay.link_address) },
-  { title: "Identified by", cell: (relay) => (relay.relay_id ? "relay-ID" : "link-address") },
+  {
+    title: "Relay",
+    cell: ({ relay_id: id, link_address: address }) => (id ? identifier(id) : ["Link-address ", identifier(address)]),
+  },
   { title: "Bindings", isNumeric: true, cell: (relay) => number(relay.bindings) },
 ];
 

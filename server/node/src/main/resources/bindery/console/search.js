@@ -3,7 +3,7 @@
 
 import { badge, byId, detail, element, errorNotice, link, note, notice, table, update, warningNotice } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
-import { HOLDER_COLUMNS, leaseName } from "./holder.js";
+import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
 
@@ -38,7 +38,8 @@ function validity(lease) {
 
 const COLUMNS = [
   { title: "Lease", cell: (lease) => [leaseName(lease.lease), detail(historyButton(lease))] },
-  ...HOLDER_COLUMNS,
+  { title: "Client", cell: clientCell },
+  ...LOCATION_COLUMNS,
   { title: "Valid until (UTC)", cell: validity },
 ];
 
@@ -59,11 +60,12 @@ function showSummary(summary, count, interpretations) {
   // After a warning, an empty result does not prove that there is no such lease.
   const isUncertain = count === 0 && summary.warnings.length > 0;
   let found = count === 0 ? "No current lease" : plural(count, "lease");
-  if (isUncertain) found = "No lease found, but the data may be incomplete,";
+  if (isUncertain) found = "No lease found";
   if (summary.truncated) found = `The first ${found}`;
   statusArea.replaceChildren(
     note(`${found} for `, element("bdi", "", interpretations.join(" or ")), ".",
-      summary.truncated ? " Use bindery lease find to list all of them." : ""),
+      isUncertain ? " The data may be incomplete." : "",
+      summary.truncated ? " Use bindery lease find to list more." : ""),
     ...summary.warnings.map(warningNotice));
 }
 
@@ -90,7 +92,8 @@ async function search(key, value) {
   const interpretations = [];
   showProgress();
   try {
-    const { summary } = await lookup("leases", { [key]: value }, request.signal, (message) => {
+    const parameters = { [key]: value, include_expired: true };
+    const { summary } = await lookup("leases", parameters, request.signal, (message) => {
       interpretations.push(...message.interpretations);
       if (message.progress) showProgress(message.progress);
       if (message.leases.length === 0) return;
@@ -136,6 +139,6 @@ export function showSearchAccess({ search: access }) {
   if (access.allowed) return;
   clear();
   const httpsUrl = `https://${location.host}${location.pathname}`;
-  update(denial, element("strong", "", "Search is off. "), `${access.reason} `,
+  update(denial, element("strong", "", "Search is off, and client identifiers are hidden. "), `${access.reason} `,
     access.needs_https ? link(httpsUrl, httpsUrl) : "");
 }

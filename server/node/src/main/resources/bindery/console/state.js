@@ -37,7 +37,7 @@ export function showState(status) {
       status.voters_heard < status.voters ? "bad" : ""),
     total("Sources OK", `${sourcesOk} of ${status.sources.length}`,
       sourcesOk < status.sources.length ? "warn" : ""),
-    total("Bindings", status.bindings_counted ? number(status.bindings) : "counting"));
+    total("Bindings (last count)", status.bindings_counted ? number(status.bindings) : "counting"));
 
   const problems = status.checks.filter((check) => check.verdict !== "ok");
   update(byId("problems"), ...problems.map((check) => element("li", "",

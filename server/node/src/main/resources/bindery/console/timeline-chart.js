@@ -17,7 +17,7 @@ export function timelineChart(intervals, from, to) {
     const node = element("div", `bar ${interval.kind}${color}`, element("span", "", label));
     node.title = `${label}, from ${dateTime(interval.from)} UTC`;
     node.style.left = `min(${percent(interval.from)}%, 100% - var(--bar-width-min))`;
-    node.style.width = `${percent(interval.until) - percent(interval.from)}%`;
+    node.style.width = `${percent(interval.until + 1) - percent(interval.from)}%`;
     return node;
   }
 

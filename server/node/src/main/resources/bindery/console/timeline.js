@@ -1,8 +1,8 @@
 // Shows who held an address or prefix over time, and for which times that is unknown.
 
-import { badge, byId, detail, element, errorNotice, identifier, notice, table, warningNotice } from "./dom.js";
+import { badge, byId, detail, element, errorNotice, identifier, note, notice, table, warningNotice } from "./dom.js";
 import { dateTime } from "./format.js";
-import { HOLDER_COLUMNS, leaseName } from "./holder.js";
+import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { timelineChart } from "./timeline-chart.js";
 
@@ -29,7 +29,7 @@ let running = new AbortController();
 const time = (seconds) => element("time", "", dateTime(seconds));
 
 // Merges the three lists of the response. Each interval has a kind, and `from` and `until` in
-// seconds; `until` is Infinity for a lease that is still held.
+// seconds, both inclusive.
 function intervals(history) {
   const range = (kind) => (interval) =>
     ({ ...interval, kind, from: Number(interval.from), until: Number(interval.until) });
@@ -38,7 +38,7 @@ function intervals(history) {
       ...period,
       kind: "held",
       from: Number(period.since),
-      until: period.end === "STILL_HELD" ? Infinity : Number(period.until),
+      until: Number(period.end === "STILL_HELD" ? history.summary.time : period.until),
     })),
     ...history.unknown.map(range("unknown")),
     ...history.vacant.map(range("vacant")),
@@ -47,17 +47,20 @@ function intervals(history) {
 
 function state(interval) {
   if (interval.kind === "vacant") return badge("neutral", "nobody");
-  if (interval.kind === "unknown") return [badge("warn", "unknown"), detail(interval.description)];
+  if (interval.kind === "unknown") return badge("warn", "unknown");
   return [badge("accent", "held"), detail(leaseName(interval.lease))];
 }
 
+function until(interval) {
+  if (interval.kind !== "held") return time(interval.until);
+  const ending = ENDINGS[interval.end] ?? "ended";
+  if (interval.end === "STILL_HELD") return ending;
+  return [time(interval.until), detail(interval.may_end_earlier ? `or earlier, ${ending}` : ending)];
+}
+
+const holder = (interval) => (interval.description ? detail(interval.description) : clientCell(interval));
+
 function columns(history) {
-  const until = (interval) => {
-    const ending = interval.kind === "held" ? ENDINGS[interval.end] ?? "ended" : "";
-    if (interval.until === Infinity) return ending;
-    if (interval.kind === "held") return [time(interval.until), detail(ending)];
-    return time(Math.min(interval.until, history.to));
-  };
   return [
     { title: "State", cell: state },
     {
@@ -65,14 +68,16 @@ function columns(history) {
       cell: (interval) => [time(interval.from), interval.may_start_earlier ? detail("or earlier") : ""],
     },
     { title: "Until (UTC)", cell: until },
-    ...(history.periods.length === 0 ? [] : HOLDER_COLUMNS),
+    { title: "Holder", cell: holder },
+    ...(history.periods.length === 0 ? [] : LOCATION_COLUMNS),
   ];
 }
 
 // Says "nobody" only if the node reports the time as vacant.
 function answer(history) {
   const when = `At ${dateTime(history.from)} UTC, `;
-  const clients = identifier(history.periods.map((period) => period.holder.client).join(" and "));
+  const holders = new Set(history.periods.map((period) => period.holder.client));
+  const clients = identifier([...holders].join(" and "));
   if (history.unknown.length === 0 && history.periods.length > 0) {
     return notice("accent", when, "it was held by ", clients, ".");
   }
@@ -105,6 +110,7 @@ async function load() {
     const { truncated, warnings } = history.summary;
     statusArea.replaceChildren(
       isSingleTime ? answer(history) : "",
+      from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
       ...warnings.map(warningNotice));
     if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
