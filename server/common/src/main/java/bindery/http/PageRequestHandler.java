@@ -39,22 +39,22 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    closeIfIdle(context, requestTimeout);
+    closeIfIdle(context);
     context.fireChannelActive();
   }
 
   // The TLS handshake has its own timeout, so the timer restarts while one is in progress.
-  private void closeIfIdle(ChannelHandlerContext context, Duration timeout) {
+  private void closeIfIdle(ChannelHandlerContext context) {
     Runnable check =
         () -> {
           SslHandler tls = context.pipeline().get(SslHandler.class);
           if (tls != null && !tls.handshakeFuture().isDone()) {
-            tls.handshakeFuture().addListener(done -> closeIfIdle(context, timeout));
+            tls.handshakeFuture().addListener(done -> closeIfIdle(context));
           } else if (!hasRequest) {
             context.close();
           }
         };
-    context.executor().schedule(check, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    context.executor().schedule(check, requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
