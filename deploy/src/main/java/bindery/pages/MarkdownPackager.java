@@ -3,6 +3,7 @@ package bindery.pages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 final class MarkdownPackager {
   /** Pages that only concern the source code. */
   private static final Set<String> INTERNALS = Set.of("conformance.md", "design.md", "traps.md");
+
+  private static final String SCREENSHOT = "docs/console.png";
 
   private static final Pattern SOURCES =
       Pattern.compile("<!-- sources -->\n.*?<!-- /sources -->\n\n?", Pattern.DOTALL);
@@ -40,6 +43,10 @@ final class MarkdownPackager {
       Files.writeString(
           outputDirectory.resolve(page), rewrite(Files.readString(sourceRoot.resolve(page))));
     }
+    Files.copy(
+        sourceRoot.resolve(SCREENSHOT),
+        outputDirectory.resolve(SCREENSHOT),
+        StandardCopyOption.REPLACE_EXISTING);
   }
 
   private static String rewrite(String page) {
