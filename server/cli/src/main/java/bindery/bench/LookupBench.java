@@ -57,7 +57,8 @@ final class LookupBench implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!Files.isRegularFile(directory.resolve("CURRENT")) || runs < 1) {
+    // Opening any other directory would create an empty store in it.
+    if (!Files.isRegularFile(directory.resolve("generation")) || runs < 1) {
       throw new ParameterException(
           spec.commandLine(),
           runs < 1

@@ -1,0 +1,24 @@
+package bindery.bench;
+
+import bindery.cli.CommandRun;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Checks that the lookup benchmark measures scans that really find the generated data. */
+final class LookupBenchTest {
+  @Test
+  void lookup_onAGeneratedStore_reportsEachScanWithItsResults(@TempDir Path directory) {
+    String store = directory.resolve("store").toString();
+    assertThat(CommandRun.of("bench", "lookup", store).err()).contains("is not a store");
+    assertThat(CommandRun.of("bench", "store", store, "--clients", "100", "--renewals", "1").exit())
+        .isZero();
+
+    assertThat(CommandRun.of("bench", "lookup", store, "--runs", "1").out())
+        .contains(
+            "\"what\":\"mac\",\"results\":2,",
+            "\"what\":\"relays\",\"results\":4,",
+            "\"what\":\"export\",\"results\":200,");
+  }
+}
