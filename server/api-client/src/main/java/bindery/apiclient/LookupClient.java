@@ -96,8 +96,10 @@ public final class LookupClient {
               throw e;
             }
             // Do not fail over: another node cannot continue this snapshot.
+            String reason =
+                e.getCause() == null ? e.getStatus().getDescription() : FutureFailure.rootText(e);
             throw Status.ABORTED
-                .withDescription("the export is incomplete: " + FutureFailure.rootText(e))
+                .withDescription("the export is incomplete" + (reason == null ? "" : ": " + reason))
                 .asRuntimeException();
           }
         });

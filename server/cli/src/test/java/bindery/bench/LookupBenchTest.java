@@ -1,10 +1,11 @@
 package bindery.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import bindery.cli.CommandRun;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the lookup benchmark measures scans that really find the generated data. */
 final class LookupBenchTest {

@@ -3,6 +3,7 @@ package bindery.lookup;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.BlockingResponseStream;
 import bindery.model.DaemonThreads;
+import bindery.model.Ipv6Address;
 import bindery.tls.CertificatePrincipal;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
@@ -26,7 +27,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -71,12 +71,16 @@ public final class LookupService
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-      String address =
-          from instanceof InetSocketAddress inet
-              ? NetUtil.toSocketAddressString(inet)
-              : String.valueOf(from);
+      String address = from instanceof InetSocketAddress inet ? format(inet) : String.valueOf(from);
       return Contexts.interceptCall(
           Context.current().withValue(CLIENT_ADDRESS, address), call, headers, next);
+    }
+
+    private static String format(InetSocketAddress from) {
+      byte[] octets = from.getAddress().getAddress();
+      return octets.length == Ipv6Address.SIZE
+          ? "[" + Ipv6Address.of(octets) + "]:" + from.getPort()
+          : from.getAddress().getHostAddress() + ":" + from.getPort();
     }
   }
 

@@ -63,7 +63,7 @@ final class LeaseFields {
   }
 
   private static String csvText(String text) {
-    return text.isEmpty() ? text : BindingCsvWriter.escapeFormulas(VisibleText.of(text));
+    return BindingCsvWriter.escapeFormulas(VisibleText.of(text));
   }
 
   /** Returns one line without control characters. */
@@ -98,19 +98,26 @@ final class LeaseFields {
     values.forEach(object.putArray(key)::add);
   }
 
-  /** Writes the known identifiers below the last row: first the client's, then the relays'. */
-  static void printDetails(TableWriter table, LeaseHolder holder, List<String> sources) {
+  /**
+   * Writes the known details below the last row: one line each about the lease, the client and the
+   * relays.
+   *
+   * @param about the start of the line about the lease
+   */
+  static void printDetails(
+      TableWriter table, List<String> about, LeaseHolder holder, List<String> sources) {
+    List<String> lease = new ArrayList<>(about);
+    label(lease, "source", sources);
     List<String> client = new ArrayList<>();
     label(client, "MAC", List.of(holder.getHardwareAddress()));
     label(client, "host name", List.of(holder.getHostname()));
-    label(client, "source", sources);
     List<String> relay = new ArrayList<>();
     label(relay, "relay-ID", holder.getRelayIdsList());
     label(relay, "link-address", List.of(holder.getLinkAddress()));
     label(relay, "remote-ID", holder.getRemoteIdsList());
     label(relay, "interface-id", holder.getInterfaceIdsList());
     label(relay, "subscriber-id", holder.getSubscriberIdsList());
-    Stream.of(client, relay).filter(cells -> !cells.isEmpty()).forEach(table::detail);
+    Stream.of(lease, client, relay).filter(cells -> !cells.isEmpty()).forEach(table::detail);
   }
 
   private static void label(List<String> cells, String name, List<String> values) {

@@ -143,27 +143,30 @@ final class LeaseFindCommand extends LookupCommand {
   }
 
   private void printTable(List<FoundLease> leases) {
-    try (TableWriter table = table("LEASE", "CLIENT", "LINK", "LAST SEEN", "VALID UNTIL")) {
+    try (TableWriter table = table("LEASE", "CLIENT", "LINK", "VALID UNTIL")) {
       // Host names belong to leases, but the details are printed once for each client.
       Set<String> hostnames = new LinkedHashSet<>();
+      long lastSeen = Long.MIN_VALUE;
       for (int i = 0; i < leases.size(); i++) {
         FoundLease lease = leases.get(i);
+        lastSeen = Math.max(lastSeen, lease.getCltt());
         hostnames.add(lease.getHolder().getHostname());
         table.row(
             List.of(
                 lease.getLease(),
                 lease.getHolder().getClient(),
                 LeaseFields.orDash(lease.getHolder().getLink()),
-                LeaseFields.time(lease.getCltt()),
                 (lease.hasValidEnd() ? LeaseFields.time(lease.getValidEnd()) : "forever")
                     + (lease.getExpired() ? " (expired)" : "")));
         if (i + 1 == leases.size() || !hasSameDetails(lease, leases.get(i + 1))) {
           hostnames.remove("");
           LeaseFields.printDetails(
               table,
+              List.of("last seen " + LeaseFields.time(lastSeen)),
               lease.getHolder().toBuilder().setHostname(String.join(", ", hostnames)).build(),
               lease.getSourcesList());
           hostnames.clear();
+          lastSeen = Long.MIN_VALUE;
         }
       }
     }

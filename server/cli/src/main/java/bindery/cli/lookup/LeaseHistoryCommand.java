@@ -88,7 +88,7 @@ final class LeaseHistoryCommand extends LookupCommand {
     timeline.sort(Comparator.comparingLong(Entry::from));
     switch (format) {
       case table -> {
-        try (TableWriter table = table("FROM", "UNTIL", "CLIENT", "LEASE", "LINK", "END")) {
+        try (TableWriter table = table("FROM", "UNTIL", "CLIENT", "END")) {
           timeline.forEach(entry -> entry.rows().accept(table));
         }
       }
@@ -124,14 +124,16 @@ final class LeaseHistoryCommand extends LookupCommand {
                 + (period.getMayStartEarlier() ? " or earlier" : ""),
             until == null ? "forever" : until + (period.getMayEndEarlier() ? " or earlier" : ""),
             period.getHolder().getClient(),
-            period.getLease(),
-            LeaseFields.orDash(period.getHolder().getLink()),
             end.replace('_', ' '));
+    List<String> about =
+        List.of(
+            LeaseFields.kind(period.getKind()) + " " + period.getLease(),
+            "link " + LeaseFields.orDash(period.getHolder().getLink()));
     return new Entry(
         period.getSince(),
         table -> {
           table.row(row);
-          LeaseFields.printDetails(table, period.getHolder(), period.getSourcesList());
+          LeaseFields.printDetails(table, about, period.getHolder(), period.getSourcesList());
         },
         json);
   }
@@ -157,7 +159,7 @@ final class LeaseHistoryCommand extends LookupCommand {
   }
 
   private static List<String> row(String client, long from, long until) {
-    return List.of(LeaseFields.time(from), LeaseFields.time(until), client, "-", "-", "-");
+    return List.of(LeaseFields.time(from), LeaseFields.time(until), client, "-");
   }
 
   private static ObjectNode json(String type, long from, @Nullable String until) {

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -119,17 +120,28 @@ public final class BindingCsvWriter extends BindingWriter {
 
   /** Inserts an apostrophe before text that a spreadsheet would run as a formula. */
   public static String escapeFormulas(String text) {
-    return FORMULA.matcher(text).replaceAll("$1'");
+    // Most text needs no regular expression, and an export has millions of fields.
+    boolean isPlain =
+        text.isEmpty() || (Character.isLetterOrDigit(text.charAt(0)) && text.indexOf(';') < 0);
+    return isPlain ? text : FORMULA.matcher(text).replaceAll("$1'");
   }
 
   /** Joins the fields with commas and quotes those that need it (RFC 4180 2). */
   public static String formatLine(List<String> fields) {
-    return fields.stream()
-        .map(
-            field ->
-                field.chars().anyMatch(c -> c == ',' || c == '"' || c < ' ')
-                    ? "\"" + field.replace("\"", "\"\"") + "\""
-                    : field)
-        .collect(Collectors.joining(","));
+    StringJoiner line = new StringJoiner(",");
+    for (String field : fields) {
+      line.add(needsQuotes(field) ? "\"" + field.replace("\"", "\"\"") + "\"" : field);
+    }
+    return line.toString();
+  }
+
+  private static boolean needsQuotes(String field) {
+    for (int i = 0; i < field.length(); i++) {
+      char c = field.charAt(i);
+      if (c == ',' || c == '"' || c < ' ') {
+        return true;
+      }
+    }
+    return false;
   }
 }

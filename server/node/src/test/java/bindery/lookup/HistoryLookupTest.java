@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the history response. Alice holds a prefix from second 10 until it expires at 40, and Bob
  * holds it from 60 on. The source is then silent from 100 to 5000.
  */
-final class LeaseHistoryTest {
+final class HistoryLookupTest {
   private static final long START = QueryStoreFixture.NOW;
   private static final long END = 5_050;
   private static final String ALICE = "00020000abcd01";
