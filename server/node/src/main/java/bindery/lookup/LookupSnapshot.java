@@ -103,7 +103,10 @@ final class LookupSnapshot implements AutoCloseable {
 
   /** Returns the names of those sources that still exist. */
   List<String> sourceNames(List<Integer> ids) {
-    return ids.stream().filter(sourceNames::containsKey).map(sourceNames::get).toList();
+    return ids.stream()
+        .map(id -> sourceNames.getOrDefault(id, ""))
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   LookupSummary.Builder summary() {

@@ -28,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +58,7 @@ final class LookupCommandsTest {
   private static final LeasesResponse ONE_LEASE =
       LeasesResponse.newBuilder().addLeases(LEASE).build();
 
-  private final AtomicReference<FindLeasesRequest> lastFind = new AtomicReference<>();
+  private volatile FindLeasesRequest lastFind = FindLeasesRequest.getDefaultInstance();
   private volatile Consumer<StreamObserver<LeasesResponse>> script = StreamObserver::onCompleted;
   private volatile LeaseHistoryResponse history = LeaseHistoryResponse.getDefaultInstance();
   private final Server node;
@@ -75,7 +74,7 @@ final class LookupCommandsTest {
   private final class ScriptedLookup extends LookupGrpc.LookupImplBase {
     @Override
     public void findLeases(FindLeasesRequest request, StreamObserver<LeasesResponse> out) {
-      lastFind.set(request);
+      lastFind = request;
       out.onNext(
           LeasesResponse.newBuilder()
               .addInterpretations("this")
@@ -193,7 +192,7 @@ final class LookupCommandsTest {
     assertThat(found.exit()).isZero();
     assertThat(found.out()).contains("forever", "interface-id @sum(1)").doesNotContain("\u001b");
     assertThat(found.err()).contains("1 lease found for this or that");
-    assertThat(lastFind.get().getValue()).isEqualTo("02 00 00 00 00 01");
+    assertThat(lastFind.getValue()).isEqualTo("02 00 00 00 00 01");
 
     answer(LookupSummary.newBuilder().setResults(1).setTruncated(true));
     assertThat(run("lease", "find", "::/0").exit()).isEqualTo(6);
