@@ -301,6 +301,7 @@ final class ArchitectureTest {
               "bindery.feed..",
               "bindery.admin..",
               "bindery.watch..",
+              "bindery.lookup..",
               "bindery.apiclient..",
               "bindery.feeder..",
               "bindery.v1..",

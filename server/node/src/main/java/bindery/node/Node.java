@@ -242,14 +242,16 @@ public final class Node implements AutoCloseable {
     startStatusPage(nodeInfo, replica, leasequery, lookup);
     AdminService admin = add(new AdminService(replica, nodeInfo));
     WatchService watch = add(new WatchService(replica.store(), replica.store()::view));
+    LookupService lookupService = new LookupService(lookup);
     ApiServer api =
         add(
             ApiServer.start(
                 config.api(),
                 FeedService.of(replica, feederSessions, metrics),
-                List.of(admin, watch, add(new LookupService(lookup))),
+                List.of(admin, watch, lookupService),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));
+    add(lookupService); // stops before the API, which would wait for running exports
     add(ReadinessMonitor.start(health, () -> state.get() == State.STOPPING, api::setReady));
   }
 
