@@ -1,7 +1,7 @@
 // Shows the cluster's state at the top of the page, or that the page is out of date.
 
 import { badge, byId, element, link, update } from "./dom.js";
-import { dateTime, number } from "./format.js";
+import { dateTime, number, plural } from "./format.js";
 import { isSourceOk } from "./sources.js";
 
 const STATES = {
@@ -19,13 +19,22 @@ function showVerdict(tone, verdict, reason) {
   document.title = [verdict, lastStatus?.node, "Bindery"].filter(Boolean).join(" - ");
 }
 
+// A healthy cluster still misses new leases if a source is down, so the banner must not be green.
+function headline(status) {
+  const state = STATES[status.cluster_state];
+  const down = status.sources.filter((source) => source.disconnected || source.silent).length;
+  return state === STATES.healthy && down > 0
+    ? { tone: "warn", verdict: `${state.verdict}, but no updates from ${plural(down, "source")}` }
+    : state;
+}
+
 const total = (label, value, tone) =>
   element("div", "", element("dt", "", label), element("dd", tone, value));
 
 export function showState(status) {
   lastStatus = status;
   document.body.classList.remove("stale");
-  const { tone, verdict } = STATES[status.cluster_state];
+  const { tone, verdict } = headline(status);
   showVerdict(tone, verdict, status.cluster_state_reason);
   update(byId("node"), status.node + (status.cluster ? ` in cluster ${status.cluster}` : ""));
   update(byId("version"), `Bindery ${status.version}, updated at ${dateTime(status.millis / 1000)} UTC`);
