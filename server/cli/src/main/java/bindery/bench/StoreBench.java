@@ -81,7 +81,9 @@ final class StoreBench implements Callable<Integer> {
       BenchLog log = new BenchLog(store, BindingStore.LEVEL_SUPPORTED, data);
       measure("fresh", log, data, clients.count(), i -> i);
       SplittableRandom random = new SplittableRandom(1);
-      measure("renewals", log, data, renewals, i -> random.nextInt(clients.count()));
+      if (renewals > 0) {
+        measure("renewals", log, data, renewals, i -> random.nextInt(clients.count()));
+      }
       measureScan(store, data);
     }
     long bytes = StoreCompaction.run(directory, StoreOptions.DEFAULT);

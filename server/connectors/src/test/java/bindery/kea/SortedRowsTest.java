@@ -132,7 +132,7 @@ final class SortedRowsTest {
         KeaCsvRows.prefix(cell("address", hex("3fff:%x::1", CLIENTS - 1)), duid(0), subnet(0)));
     rows.add(address(5, 9));
     rows.add(address(5, 1));
-    long last = rows.size() + 1;
+    long last = rows.size() + 1L;
 
     assertThat(lines(KeaCsvRows.read(write()))).endsWith(last - 2, last - 1, last);
   }

@@ -240,11 +240,9 @@ public final class RequestMessageGuard extends ServerStreamTracer.Factory
 
   /** A call that a thread other than the service's can close. */
   private static final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    @GuardedBy("this")
-    private boolean closed;
+    @GuardedBy("this") private boolean closed;
 
-    @GuardedBy("this")
-    private @Nullable Status refusal;
+    @GuardedBy("this") private @Nullable Status refusal;
 
     GuardedCall(ServerCall<Q, R> original) {
       super(original);

@@ -480,7 +480,9 @@ public final class LeasequeryServer implements AutoCloseable {
     ports.close();
     List<ConnectionHandler> open = connections.close();
     open.forEach(connection -> connection.stop(PlannedStop.REASON));
-    connections.pending().forEach(Channel::close);
+    for (Channel pending : connections.pending()) {
+      var unused = pending.close();
+    }
     try {
       if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
         open.forEach(ConnectionHandler::forceClose);

@@ -130,7 +130,7 @@ final class HistoryLookupTest {
   void history_randomRanges_markEachSecondVacantExactlyIfNothingElseCoversIt() {
     Random random = new Random(45);
     for (int i = 0; i < 50; i++) {
-      long from = random.nextInt(120) - 20 + (random.nextBoolean() ? 4_950 : 0);
+      long from = random.nextInt(120) - 20L + (random.nextBoolean() ? 4_950 : 0);
       LeaseHistoryResponse history =
           history(request().setFrom(time(from)).setTo(time(from + random.nextInt(150))));
       for (long second = history.getFrom() - 1; second <= history.getTo() + 1; second++) {

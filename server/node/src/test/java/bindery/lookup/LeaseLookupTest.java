@@ -47,7 +47,7 @@ final class LeaseLookupTest {
   private static final long TIMEOUT_SECONDS = 60;
   private static final String RELAY = "000300010200000000aa";
 
-  @TempDir private Path directory;
+  @TempDir private Path directory = Path.of("");
 
   private static FindLeasesRequest.Builder value(String value) {
     return FindLeasesRequest.newBuilder().setValue(value);

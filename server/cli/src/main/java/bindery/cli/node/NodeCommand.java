@@ -155,12 +155,13 @@ public final class NodeCommand implements Callable<Integer> {
                                     + " name, unless it will be registered later",
                                 w)))
         .start();
-    AtomicReference<Optional<Node>> started = new AtomicReference<>(Optional.empty());
-    try (ReloadSignal reload = new ReloadSignal(() -> started.get().ifPresent(Node::reload))) {
+    AtomicReference<@Nullable Node> started = new AtomicReference<>();
+    try (ReloadSignal reload =
+        new ReloadSignal(() -> Optional.ofNullable(started.get()).ifPresent(Node::reload))) {
       reload.start();
       SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
       Node node = Node.start(source, loaded);
-      started.set(Optional.of(node));
+      started.set(node);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, systemd), "stop"));
       systemd.notifyReady();
       return node.awaitTermination();

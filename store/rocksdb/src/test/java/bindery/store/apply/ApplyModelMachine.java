@@ -251,7 +251,7 @@ final class ApplyModelMachine {
         jobs.sweep(sourceState.id, existing.syncGeneration());
       }
       case ALIVE -> sourceState.follows = true;
-      case VOID, KIND_NOT_SET -> {}
+      case VOID, UNCHANGED, KIND_NOT_SET -> {}
     }
     return null;
   }
