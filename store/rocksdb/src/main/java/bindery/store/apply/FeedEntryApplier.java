@@ -225,7 +225,7 @@ final class FeedEntryApplier {
   }
 
   private void startMarkingIfNeeded(Source.Builder source) {
-    if (marks != null && SyncMarks.areNeeded(source, jobs)) {
+    if (marks != null && !FeederSessions.isNew(source) && SyncMarks.areNeeded(source, jobs)) {
       marks.start(source.getId());
     }
   }
@@ -332,6 +332,8 @@ final class FeedEntryApplier {
       }
       return null;
     }
+    // A new source cannot have omitted a lease, so there is nothing to count.
+    boolean isCounted = marks != null && FeederSessions.isNew(source);
     markFed(source);
     jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
     var unused =
@@ -342,7 +344,9 @@ final class FeedEntryApplier {
                         .setSource(source.getName())
                         .setSourceId(source.getId())
                         .setGeneration(feeder.getSyncGeneration())
+                        .setPhase(isCounted ? Sweep.Phase.SWEEPING : Sweep.Phase.COUNTING)
                         .setIsEmpty(marks != null)));
+    startMarkingIfNeeded(source);
     return null;
   }
 

@@ -184,6 +184,11 @@ public final class FeederSessions {
     return source;
   }
 
+  /** Returns true if the source has sent no lease before its current resync. */
+  static boolean isNew(SourceOrBuilder source) {
+    return !source.getFed() && !source.getPartlyFed() && source.getSyncGeneration() <= 1;
+  }
+
   static boolean hasOpenSync(SourceOrBuilder source) {
     for (int i = 0; i < source.getFeedersCount(); i++) {
       if (source.getFeedersOrBuilder(i).getSyncOpen()) {

@@ -78,8 +78,8 @@ public final class UnchangedDetector {
       return Optional.empty();
     }
     Source source = MetaRowCodec.parseSource(row);
-    boolean isNew = !source.getFed() && !source.getPartlyFed() && source.getSyncGeneration() <= 1;
-    if (isNew || new PendingJobs(reader).find(job -> interferes(job, source)).isPresent()) {
+    if (FeederSessions.isNew(source)
+        || new PendingJobs(reader).find(job -> interferes(job, source)).isPresent()) {
       return Optional.empty();
     }
     return source.getFeedersList().stream()

@@ -7,21 +7,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Holds, for 64 consecutive addresses or prefixes, the sync generation in which one source last
+ * Holds, for 1,024 consecutive addresses or prefixes, the sync generation in which one source last
  * reported each. Not thread-safe.
  *
  * <pre>
- * row = format(1)=01 *( generation(varint) leases(8) )    ; ascending; one bit for each lease
+ * row    = format(1)=01 *( generation(varint) bitmap )    ; ascending
+ * bitmap = present(2) *word(8)       ; one bit for each word that is not 0, and one for each lease
  * </pre>
  *
- * <p>Example: {@code 01 07 0000000000000005} marks the first and third lease with generation 7.
+ * <p>Example: {@code 01 07 0001 0000000000000005} marks the first and third lease with generation
+ * 7.
  */
 public final class MarkPage {
   private static final int FORMAT = 1;
   private static final int KEY_TYPE = 0;
-  private static final int INDEX_BITS = 6;
 
-  private final Map<Long, Long> leasesByGeneration = new TreeMap<>();
+  // With 64 leases a page, reading and writing pages took a quarter of a follower's time in a
+  // resync.
+  private static final int INDEX_BITS = 10;
+  private static final int WORDS = (1 << INDEX_BITS) / Long.SIZE;
+
+  private final Map<Long, long[]> bitmaps = new TreeMap<>();
 
   /** Identifies a page by its source and its first lease. */
   public record Id(int source, LeaseKey.Kind kind, int length, Ipv6Address first) {
@@ -63,22 +69,42 @@ public final class MarkPage {
     in.expectFormat(FORMAT);
     MarkPage page = new MarkPage();
     while (in.remaining() > 0) {
-      page.leasesByGeneration.put(in.varint(), in.i64());
+      long[] bitmap = new long[WORDS];
+      page.bitmaps.put(in.varint(), bitmap);
+      int present = in.u16();
+      for (int word = 0; word < WORDS; word++) {
+        bitmap[word] = (present >> word & 1) == 0 ? 0 : in.i64();
+      }
     }
     return page;
   }
 
   public byte[] encode() {
-    RowEncoder out = new RowEncoder(32).u8(FORMAT);
-    leasesByGeneration.forEach((generation, leases) -> out.varint(generation).u64(leases));
+    RowEncoder out = new RowEncoder(160).u8(FORMAT);
+    bitmaps.forEach((generation, bitmap) -> encode(generation, bitmap, out));
     return out.toArray();
+  }
+
+  private static void encode(long generation, long[] bitmap, RowEncoder out) {
+    int present = 0;
+    for (int word = 0; word < WORDS; word++) {
+      present |= bitmap[word] == 0 ? 0 : 1 << word;
+    }
+    if (present != 0) {
+      out.varint(generation).u16(present);
+    }
+    for (long word : bitmap) {
+      if (word != 0) {
+        out.u64(word);
+      }
+    }
   }
 
   /** Returns the generation of a lease of this page; 0 if it has no mark. */
   public long generation(LeaseKey lease) {
-    long bit = bit(lease);
-    for (Map.Entry<Long, Long> entry : leasesByGeneration.entrySet()) {
-      if ((entry.getValue() & bit) != 0) {
+    int index = index(lease);
+    for (Map.Entry<Long, long[]> entry : bitmaps.entrySet()) {
+      if ((entry.getValue()[index / Long.SIZE] & bit(index)) != 0) {
         return entry.getKey();
       }
     }
@@ -87,24 +113,30 @@ public final class MarkPage {
 
   /** Replaces the mark of a lease of this page. */
   public void mark(LeaseKey lease, long generation) {
-    long bit = bit(lease);
-    leasesByGeneration.computeIfPresent(
-        generation(lease), (former, leases) -> leases == bit ? null : leases & ~bit);
-    leasesByGeneration.merge(generation, bit, (leases, added) -> leases | added);
+    int index = index(lease);
+    for (long[] bitmap : bitmaps.values()) {
+      bitmap[index / Long.SIZE] &= ~bit(index);
+    }
+    long[] bitmap = bitmaps.computeIfAbsent(generation, unused -> new long[WORDS]);
+    bitmap[index / Long.SIZE] |= bit(index);
   }
 
-  // The last six bits of the prefix select the bit. A shift uses only the last six of its distance.
-  private static long bit(LeaseKey lease) {
+  private static long bit(int index) {
+    return 1L << (index % Long.SIZE);
+  }
+
+  /** Returns the last {@value #INDEX_BITS} bits of the lease's prefix. */
+  private static int index(LeaseKey lease) {
     Ipv6Address address = lease.prefix().address();
-    int unused = 2 * Long.SIZE - lease.prefix().length();
+    int hostBits = 2 * Long.SIZE - lease.prefix().length();
     long number;
-    if (unused >= Long.SIZE) {
-      number = address.high() >>> (unused - Long.SIZE);
-    } else if (unused > 0) {
-      number = (address.high() << (Long.SIZE - unused)) | (address.low() >>> unused);
+    if (hostBits >= Long.SIZE) {
+      number = address.high() >>> (hostBits - Long.SIZE);
+    } else if (hostBits > 0) {
+      number = (address.high() << (Long.SIZE - hostBits)) | (address.low() >>> hostBits);
     } else {
       number = address.low();
     }
-    return 1L << (int) number;
+    return (int) (number & ((1 << INDEX_BITS) - 1));
   }
 }

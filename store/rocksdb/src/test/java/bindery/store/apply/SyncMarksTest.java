@@ -63,8 +63,8 @@ final class SyncMarksTest {
   // Spread over several pages.
   private static LeaseKey lease(int number) {
     return number % 2 == 0
-        ? StoreSamples.address("2001:db8:1::" + Integer.toHexString(number * 13))
-        : StoreSamples.prefix("3fff:0:0:" + Integer.toHexString(number * 13) + "00::/56");
+        ? StoreSamples.address("2001:db8:1::" + Integer.toHexString(number * 413))
+        : StoreSamples.prefix("3fff:0:" + Integer.toHexString(number * 2) + ":100::/56");
   }
 
   private static Item put(int number) {
@@ -122,6 +122,31 @@ final class SyncMarksTest {
     assertThat(StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow()))
         .isEqualTo(before);
     assertThat(hasMarks()).isFalse();
+  }
+
+  @Test
+  void firstResync_needsNoMarksAndNoScan() {
+    var unused = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    ApplyFixture.Feed kea = store.feed("kea", "a");
+    begin(kea, LEASES);
+    assertThat(hasMarks()).isFalse();
+    send(kea, END_SYNC);
+
+    assertThat(store.stepOnce().getVisited()).isZero();
+    assertThat(store.jobs()).isEmpty();
+    assertThat(stored()).hasSize(LEASES);
+  }
+
+  @Test
+  void firstResyncThatStartsOver_sweepsWhatOnlyTheFirstAttemptSent() {
+    var unused = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    ApplyFixture.Feed kea = store.feed("kea", "a");
+    begin(kea, LEASES);
+    begin(kea, LEASES - 1);
+    send(kea, END_SYNC);
+    var unused1 = store.stepAll();
+
+    assertThat(stored()).hasSize(LEASES - 1);
   }
 
   @Test
@@ -216,7 +241,7 @@ final class SyncMarksTest {
   void everyPrefixLength_hasItsOwnBitAndSurvivesEncoding() {
     for (int length = 1; length <= 128; length++) {
       List<LeaseKey> neighbours = new ArrayList<>();
-      for (long number = 0; number < Math.min(64, 1L << Math.min(length, 7)); number++) {
+      for (long number = 0; number < 1L << Math.min(length, 10); number++) {
         int shift = 128 - length;
         long high = shift >= 64 ? number << (shift - 64) : shift == 0 ? 0 : number >>> (64 - shift);
         neighbours.add(
