@@ -94,6 +94,7 @@ final class LookupBench implements Callable<Integer> {
             store::view,
             () -> CompletableFuture.completedStage(new ReadPoint(0, 0, System.nanoTime())),
             () -> false,
+            source -> false,
             Map::of));
   }
 

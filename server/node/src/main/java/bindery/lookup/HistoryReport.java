@@ -42,7 +42,7 @@ final class HistoryReport {
 
   HistoryReport(LookupSnapshot snapshot) {
     this.snapshot = snapshot;
-    allUnknown = snapshot.view().timeline(NO_LEASE, 0, snapshot.now()).unknown();
+    allUnknown = snapshot.timeline(NO_LEASE, 0, snapshot.now()).unknown();
   }
 
   /**
@@ -53,7 +53,7 @@ final class HistoryReport {
   LeaseHistoryResponse build(LeaseHistoryRequest request) {
     Ipv6Prefix target = SearchKeyParser.parseAddress(request.getAddress());
     Range range = parseRange(request);
-    LeaseTimeline timeline = snapshot.view().timeline(target, range.from(), range.to());
+    LeaseTimeline timeline = snapshot.timeline(target, range.from(), range.to());
     if (request.getAt().isEmpty() && request.getFrom().isEmpty()) {
       range = new Range(Math.min(range.to(), oldestRecord(timeline)), range.to());
     }

@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.log.v1.Source;
 import bindery.query.ReadBarrier;
 import bindery.store.StoreView;
 import bindery.v1.RequestorQuery;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +17,7 @@ import java.util.function.Supplier;
  * @param node this node's name
  * @param views pins a store snapshot, which the lookup closes
  * @param isBusy whether leasequery answers or log entries are waiting for a CPU; must not block
+ * @param isDisconnected whether all long-running feeders of a source are gone
  * @param lastQueries requests the last queries of every node, including this one, and returns the
  *     replies by node name; each reply must complete or fail within a few seconds
  */
@@ -23,4 +26,5 @@ public record LookupContext(
     Supplier<StoreView> views,
     ReadBarrier barrier,
     BooleanSupplier isBusy,
+    Predicate<Source> isDisconnected,
     Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> lastQueries) {}

@@ -5,14 +5,18 @@ import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.DhcpTime;
 import bindery.model.FutureFailure;
+import bindery.model.Ipv6Prefix;
 import bindery.query.ReadRefusedException;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.history.LeaseTimeline;
+import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.Topology;
 import bindery.v1.LookupSummary;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +30,17 @@ final class LookupSnapshot implements AutoCloseable {
   private final long now;
   private final Topology topology;
   private final List<Source> sources;
+  private final List<Source> disconnected;
   private final Map<Integer, String> sourceNames = new HashMap<>();
 
-  private LookupSnapshot(StoreView view, String node, long barrierMillis) {
+  private LookupSnapshot(StoreView view, LookupContext context, long barrierMillis) {
     this.view = view;
-    this.node = node;
+    node = context.node();
     // The snapshot may contain entries that are later than the barrier.
     now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
     topology = view.topology();
     sources = view.sources();
+    disconnected = sources.stream().filter(context.isDisconnected()).toList();
     sources.forEach(source -> sourceNames.put(source.getId(), source.getName()));
   }
 
@@ -80,7 +86,7 @@ final class LookupSnapshot implements AutoCloseable {
   private static LookupSnapshot pin(LookupContext context, long barrierMillis) {
     StoreView view = context.views().get();
     try {
-      return new LookupSnapshot(view, context.node(), barrierMillis);
+      return new LookupSnapshot(view, context, barrierMillis);
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -94,6 +100,28 @@ final class LookupSnapshot implements AutoCloseable {
   /** Returns the cluster time in seconds since 2000. */
   long now() {
     return now;
+  }
+
+  /**
+   * Returns the store's timeline. A disconnected source counts as silent at once, where the store
+   * waits for {@code source-silent-after}.
+   */
+  LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
+    LeaseTimeline stored = view.timeline(target, from, to);
+    List<Unknown> unknown = new ArrayList<>(stored.unknown());
+    for (Source source : disconnected) {
+      Unknown silent =
+          new Unknown(
+              Unknown.Reason.SOURCE_SILENT,
+              source.getName(),
+              Math.max(from, DhcpTime.ofUnixMillis(source.getLastItemMillis())),
+              Math.min(to, now));
+      if (silent.since() <= silent.until() && !view.isIdle(source) && source.getFed()) {
+        unknown.add(silent);
+      }
+    }
+    unknown.sort(Comparator.comparingLong(Unknown::since));
+    return new LeaseTimeline(stored.periods(), unknown, stored.isTruncated());
   }
 
   /** Returns the link's name; empty if the link is unknown. */
@@ -130,7 +158,7 @@ final class LookupSnapshot implements AutoCloseable {
         warnings.add(name + " is in its first resync, so some of its leases are missing");
       } else if (isLoading && source.getPartlyFed()) {
         warnings.add("the first resync of " + name + " was incomplete, so leases may be missing");
-      } else if (view.isSilent(source)) {
+      } else if (view.isSilent(source) || disconnected.contains(source)) {
         warnings.add(
             name
                 + " has been silent since "

@@ -263,6 +263,7 @@ public final class Node implements AutoCloseable {
             replica.store()::view,
             new ReplicaReadBarrier(replica),
             () -> stats.answersInProgress() > 0 || replica.applyLag().entries() > 0,
+            source -> FeederActivity.of(replica).isDisconnected(source),
             replica::collectLastQueries));
   }
 

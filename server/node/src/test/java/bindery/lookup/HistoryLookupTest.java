@@ -11,11 +11,13 @@ import bindery.log.v1.Exchange;
 import bindery.log.v1.Lease;
 import bindery.lookup.LookupFixture.Hop;
 import bindery.query.QueryStoreFixture;
+import bindery.v1.FindLeasesRequest;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -78,6 +80,36 @@ final class HistoryLookupTest {
 
   private static LeaseHistoryResponse history(LeaseHistoryRequest.Builder request) {
     return fixture.lookup.history(request.build(), LookupFixture.CALLER);
+  }
+
+  @Test
+  void disconnectedSource_isUnknownSinceItsLastUpdate_andSearchesWarn(@TempDir Path directory) {
+    try (LookupFixture own =
+        new LookupFixture(
+            QueryStoreFixture.open(directory, 5)
+                .link("a", List.of("2001:db8:a::/64"), List.of()))) {
+      own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat();
+      own.store.at(START + 10).heartbeat();
+      own.store.at(START + 40).link("b", List.of("2001:db8:b::/64"), List.of());
+      LeaseHistoryRequest request =
+          LeaseHistoryRequest.newBuilder()
+              .setAddress("2001:db8:a::7")
+              .setAt("@" + (START + 30))
+              .build();
+      assertThat(own.lookup.history(request, LookupFixture.CALLER).getVacantList()).hasSize(1);
+
+      own.isDisconnected = true;
+
+      LeaseHistoryResponse history = own.lookup.history(request, LookupFixture.CALLER);
+      assertThat(history.getVacantList()).isEmpty();
+      assertThat(history.getUnknown(0).getReason()).isEqualTo(UnknownInterval.Reason.SOURCE_SILENT);
+      List<String> warnings = new ArrayList<>();
+      own.lookup.find(
+          FindLeasesRequest.newBuilder().setValue("2001:db8:a::7").build(),
+          LookupFixture.CALLER,
+          response -> warnings.addAll(response.getSummary().getWarningsList()));
+      assertThat(warnings).singleElement().asString().contains("has been silent since");
+    }
   }
 
   @Test

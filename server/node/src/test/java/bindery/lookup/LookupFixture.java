@@ -29,6 +29,7 @@ final class LookupFixture implements AutoCloseable {
   final LeaseLookup lookup;
   final Map<String, CompletableFuture<List<RequestorQuery>>> lastQueries = new HashMap<>();
   volatile ReadBarrier barrier;
+  volatile boolean isDisconnected;
 
   LookupFixture(QueryStoreFixture store) {
     this.store = store;
@@ -36,7 +37,12 @@ final class LookupFixture implements AutoCloseable {
     lookup =
         new LeaseLookup(
             new LookupContext(
-                "n1", store::view, () -> barrier.barrier(), () -> false, () -> lastQueries));
+                "n1",
+                store::view,
+                () -> barrier.barrier(),
+                () -> false,
+                source -> isDisconnected,
+                () -> lastQueries));
   }
 
   static LookupFixture open(Path directory) {

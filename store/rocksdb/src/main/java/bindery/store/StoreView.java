@@ -168,6 +168,11 @@ public final class StoreView implements AutoCloseable {
     return SourceLiveness.isSilent(source, settings(), time);
   }
 
+  /** Like {@link #isSilent}, but also true for a source that never sent a heartbeat. */
+  public boolean isIdle(Source source) {
+    return SourceLiveness.isIdle(source, settings(), time);
+  }
+
   /** Returns the unfinished jobs, oldest first. */
   public synchronized List<Job> jobs() {
     return new PendingJobs(checkOpen()).all();
