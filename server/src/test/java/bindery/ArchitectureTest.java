@@ -339,6 +339,7 @@ final class ArchitectureTest {
               "bindery.admin..",
               "bindery.apiclient..",
               "bindery.http..",
+              "bindery.console..",
               "bindery.kea.ha..")
           .should()
           .dependOnClassesThat()

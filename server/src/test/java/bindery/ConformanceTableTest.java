@@ -111,7 +111,7 @@ final class ConformanceTableTest {
   @Test
   void everyTestCitedOnAnyPage_exists() throws IOException {
     try (Stream<Path> pages = Files.list(Checkout.file("docs"))) {
-      for (Path page : pages.toList()) {
+      for (Path page : pages.filter(file -> file.toString().endsWith(".md")).toList()) {
         TEST.matcher(Files.readString(page))
             .results()
             .forEach(test -> assertThat(TESTS).as(page.toString()).containsKey(test.group(1)));
