@@ -26,14 +26,16 @@ import bindery.store.scan.BindingSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Builds one {@link LeaseTimeline} from the history records and current bindings of a snapshot.
  *
- * <p>Seeks the index once for each possible prefix length, so the cost depends only on the records
- * of the matching leases. Times are seconds since 2000. Methods throw {@code StoreException} if a
- * row is corrupt.
+ * <p>Seeks the index twice for each prefix length that occurs, and reads only the records of the
+ * matching leases. Times are seconds since 2000. Methods throw {@code StoreException} if a row is
+ * corrupt.
  */
 public final class TimelineReader {
   /** Allows a lease that changes hands every hour for a year. */
@@ -75,15 +77,31 @@ public final class TimelineReader {
     return new LeaseTimeline(periods, unknownTimes(from, to), isTruncated);
   }
 
-  private static List<LeaseKey> containing(Ipv6Prefix target) {
+  /** Returns the leases that contain the target and may be stored, most specific first. */
+  private List<LeaseKey> containing(Ipv6Prefix target) {
     List<LeaseKey> leases = new ArrayList<>();
     if (target.length() == ADDRESS_LENGTH) {
       leases.add(LeaseKey.ofAddress(target.address()));
     }
-    for (int length = target.length(); length > 0; length--) {
+    NavigableSet<Integer> lengths = new TreeSet<>(reader.database().bounds().prefixLengths());
+    for (int length = nextRecordedLength(0); length > 0; length = nextRecordedLength(length)) {
+      lengths.add(length);
+    }
+    for (int length : lengths.headSet(target.length(), true).descendingSet()) {
       leases.add(LeaseKey.ofPrefix(new Ipv6Prefix(target.address().masked(length), length)));
     }
     return leases;
+  }
+
+  /** Returns the next longer prefix length that a record has; 0 if there is none. */
+  private int nextRecordedLength(int after) {
+    try (RowIterator index =
+        reader.range(
+            ColumnFamily.HISTORY,
+            HistoryKeys.indexFromLength(after + 1),
+            HistoryKeys.INDEX_ROWS.to())) {
+      return index.next() ? HistoryKeys.prefixLength(index.key()) : 0;
+    }
   }
 
   private static boolean overlaps(Period period, long from, long to) {

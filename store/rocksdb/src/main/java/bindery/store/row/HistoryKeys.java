@@ -33,6 +33,19 @@ public final class HistoryKeys {
     return index(lease, new byte[] {RECORD});
   }
 
+  /** Returns the start of the index keys of delegated prefixes with this length or a longer one. */
+  public static byte[] indexFromLength(int length) {
+    return new RowEncoder(5)
+        .u8(INDEX)
+        .bytes(Keys.delegatedPrefixRange(Keys.GLOBAL_SPACE, length))
+        .toArray();
+  }
+
+  /** Returns the length of the delegated prefix in an index key, or 0 for an address. */
+  public static int prefixLength(byte[] index) {
+    return Keys.prefixLength(Arrays.copyOfRange(index, 1, 1 + Keys.LEASE_SIZE));
+  }
+
   /** Returns the key of the record that an index key refers to. */
   public static byte[] recordOf(byte[] index) {
     byte[] record = Arrays.copyOfRange(index, Keys.LEASE_SIZE, index.length);
