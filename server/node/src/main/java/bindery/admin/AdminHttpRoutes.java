@@ -61,7 +61,7 @@ final class AdminHttpRoutes implements PageProvider {
     String lines =
         checks.stream()
             .filter(check -> isVerbose || !check.isOk())
-            .map(check -> reader.filter(check.toLine()) + "\n")
+            .map(check -> check.visibleTo(reader).toLine() + "\n")
             .collect(Collectors.joining());
     String verdict = isReady ? "ready\n" : "not ready\n";
     return PageResponse.text(

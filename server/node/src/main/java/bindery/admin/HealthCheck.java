@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.console.AccessDecision;
 import bindery.v1.CheckStatus;
 
 /**
@@ -47,6 +48,11 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
     WARNING,
     /** The node cannot serve. */
     FAILED
+  }
+
+  /** Returns this check as the reader may see it. Only the feed's warnings name leases. */
+  HealthCheck visibleTo(AccessDecision reader) {
+    return type == CheckType.FEED ? new HealthCheck(type, verdict, reader.filter(text)) : this;
   }
 
   public static HealthCheck ok(CheckType type, String text) {

@@ -80,7 +80,7 @@ public final class StatusPageJson {
           .addObject()
           .put("name", check.type().label())
           .put("verdict", check.verdict().name().toLowerCase(Locale.ROOT))
-          .put("text", access.filter(check.text()));
+          .put("text", check.visibleTo(access).text());
     }
     ClusterHealth cluster = ClusterHealth.of(status);
     root.put("cluster_state", cluster.state().label())
