@@ -3,6 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RollingUpgradeIT {
+  private static final int LEVEL = BindingStore.LEVEL_SUPPORTED;
   private static final int RENEWED = 100;
 
   @TempDir private static Path directory;
@@ -78,7 +80,7 @@ final class RollingUpgradeIT {
           cluster.restart(1, next);
           cluster.restart(2, next);
           cluster.assertHashesMatch(); // old and new side by side
-          assertFinalizeRefused("member n3 supports level 4");
+          assertFinalizeRefused("member n3 supports level " + LEVEL);
           cluster.restart(3, next);
         });
     cluster.assertNothingLost();
@@ -94,7 +96,7 @@ final class RollingUpgradeIT {
             "--server",
             nodes.apiAddress(2));
     assertThat(refused.exitCode()).as(refused.err()).isEqualTo(5);
-    assertThat(refused.err()).contains("the cluster stays at level 4", reason);
+    assertThat(refused.err()).contains("the cluster stays at level " + LEVEL, reason);
   }
 
   @Test
@@ -110,7 +112,8 @@ final class RollingUpgradeIT {
                         .atMost(MixedVersionCluster.TIMEOUT)
                         .untilAsserted(
                             () ->
-                                assertThat(cluster.finalizeUpgrade()).contains("now at level 5"))));
+                                assertThat(cluster.finalizeUpgrade())
+                                    .contains("now at level " + (LEVEL + 1)))));
     int clientCount = cluster.clientCount();
     StringBuilder renewals = new StringBuilder();
     for (int client = 1; client <= RENEWED; client++) {
@@ -154,7 +157,11 @@ final class RollingUpgradeIT {
     await().atMost(MixedVersionCluster.TIMEOUT).until(() -> !nodes.restartedProcess(2).isAlive());
     assertThat(nodes.restartedProcess(2).exitValue()).isEqualTo(1);
     assertLogged(
-        "requires cluster level 5, but this version of Bindery supports only levels up to 4", 2);
+        "requires cluster level "
+            + (LEVEL + 1)
+            + ", but this version of Bindery supports only levels up to "
+            + LEVEL,
+        2);
 
     nodes.restart(2, next);
     nodes.awaitReady(2);
