@@ -13,7 +13,6 @@ import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
 import bindery.v1.LeaseUpdate;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -124,7 +122,8 @@ final class HistoryBench implements Callable<Integer> {
         }
       }
       double updates = (double) entries * PER_ENTRY;
-      print(
+      BenchOutput.print(
+          spec,
           "{\"bench\":\"history\",\"what\":\"feed\",\"updates\":%.0f,\"cpu_microseconds_without\":%.2f,\"cpu_microseconds_with\":%.2f,\"ratio\":%.3f}%n",
           updates,
           cpuNanos[0] / 1e3 / updates,
@@ -167,13 +166,19 @@ final class HistoryBench implements Callable<Integer> {
       BenchSamples small = new BenchSamples(amongFew);
       BenchSamples large = new BenchSamples(amongMany);
       long written = (long) manyClients.clients() * RECORDS_PER_CLIENT;
-      print(
+      BenchOutput.print(
+          spec,
           "{\"bench\":\"history\",\"what\":\"lookup\",\"records\":%d,%s}%n",
-          FEW_RECORDS, small.json());
-      print(
+          FEW_RECORDS,
+          small.json());
+      BenchOutput.print(
+          spec,
           "{\"bench\":\"history\",\"what\":\"lookup\",\"records\":%d,%s,\"ratio\":%.2f}%n",
-          written, large.json(), large.median() / small.median());
-      print(
+          written,
+          large.json(),
+          large.median() / small.median());
+      BenchOutput.print(
+          spec,
           "{\"bench\":\"history\",\"what\":\"disk\",\"bytes_per_record\":%.1f}%n",
           (double) historyBytes(many) / written);
     }
@@ -223,11 +228,5 @@ final class HistoryBench implements Callable<Integer> {
           .mapToLong(RocksDbStats.FamilyStats::fileBytes)
           .sum();
     }
-  }
-
-  private void print(String format, Object... values) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.printf(Locale.ROOT, format, values);
-    out.flush();
   }
 }

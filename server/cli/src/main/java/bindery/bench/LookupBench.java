@@ -10,14 +10,12 @@ import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -117,14 +115,12 @@ final class LookupBench implements Callable<Integer> {
       cpuSeconds.add((threads.getCurrentThreadCpuTime() - cpuBefore) / 1e9);
       seconds.add((System.nanoTime() - started) / 1e9);
     }
-    PrintWriter out = spec.commandLine().getOut();
-    out.printf(
-        Locale.ROOT,
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"lookup\",\"what\":\"%s\",\"results\":%d,\"cpu_seconds_median\":%.3f,%s}%n",
         name,
         results,
         new BenchSamples(cpuSeconds).median(),
         new BenchSamples(seconds).json());
-    out.flush();
   }
 }

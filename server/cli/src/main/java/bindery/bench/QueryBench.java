@@ -7,10 +7,8 @@ import bindery.model.HostPort;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -125,7 +123,8 @@ final class QueryBench implements Callable<Integer> {
     }
     BenchSamples timings = new BenchSamples(seconds);
     long leases = (last == null ? 0 : last.bindings()) * BenchData.LEASES_PER_CLIENT;
-    print(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"query\",\"by\":\"%s\",\"connections\":1,\"leases\":%d,\"octets\":%d,"
             + "\"complete\":%b,\"leases_per_second\":%.0f,\"first_octet_seconds\":%.6f,%s}%n",
         kind,
@@ -175,7 +174,8 @@ final class QueryBench implements Callable<Integer> {
       threads.shutdownNow();
     }
     BenchSamples total = new BenchSamples(rates);
-    print(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"query\",\"by\":\"relay\",\"connections\":%d,\"complete\":%b,"
             + "\"leases_per_second\":%.0f,\"leases_per_second_min\":%.0f,"
             + "\"leases_per_second_max\":%.0f,\"fastest_over_slowest\":%.2f,\"runs\":%d}%n",
@@ -187,11 +187,5 @@ final class QueryBench implements Callable<Integer> {
         new BenchSamples(spreads).median(),
         rates.size());
     return isComplete;
-  }
-
-  private void print(String format, Object... values) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.printf(Locale.ROOT, format, values);
-    out.flush();
   }
 }

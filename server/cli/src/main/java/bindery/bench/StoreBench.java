@@ -8,13 +8,11 @@ import bindery.store.scan.BindingSelector;
 import bindery.store.tool.StoreCompaction;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.sun.management.OperatingSystemMXBean;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.IntUnaryOperator;
@@ -87,9 +85,11 @@ final class StoreBench implements Callable<Integer> {
       measureScan(store, data);
     }
     long bytes = StoreCompaction.run(directory, StoreOptions.DEFAULT);
-    print(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"store\",\"what\":\"disk\",\"octets\":%d,\"octets_per_lease\":%.1f}%n",
-        bytes, (double) bytes / clients.count() / BenchData.LEASES_PER_CLIENT);
+        bytes,
+        (double) bytes / clients.count() / BenchData.LEASES_PER_CLIENT);
     return 0;
   }
 
@@ -113,10 +113,15 @@ final class StoreBench implements Callable<Integer> {
     }
     double cpuSeconds = (process.getProcessCpuTime() - cpuBefore - generatingCpu) / 1e9;
     long leases = (long) items * BenchData.LEASES_PER_CLIENT;
-    print(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"store\",\"what\":\"%s\",\"leases\":%d,\"seconds\":%.3f,"
             + "\"leases_per_second\":%.0f,\"cpu_microseconds_per_lease\":%.2f}%n",
-        phase, leases, applyNanos / 1e9, leases / (applyNanos / 1e9), cpuSeconds * 1e6 / leases);
+        phase,
+        leases,
+        applyNanos / 1e9,
+        leases / (applyNanos / 1e9),
+        cpuSeconds * 1e6 / leases);
   }
 
   private static byte[] entry(
@@ -138,11 +143,5 @@ final class StoreBench implements Callable<Integer> {
           new BindingSelector.ByRelay(data.relayId(0), List.of()),
           31);
     }
-  }
-
-  private void print(String format, Object... values) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.printf(Locale.ROOT, format, values);
-    out.flush();
   }
 }
