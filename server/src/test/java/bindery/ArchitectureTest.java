@@ -25,6 +25,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -60,7 +61,8 @@ final class ArchitectureTest {
           uses("client", "model wire"),
           uses("metric", "model"),
           uses("tls", "model base"),
-          uses("http", "model"),
+          uses("net", ""),
+          uses("http", "model net"),
           uses("logging", "model"),
           uses("command", "model base"),
           uses("argument", "model base wire client tls command"),
@@ -73,7 +75,7 @@ final class ArchitectureTest {
           uses("dhcpd", "model base apiclient feeder"),
           // server/node
           uses("query", "model base store wire"),
-          uses("leasequery", "model store wire query metric tls"),
+          uses("leasequery", "model store wire query metric tls net"),
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base store raft metric grpc"),
           uses("watch", "model store grpc"),
@@ -340,10 +342,20 @@ final class ArchitectureTest {
               "bindery.apiclient..",
               "bindery.http..",
               "bindery.console..",
+              "bindery.net..",
               "bindery.kea.ha..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");
+
+  @ArchTest
+  static final ArchRule BENCHMARK_RESULTS_DO_NOT_DEPEND_ON_THE_LOCALE =
+      noClasses()
+          .that()
+          .resideInAPackage("bindery.bench..")
+          .should()
+          .callMethod(PrintWriter.class, "printf", String.class, Object[].class)
+          .because("BenchOutput prints valid JSON in any locale");
 
   @ArchTest
   static final ArchRule THE_STORE_USES_NO_CLOCK_OR_RANDOMNESS =

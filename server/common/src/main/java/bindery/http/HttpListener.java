@@ -1,5 +1,6 @@
 package bindery.http;
 
+import bindery.net.ListeningSockets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -18,6 +19,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -98,7 +100,7 @@ public final class HttpListener implements AutoCloseable {
 
   /** Stops accepting connections, and leaves existing ones open. */
   public void stopListening() {
-    listener.close().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis() / 2);
+    ListeningSockets.close(List.of(listener), CLOSE_TIMEOUT.dividedBy(2));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.net.ListeningSockets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.bootstrap.AbstractBootstrap;
 import io.netty.channel.Channel;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LeasequeryPorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeasequeryPorts.class);
 
-  static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   enum Kind {
     PLAIN("leasequery.listen"),
@@ -52,11 +52,14 @@ public final class LeasequeryPorts implements AutoCloseable {
   private final List<Port> ports = new ArrayList<>();
 
   // Bound but not listening.
-  @GuardedBy("this") private final List<SocketChannel> reserved = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<SocketChannel> reserved = new ArrayList<>();
 
-  @GuardedBy("this") private final List<Channel> listening = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Channel> listening = new ArrayList<>();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   private LeasequeryPorts() {}
 
@@ -158,7 +161,8 @@ public final class LeasequeryPorts implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void releaseReserved() {
+  @GuardedBy("this")
+  private void releaseReserved() {
     for (SocketChannel socket : reserved) {
       try {
         socket.close();
@@ -172,12 +176,8 @@ public final class LeasequeryPorts implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    List<ChannelFuture> closing = listening.stream().map(Channel::close).toList();
+    ListeningSockets.close(listening, CLOSE_TIMEOUT);
     listening.clear();
-    long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
-    for (ChannelFuture future : closing) {
-      future.awaitUninterruptibly(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-    }
     releaseReserved();
   }
 }
