@@ -281,7 +281,9 @@ public final class LeasequeryClient implements Closeable {
           return endReason.get();
         }
         if (frames.transactionId() != query.transactionId()) {
-          strayMessages++;
+          if (++strayMessages > STRAY_MESSAGES_MAX) {
+            return tooManyStrayMessagesReason();
+          }
           continue;
         }
         hasAnswered = true;
@@ -405,14 +407,16 @@ public final class LeasequeryClient implements Closeable {
               + wrongPortHint(),
           results);
     } else if (strayMessages > STRAY_MESSAGES_MAX) {
-      abort(
-          server
-              + " sent "
-              + strayMessages
-              + " messages that match no outstanding query"
-              + wrongPortHint(),
-          results);
+      abort(tooManyStrayMessagesReason(), results);
     }
+  }
+
+  private String tooManyStrayMessagesReason() {
+    return server
+        + " sent "
+        + strayMessages
+        + " messages that match no outstanding query"
+        + wrongPortHint();
   }
 
   private void abort(String reason, Map<Integer, QueryResult> results) {

@@ -10,6 +10,7 @@ import static bindery.wire.MessageBuilder.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.client.QueryResult.Outcome;
+import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageBuilder;
 import bindery.wire.WireVectors;
@@ -130,6 +131,24 @@ final class MisbehavingServerTest {
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
         .endsWith("sent 1001 messages that match no outstanding query" + WRONG_PORT_HINT);
+  }
+
+  @Test
+  void follow_tooManyStrayMessages_endsTheSubscription() throws Exception {
+    MessageBuilder[] strays = new MessageBuilder[LeasequeryClient.STRAY_MESSAGES_MAX + 1];
+    Arrays.fill(strays, data(query(1), "2001:db8::1"));
+    ScriptedLeasequeryServer.Script script =
+        session -> {
+          session.send(strays);
+          session.awaitDisconnect();
+        };
+
+    try (ScriptedLeasequeryServer server = ScriptedLeasequeryServer.start(script);
+        LeasequeryClient client =
+            LeasequeryClient.connect(server.addresses(), ClientOptions.DEFAULTS)) {
+      assertThat(client.follow(ActiveQuery.of(QUERY), message -> true))
+          .endsWith("sent 1001 messages that match no outstanding query" + WRONG_PORT_HINT);
+    }
   }
 
   @Test
