@@ -16,7 +16,6 @@ import bindery.model.NodeApi;
 import bindery.v1.ItemResult;
 import bindery.v1.JobStatus;
 import bindery.v1.Link;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -271,9 +270,9 @@ final class FeedBench implements Callable<Integer> {
   }
 
   private void printResult(int items, double seconds, double longestPause) {
-    PrintWriter out = spec.commandLine().getOut();
     long leases = (long) items * BenchData.LEASES_PER_CLIENT;
-    out.printf(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"feed\",\"what\":\"%s\",\"feeders\":%d,\"updates\":%d,\"leases\":%d,"
             + "\"seconds\":%.3f,\"updates_per_second\":%.0f,\"leases_per_second\":%.0f,"
             + "\"longest_pause_seconds\":%.3f,\"not_accepted\":%d}%n",
@@ -286,6 +285,5 @@ final class FeedBench implements Callable<Integer> {
         leases / seconds,
         longestPause,
         notAccepted.sum());
-    out.flush();
   }
 }

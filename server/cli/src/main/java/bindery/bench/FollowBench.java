@@ -17,7 +17,6 @@ import bindery.model.HostPort;
 import bindery.v1.Link;
 import bindery.wire.ActiveQuery;
 import bindery.wire.ServerMessage;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,14 +194,13 @@ final class FollowBench implements Callable<Integer> {
             seconds.add((arrival - nanos) / 1e9);
           }
         });
-    PrintWriter out = spec.commandLine().getOut();
-    out.printf(
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"follow\",\"server\":\"%s\",\"updates\":%d,\"told\":%d,%s}%n",
         subscriber.server,
         ackNanos.size(),
         seconds.size(),
         seconds.isEmpty() ? "\"runs\":0" : new BenchSamples(seconds).json());
-    out.flush();
     return seconds.size() == ackNanos.size();
   }
 }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class QueryBench implements Callable<Integer> {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");
+  private static final int CONNECTIONS_MAX = 10_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -80,6 +82,11 @@ final class QueryBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
+    if (connections < 1 || connections > CONNECTIONS_MAX) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--connections " + connections + " (expected 1.." + CONNECTIONS_MAX + ")");
+    }
     BenchData data = clients.dataWithOffset(0);
     boolean isComplete = true;
     for (By kind : by == null ? List.of(By.values()) : by) {

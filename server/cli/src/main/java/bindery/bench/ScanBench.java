@@ -6,11 +6,9 @@ import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,14 +40,13 @@ final class ScanBench implements Callable<Integer> {
   @Override
   public Integer call() {
     BenchData data = new BenchData(1);
-    PrintWriter out = spec.commandLine().getOut();
     try (BindingStore opened = BindingStore.open(store, StoreOptions.DEFAULT);
         StoreView view = opened.view()) {
       int link = view.topology().containing(data.linkAddress(0)).get(0);
-      measure(out, "relay", view, new BindingSelector.ByRelay(data.relayId(0), List.of()), runs);
-      measure(out, "link", view, new BindingSelector.ByLink(List.of(link)), runs);
+      measure(spec, "relay", view, new BindingSelector.ByRelay(data.relayId(0), List.of()), runs);
+      measure(spec, "link", view, new BindingSelector.ByLink(List.of(link)), runs);
       measure(
-          out,
+          spec,
           "remote",
           view,
           new BindingSelector.ByRemote(data.sharedRemoteId(0), List.of()),
@@ -59,7 +56,7 @@ final class ScanBench implements Callable<Integer> {
   }
 
   static void measure(
-      PrintWriter out, String name, StoreView view, BindingSelector selector, int runs) {
+      CommandSpec spec, String name, StoreView view, BindingSelector selector, int runs) {
     List<Double> seconds = new ArrayList<>();
     long rows = 0;
     for (int run = 0; run < Math.max(1, runs); run++) {
@@ -68,14 +65,13 @@ final class ScanBench implements Callable<Integer> {
       seconds.add((System.nanoTime() - started) / 1e9);
     }
     BenchSamples timings = new BenchSamples(seconds);
-    out.printf(
-        Locale.ROOT,
+    BenchOutput.print(
+        spec,
         "{\"bench\":\"scan\",\"by\":\"%s\",\"rows\":%d,\"leases_per_second\":%.0f,%s}%n",
         name,
         rows,
         rows * BenchData.LEASES_PER_CLIENT / timings.median(),
         timings.json());
-    out.flush();
   }
 
   private static long count(StoreView view, BindingSelector selector) {

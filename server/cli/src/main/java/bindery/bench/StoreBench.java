@@ -137,11 +137,7 @@ final class StoreBench implements Callable<Integer> {
     store.flush();
     try (StoreView view = store.view()) {
       ScanBench.measure(
-          spec.commandLine().getOut(),
-          "relay",
-          view,
-          new BindingSelector.ByRelay(data.relayId(0), List.of()),
-          31);
+          spec, "relay", view, new BindingSelector.ByRelay(data.relayId(0), List.of()), 31);
     }
   }
 }

@@ -13,7 +13,7 @@ final class LookupBenchTest {
   void lookup_onAGeneratedStore_reportsEachScanWithItsResults(@TempDir Path directory) {
     String store = directory.resolve("store").toString();
     assertThat(CommandRun.of("bench", "lookup", store).err()).contains("is not a store");
-    assertThat(CommandRun.of("bench", "store", store, "--clients", "100", "--renewals", "1").exit())
+    assertThat(CommandRun.of("bench", "store", store, "--clients", "100", "--renewals", "0").exit())
         .isZero();
 
     assertThat(CommandRun.of("bench", "lookup", store, "--runs", "1").out())

@@ -2,6 +2,7 @@ package bindery.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.CommandRun;
 import bindery.cli.Commands;
 import bindery.command.Invocation;
 import java.io.InputStream;
@@ -28,5 +29,13 @@ final class QueryBenchTest {
     assertThat(err.toString())
         .startsWith("Error: Connection refused")
         .doesNotContain("internal error");
+  }
+
+  @Test
+  void relays_withoutConnections_isAUsageError() {
+    CommandRun run = CommandRun.of("bench", "query", "--by", "relays", "--connections", "0");
+
+    assertThat(run.exit()).isEqualTo(2);
+    assertThat(run.err()).contains("--connections 0 (expected 1..10000)");
   }
 }
