@@ -166,7 +166,7 @@ public final class LeaseFileTailer {
     tracker.wake();
   }
 
-  /** Makes a full resync start once any running one has finished. Thread-safe. */
+  /** Makes a full resync start once all rows are read and the file exists. Thread-safe. */
   public void requestResync() {
     reporter.accept("a full resync was requested");
     state.requestResync();

@@ -8,6 +8,7 @@ import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Optional;
@@ -150,9 +151,7 @@ final class TailerSession {
       if (tracker.hasCapacity() && state.takeHeartbeatRequest()) {
         writer.sendHeartbeat();
       }
-      if (phase == Phase.TAILING && state.takeResyncRequest()) {
-        closeTail();
-      } else if (phase == Phase.READING || phase == Phase.TAILING) {
+      if (phase == Phase.READING || phase == Phase.TAILING) {
         read(current);
       } else {
         finishResync(current);
@@ -229,7 +228,11 @@ final class TailerSession {
         return;
       }
       if (entry == null) {
-        if (phase == Phase.TAILING) {
+        // A requested resync waits until all rows are read and the file exists, because closing
+        // the tail loses the rows that only its open files have.
+        if (phase == Phase.TAILING && Files.exists(options.file()) && state.takeResyncRequest()) {
+          closeTail();
+        } else if (phase == Phase.TAILING) {
           resyncIfWorthwhile(current);
         }
         state.sleep(options.pollInterval());

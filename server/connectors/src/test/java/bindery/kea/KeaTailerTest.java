@@ -9,6 +9,7 @@ import bindery.v1.Open;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +72,23 @@ final class KeaTailerTest extends TailerTestBase {
     kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
     awaitActiveLeases(1, 2);
     assertThat(cluster.syncs()).isEqualTo(2);
+  }
+
+  @Test
+  void requestResync_whileTheFileIsMissing_keepsReadingTheOpenFile() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    RunningTailer tailer = start().awaitCaughtUp();
+    Path renamed = Files.move(kea.base, kea.withSuffix(".saved"));
+
+    tailer.requestResync();
+
+    for (int number = 2; number <= 4; number++) {
+      String row = KeaLeaseFileSimulator.grantRow(number, CLTT) + "\n";
+      Files.writeString(renamed, row, StandardOpenOption.APPEND);
+      awaitActiveLeases(IntStream.rangeClosed(1, number).boxed().toArray(Integer[]::new));
+    }
+    Files.move(renamed, kea.base);
+    await().until(() -> cluster.syncs() == 2);
   }
 
   @Test
