@@ -88,11 +88,7 @@ final class LeaseExportCommand extends LookupCommand {
   }
 
   private ExitCode exportToFile() throws CommandException, IOException, InterruptedException {
-    if (Files.exists(file)) {
-      throw new CommandException(
-          ExitCode.ERROR,
-          file + " already exists and is not overwritten (expected a new file name)");
-    }
+    requireNewFile();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     if (!Files.isDirectory(directory)) {
       throw new CommandException(
@@ -109,10 +105,19 @@ final class LeaseExportCommand extends LookupCommand {
             ExitCode.ERROR, "cannot write " + file + ": " + FutureFailure.rootText(e), e);
       }
       DurableFiles.sync(partial);
+      requireNewFile(); // another program may have created it meanwhile
       DurableFiles.move(partial, file);
       return report(summary);
     } finally {
       Files.deleteIfExists(partial);
+    }
+  }
+
+  private void requireNewFile() throws CommandException {
+    if (Files.exists(file)) {
+      throw new CommandException(
+          ExitCode.ERROR,
+          file + " already exists and is not overwritten (expected a new file name)");
     }
   }
 
