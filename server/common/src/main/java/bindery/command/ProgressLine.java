@@ -43,14 +43,20 @@ public final class ProgressLine implements AutoCloseable {
   /** Prints the text as a permanent line after each interval, for output that goes to a log. */
   public void startLogging(Duration interval) {
     long nanos = interval.toNanos();
-    var unused =
-        timer.scheduleWithFixedDelay(
-            () -> printAbove(text.get()), nanos, nanos, TimeUnit.NANOSECONDS);
+    var unused = timer.scheduleWithFixedDelay(this::log, nanos, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private synchronized void log() {
+    if (!timer.isShutdown()) {
+      printAbove(text.get());
+    }
   }
 
   private synchronized void draw() {
-    err.print(CLEAR_LINE + VisibleText.of(text.get()));
-    err.flush();
+    if (!timer.isShutdown()) {
+      err.print(CLEAR_LINE + VisibleText.of(text.get()));
+      err.flush();
+    }
   }
 
   /** Prints a permanent line above the progress line. Thread-safe. */
@@ -60,16 +66,11 @@ public final class ProgressLine implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     timer.shutdown();
-    try {
-      boolean idle = timer.awaitTermination(PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-      if (terminal && idle) {
-        err.print(CLEAR_LINE);
-        err.flush();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (terminal) {
+      err.print(CLEAR_LINE);
+      err.flush();
     }
   }
 }
