@@ -3,9 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,16 +21,10 @@ final class OpenFileLimitIT {
 
   @TempDir private Path directory;
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   @Test
   void fileLimitReached_isReportedAsSuchAndNotAsDiskFailure() throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);
-    int api = freePort();
+    int api = DevClusterProcess.freeBasePort() + 1;
     Path config = directory.resolve("bindery.yaml");
     Files.writeString(
         config,
@@ -44,7 +36,7 @@ final class OpenFileLimitIT {
         http: { listen: "127.0.0.1:%d" }
         leasequery: { listen: "127.0.0.1:%d" }
         """
-            .formatted(directory.resolve("data"), api, freePort(), freePort(), freePort()));
+            .formatted(directory.resolve("data"), api, api + 1, api + 2, api + 3));
     Path log = directory.resolve("log");
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "ulimit -n " + FILE_LIMIT + "; exec \"$@\"", "sh"));

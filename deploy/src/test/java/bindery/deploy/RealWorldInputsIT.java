@@ -7,8 +7,6 @@ import bindery.deploy.PackagedProgram.CommandResult;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,17 +162,12 @@ final class RealWorldInputsIT {
     return target.resolve(from.getFileName());
   }
 
-  private static String freePortSuffix() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return ":" + socket.getLocalPort();
-    }
-  }
-
   @BeforeAll
   static void startNodeAndFeedInputs() throws Exception {
     program = PackagedProgram.unpack(directory);
-    api = freePortSuffix();
-    leasequery = freePortSuffix();
+    int basePort = DevClusterProcess.freeBasePort();
+    api = ":" + (basePort + 2);
+    leasequery = ":" + (basePort + 1);
     node =
         program.start(
             directory.resolve("log"),
@@ -182,8 +175,8 @@ final class RealWorldInputsIT {
             Stream.of(
                     "node --insecure true --leasequery-requestors 127.0.0.1 --data",
                     directory.resolve("data").toString(),
-                    "--raft-listen [::]" + freePortSuffix(),
-                    "--http-listen [::]" + freePortSuffix(),
+                    "--raft-listen [::]:" + (basePort + 3),
+                    "--http-listen [::]:" + (basePort + 4),
                     "--api-listen [::]" + api,
                     "--leasequery-listen [::]" + leasequery)
                 .flatMap(words -> Stream.of(words.split(" ")))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.cli.Commands;
 import bindery.command.Invocation;
 import bindery.log.v1.Alive;
@@ -48,7 +49,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ final class AdminServiceTest {
   private final AdminGrpc.AdminBlockingStub node;
 
   AdminServiceTest(@TempDir Path directory) throws IOException {
-    Member self = new Member("n1", freeAddress());
+    Member self = new Member("n1", FreePorts.nextAddress());
     // Bootstrapped by a previous version, which supports only level 1.
     try (Replica before = Replica.start(options(directory, self, 1), failures::add)) {
       await().atMost(TIMEOUT).until(() -> level(before) == 1);
@@ -113,12 +113,6 @@ final class AdminServiceTest {
   private static int level(Replica replica) {
     try (StoreView view = replica.store().view()) {
       return view.level();
-    }
-  }
-
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
     }
   }
 

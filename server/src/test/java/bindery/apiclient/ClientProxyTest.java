@@ -3,6 +3,7 @@ package bindery.apiclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import bindery.FreePorts;
 import bindery.apiclient.ApiException.Kind;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
@@ -115,7 +116,7 @@ final class ClientProxyTest {
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "localhost", "::1"})
   void call_toLoopback_bypassesProxy(String host) throws IOException {
-    ApiException failure = status(new ServerList(List.of(new HostPort(host, freePort()))));
+    ApiException failure = status(new ServerList(List.of(new HostPort(host, FreePorts.next()))));
 
     assertThat(failure.getMessage()).contains("no connection").doesNotContain("proxy");
     assertThat(proxyRequests).isEmpty();
@@ -124,17 +125,11 @@ final class ClientProxyTest {
   @Test
   void call_toLocalNode_alwaysBypassesProxy() throws IOException {
     System.setProperty(NON_PROXY_HOSTS_PROPERTY, "");
-    HostPort local = new HostPort("127.0.0.1", freePort());
+    HostPort local = new HostPort("127.0.0.1", FreePorts.next());
 
     assertThat(status(ServerList.forLocalNode(local, null)).getMessage()).doesNotContain("proxy");
     assertThat(proxyRequests).isEmpty();
     assertThat(status(new ServerList(List.of(local))).getMessage())
         .contains("configured to use the proxy");
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

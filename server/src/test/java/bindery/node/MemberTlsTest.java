@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.cli.cert.TestCertificates;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
@@ -19,8 +20,6 @@ import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -53,14 +52,8 @@ final class MemberTlsTest {
   @BeforeEach
   void createCaAndMembers() throws Exception {
     edge = new TestCertificates(directory.resolve("ca"), "edge");
-    List<ServerSocket> sockets = new ArrayList<>();
     for (String name : List.of("n1", "n2", "n3")) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      members.add(new Member(name, "127.0.0.1:" + socket.getLocalPort()));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      members.add(new Member(name, FreePorts.nextAddress()));
     }
   }
 

@@ -3,10 +3,9 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.released.Released;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,10 +47,7 @@ final class MetricsKeptTest {
     Set<String> expected = signatures(Files.readString(released.file("metrics.txt")));
     assertThat(expected).hasSizeGreaterThan(100);
     released.unpack("data.tar.gz", directory);
-    String listen;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      listen = "127.0.0.1:" + socket.getLocalPort();
-    }
+    String listen = FreePorts.nextAddress();
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
         SingleNodeCluster node =
             SingleNodeCluster.start(

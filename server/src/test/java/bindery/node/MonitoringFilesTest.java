@@ -3,6 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
+import bindery.FreePorts;
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
 import bindery.kea.ha.FakeKeaHaServer;
@@ -11,8 +12,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,10 +59,7 @@ final class MonitoringFilesTest {
   @BeforeAll
   static void scrape(@TempDir Path directory) throws Exception {
     TestCertificates edge = new TestCertificates(directory.resolve("edge"), "bindery");
-    String listen;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      listen = "127.0.0.1:" + socket.getLocalPort();
-    }
+    String listen = FreePorts.nextAddress();
     TlsFiles tls = edge.node("n1", "127.0.0.1");
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
         SingleNodeCluster node =

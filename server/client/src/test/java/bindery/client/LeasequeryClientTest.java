@@ -17,8 +17,6 @@ import bindery.wire.StatusCode;
 import bindery.wire.WireVectors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -319,7 +317,7 @@ final class LeasequeryClientTest {
 
   @Test
   void connect_firstServerUnreachable_failsOver() throws Exception {
-    HostPort unreachable = unusedAddress();
+    HostPort unreachable = RequestorFixture.unusedAddress();
     try (ScriptedLeasequeryServer server =
             ScriptedLeasequeryServer.on(
                 "::1", session -> session.send(reply(session.readQuery())));
@@ -334,8 +332,8 @@ final class LeasequeryClientTest {
 
   @Test
   void connect_noServerReachable_namesEach() throws IOException {
-    HostPort first = unusedAddress();
-    HostPort second = unusedAddress();
+    HostPort first = RequestorFixture.unusedAddress();
+    HostPort second = RequestorFixture.unusedAddress();
 
     assertThatThrownBy(
             () -> LeasequeryClient.connect(List.of(first, second), ClientOptions.DEFAULTS))
@@ -345,11 +343,5 @@ final class LeasequeryClientTest {
         .hasMessageContaining("refused");
     assertThatThrownBy(() -> LeasequeryClient.connect(List.of(), ClientOptions.DEFAULTS))
         .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  private static HostPort unusedAddress() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new HostPort("127.0.0.1", probe.getLocalPort());
-    }
   }
 }

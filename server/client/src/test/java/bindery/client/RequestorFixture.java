@@ -5,11 +5,10 @@ import static bindery.client.ScriptedLeasequeryServer.done;
 import static bindery.client.ScriptedLeasequeryServer.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.FreePorts;
 import bindery.model.HostPort;
 import bindery.wire.LeaseQuery;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +46,7 @@ final class RequestorFixture {
 
   /** Returns a loopback address with no listener. */
   static HostPort unusedAddress() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new HostPort("127.0.0.1", probe.getLocalPort());
-    }
+    return new HostPort("127.0.0.1", FreePorts.next());
   }
 
   /** Answers the next query with one address. */

@@ -3,9 +3,9 @@ package bindery.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.FreePorts;
 import bindery.model.HostPort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -108,10 +108,7 @@ final class ServerConnectorTest {
 
   @Test
   void connect_failure_namesResolvedAddress() throws IOException {
-    int port;
-    try (ServerSocket probe = new ServerSocket(0)) {
-      port = probe.getLocalPort();
-    }
+    int port = FreePorts.next();
 
     assertThatThrownBy(() -> connect("localhost", port))
         .hasMessageContaining("localhost:" + port + " at 127.0.0.1: ");

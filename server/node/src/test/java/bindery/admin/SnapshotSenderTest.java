@@ -3,6 +3,7 @@ package bindery.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import bindery.FreePorts;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
 import bindery.raft.Replica;
@@ -19,7 +20,6 @@ import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,24 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that no snapshot is sent before the cluster is bootstrapped. */
 final class SnapshotSenderTest {
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   /**
    * Returns options for a member whose only peer never starts, so that bootstrap cannot complete.
    */
   private static ReplicaOptions options(Path directory) throws IOException {
-    Member self = new Member("n1", freeAddress());
+    Member self = new Member("n1", FreePorts.nextAddress());
     return new ReplicaOptions(
         new ReplicaOptions.MemberIdentity(
             "test",
             "n1",
             directory,
             self.address(),
-            List.of(self, new Member("n2", freeAddress())),
+            List.of(self, new Member("n2", FreePorts.nextAddress())),
             false),
         new ReplicaOptions.Timing(Duration.ofMillis(300), Duration.ofSeconds(1)),
         new ReplicaOptions.Snapshots(64L << 20, Duration.ofMinutes(5), 100),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.feed.FakeLog.InjectedFailure;
@@ -17,8 +18,6 @@ import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +58,7 @@ final class FeedStreamTest {
   }
 
   private static HostPort unusedAddress() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new HostPort("127.0.0.1", free.getLocalPort());
-    }
+    return new HostPort("127.0.0.1", FreePorts.next());
   }
 
   @BeforeAll

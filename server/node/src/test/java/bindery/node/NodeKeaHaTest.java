@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
@@ -16,8 +17,6 @@ import bindery.node.config.NodeConfig;
 import bindery.v1.Link;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,16 +37,10 @@ final class NodeKeaHaTest {
 
   @TempDir private Path directory = Path.of("");
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   private ConfigSource source(FakeKeaHaServer kea) throws IOException {
     Map<String, String> flags = new HashMap<>();
     for (String listener : List.of("raft", "api", "http", "leasequery", "kea-ha")) {
-      flags.put(listener + ".listen", freeAddress());
+      flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
     flags.put("raft.election-timeout", "300ms");

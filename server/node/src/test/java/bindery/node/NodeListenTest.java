@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.node.config.ConfigSource;
 import bindery.node.config.NodeConfig;
 import java.io.IOException;
@@ -30,16 +31,10 @@ final class NodeListenTest {
 
   @TempDir private Path directory = Path.of("");
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   private ConfigSource source(String name, Map<String, String> extraFlags) throws IOException {
     Map<String, String> flags = new HashMap<>();
     for (String listener : List.of("raft", "api", "http", "leasequery")) {
-      flags.put(listener + ".listen", freeAddress());
+      flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("node", name);
     flags.put("data", directory.resolve(name).toString());
@@ -65,8 +60,8 @@ final class NodeListenTest {
 
   @Test
   void requestors_areRefusedUntilAMajorityIsUp_andAcceptedAfterwards() throws Exception {
-    String first = freeAddress();
-    String second = freeAddress();
+    String first = FreePorts.nextAddress();
+    String second = FreePorts.nextAddress();
     String members = "n1=" + first + ",n2=" + second;
     ConfigSource one = source("n1", Map.of("members", members, "raft.listen", first));
     ConfigSource two = source("n2", Map.of("members", members, "raft.listen", second));

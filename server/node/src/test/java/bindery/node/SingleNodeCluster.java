@@ -2,6 +2,7 @@ package bindery.node;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.apiclient.ApiSecurity;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
@@ -13,8 +14,6 @@ import bindery.node.config.NodeConfig;
 import bindery.tls.ReloadingTls;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -58,7 +57,7 @@ final class SingleNodeCluster implements AutoCloseable {
   static SingleNodeCluster start(Path directory, Map<String, String> options) throws Exception {
     Map<String, String> flags = new HashMap<>(options);
     for (String listener : List.of("raft", "api", "http", "leasequery")) {
-      flags.put(listener + ".listen", freeAddress());
+      flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
     flags.put("raft.election-timeout", "300ms");
@@ -67,12 +66,6 @@ final class SingleNodeCluster implements AutoCloseable {
     SingleNodeCluster cluster = new SingleNodeCluster(config, Node.start(source, config));
     await().atMost(TIMEOUT).until(() -> cluster.response("/readyz").statusCode() == 200);
     return cluster;
-  }
-
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
   }
 
   String apiAddress() {

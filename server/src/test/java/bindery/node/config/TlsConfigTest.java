@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
+import bindery.FreePorts;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiSecurity;
@@ -15,9 +16,6 @@ import bindery.node.Node;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -121,21 +119,15 @@ final class TlsConfigTest {
         "leasequery.tls-listen: port 547 is already used by leasequery.listen");
   }
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   @Test
   void node_withTls_authorizesClientsAndWarnsOfExpiry() throws Exception {
     TestCertificates edge = new TestCertificates(directory.resolve("edge"), "bindery");
     TlsFiles own = edge.node("n1", "127.0.0.1");
     Map<String, String> flags = new HashMap<>();
     for (String port : List.of("raft.listen", "api.listen", "http.listen", "leasequery.listen")) {
-      flags.put(port, freeAddress());
+      flags.put(port, FreePorts.nextAddress());
     }
-    flags.put("leasequery.tls-listen", freeAddress());
+    flags.put("leasequery.tls-listen", FreePorts.nextAddress());
     flags.put("data", directory.resolve("data").toString());
     flags.put("raft.election-timeout", "300ms");
     edge.revoke(Instant.now().minusSeconds(60), "lost");

@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.FreePorts;
 import bindery.model.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,9 +24,7 @@ public final class DroppingProxy implements AutoCloseable {
   /** Listens on a port and forwards to a free port, which {@link #target} returns. */
   public DroppingProxy(int port) throws IOException {
     listener = new ServerSocket(port, 50, LOOPBACK);
-    try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-      targetPort = free.getLocalPort();
-    }
+    targetPort = FreePorts.next();
     threads.execute(this::accept);
   }
 

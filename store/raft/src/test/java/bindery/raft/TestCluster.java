@@ -3,6 +3,7 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -24,8 +25,6 @@ import bindery.raft.task.DiskProbe;
 import bindery.store.StoreView;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,14 +76,8 @@ public final class TestCluster implements AutoCloseable {
   public TestCluster(Path directory, int size) throws IOException {
     this.directory = directory;
     List<Member> all = new ArrayList<>();
-    List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 1; i <= size; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      all.add(new Member("n" + i, "127.0.0.1:" + socket.getLocalPort()));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      all.add(new Member("n" + i, FreePorts.nextAddress()));
     }
     members = List.copyOf(all);
   }
@@ -120,11 +113,9 @@ public final class TestCluster implements AutoCloseable {
 
   /** Defines a joining node on a free port. */
   public Member joiningMember(String name) throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Member member = new Member(name, "127.0.0.1:" + socket.getLocalPort());
-      joiningMembers.put(name, member);
-      return member;
-    }
+    Member member = new Member(name, FreePorts.nextAddress());
+    joiningMembers.put(name, member);
+    return member;
   }
 
   /** Defines a joining node at the address of a member that it replaces. */

@@ -2,6 +2,7 @@ package bindery.cli.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.FreePorts;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
 import bindery.v1.ItemResult;
@@ -11,7 +12,6 @@ import bindery.v1.RejectReason;
 import bindery.v1.StatusResponse;
 import io.grpc.Status;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -274,9 +274,7 @@ public final class FeedJsonCommandTest {
   }
 
   public static String closedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
+    return FreePorts.nextAddress();
   }
 
   @Test

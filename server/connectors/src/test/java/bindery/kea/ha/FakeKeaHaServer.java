@@ -17,7 +17,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +45,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   private final URI uri;
   private volatile HttpServer server;
   private volatile long startedMillis = System.currentTimeMillis() - 60_000;
+  private volatile long heartbeatMillis = System.currentTimeMillis();
   private volatile List<String> states = List.of("passive-backup");
   private volatile int unsent;
   private volatile int clockAheadSeconds;
@@ -189,6 +189,9 @@ public final class FakeKeaHaServer implements AutoCloseable {
     JsonNode request = MAPPER.readTree(exchange.getRequestBody());
     String command = request.path("command").asText();
     commands.add(command);
+    if (command.equals("ha-heartbeat")) {
+      heartbeatMillis = System.currentTimeMillis();
+    }
     ObjectNode response = MAPPER.createObjectNode().put("result", 0).put("text", "");
     switch (failsAllCommands ? "broken" : command) {
       case "ha-heartbeat" ->
@@ -199,7 +202,9 @@ public final class FakeKeaHaServer implements AutoCloseable {
               .put(
                   "date-time",
                   DateTimeFormatter.RFC_1123_DATE_TIME.format(
-                      ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(clockAheadSeconds)));
+                      Instant.ofEpochMilli(heartbeatMillis)
+                          .atZone(ZoneOffset.UTC)
+                          .plusSeconds(clockAheadSeconds)));
       case "status-get" -> handleStatus(response.putObject("arguments"));
       case "lease6-get" -> handleLeaseGet(request.path("arguments"), response);
       case "lease6-get-page" -> handlePage(request.path("arguments"), response);
@@ -214,7 +219,8 @@ public final class FakeKeaHaServer implements AutoCloseable {
   }
 
   private void handleStatus(ObjectNode status) {
-    long uptime = (System.currentTimeMillis() - startedMillis) / 1_000;
+    // At the heartbeat's time, or a stall between the two commands would look like a restart.
+    long uptime = Math.max(0, heartbeatMillis - startedMillis) / 1_000;
     status.put("uptime", uptime).put("reload", uptime);
     ArrayNode relationships = status.putArray("high-availability");
     for (String state : states) {

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +44,14 @@ final class ConfigReloaderTest {
     logger.detachAppender(log);
   }
 
+  // Atomically, or the reloader could read the empty file.
+  private void replaceFile(String text) throws IOException {
+    Path next = Files.writeString(file.resolveSibling("next.yaml"), text);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
   private void write(String requestors, int connections) throws IOException {
-    Files.writeString(
-        file,
+    replaceFile(
         "leasequery: { requestors: ["
             + requestors
             + "], max-connections: "
@@ -83,10 +89,10 @@ final class ConfigReloaderTest {
 
   @Test
   void reload_proxiesChanged_needsNoRestart() throws Exception {
-    Files.writeString(file, "leasequery: { requestors: ['::1'] }");
+    replaceFile("leasequery: { requestors: ['::1'] }");
     try (ConfigReloader reloader = startReloader()) {
       assertThat(reloader).isNotNull();
-      Files.writeString(file, "leasequery: { requestors: ['::1'], proxies: ['2001:db8::1'] }");
+      replaceFile("leasequery: { requestors: ['::1'], proxies: ['2001:db8::1'] }");
 
       await().atMost(Duration.ofSeconds(60)).until(() -> !appliedProxies.isEmpty());
       assertThat(appliedProxies).containsExactly(List.of("2001:db8::1"));
