@@ -209,9 +209,23 @@ final class FailoverRun {
   }
 
   private void checkKilledNode() throws Exception {
-    String node = moveLeaderToVirtualAddress();
-    PausedAnswer throughProxy = startAnswerThroughProxy(node);
-    PausedAnswer throughVirtual = new PausedAnswer(VIRTUAL_ADDRESS);
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      String node = moveLeaderToVirtualAddress();
+      PausedAnswer throughProxy = startAnswerThroughProxy(node);
+      PausedAnswer throughVirtual = new PausedAnswer(VIRTUAL_ADDRESS);
+      if (FailoverSite.holders().equals(List.of(node))) {
+        kill(node, throughProxy, throughVirtual);
+        return;
+      }
+      // A stall has moved the address, so a kill would not interrupt the second answer.
+      assertComplete(throughProxy.finish(), BINDINGS);
+      var unused = catchThrowable(throughVirtual::finish);
+    }
+    throw new AssertionError("the virtual address does not stay at the leader");
+  }
+
+  private void kill(String node, PausedAnswer throughProxy, PausedAnswer throughVirtual)
+      throws Exception {
     long start = System.nanoTime();
     site.process(node).destroyForcibly().waitFor();
     measure(

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -104,6 +105,7 @@ final class FailoverSite {
           proxies: [ "%4$s" ]
           udp-listen: "[%s]:547"
           active: any
+          barrier-timeout: 9s
         """
             .formatted(node, directory.resolve(node), RELAY, SERVER_HOST, VIRTUAL_ADDRESS));
   }
@@ -228,6 +230,10 @@ final class FailoverSite {
   }
 
   static void waitUntil(String description, Callable<Boolean> condition) {
-    await(description).atMost(ReadinessPoller.READY_TIMEOUT).ignoreExceptions().until(condition);
+    await(description)
+        .pollDelay(Duration.ZERO)
+        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .ignoreExceptions()
+        .until(condition);
   }
 }

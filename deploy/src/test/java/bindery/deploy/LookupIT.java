@@ -187,7 +187,11 @@ final class LookupIT {
             "127.0.0.1:" + cluster.leasequeryTlsPort(2));
     assertThat(query.exitCode()).as(query.err()).isZero();
 
-    CommandResult listed = ask(1, "relay", "list");
+    // It exits with 6 if a stalled node does not report its queries in time.
+    CommandResult listed =
+        await()
+            .atMost(ReadinessPoller.READY_TIMEOUT)
+            .until(() -> ask(1, "relay", "list"), result -> result.exitCode() != 6);
     assertThat(listed.exitCode()).isZero();
     assertThat(listed.out())
         .containsPattern(RELAY + " +relay-ID +1\n")

@@ -106,9 +106,8 @@ final class MonitoringIT {
         .contains("3 of 3 voters reachable, 2 required", "n2 (this node)", "leader");
     assertThat(tab.evaluate("[...document.querySelectorAll('#members a')].join(' ')"))
         .isEqualTo(url(1, "/") + " " + url(3, "/"));
-    assertThat(tab.text("#links"))
-        .contains("50 bindings, as of revision")
-        .containsPattern("access\\s+2001:db8:a::/64\\s+50");
+    tab.awaitText("#links", "50 bindings, as of revision");
+    assertThat(tab.text("#links")).containsPattern("access\\s+2001:db8:a::/64\\s+50");
     assertThat(tab.text("#plots")).contains("Exchanges received per second");
     assertThat(tab.evaluate("document.querySelectorAll('#plots canvas').length")).isEqualTo("6");
     assertThat(tab.text("#events")).contains("event=serving node=n2");
@@ -218,7 +217,9 @@ final class MonitoringIT {
   void timeline_reassignedAddress_showsBothHoldersAndAnswersForATime() throws Exception {
     long first = Instant.now().getEpochSecond();
     cluster.feed(1, put(FIRST_HOLDER, first));
-    await().until(() -> Instant.now().getEpochSecond() > first + 1);
+    await()
+        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .until(() -> Instant.now().getEpochSecond() > first + 1);
     cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
 
     search("value", MOVED_ADDRESS);
@@ -276,7 +277,10 @@ final class MonitoringIT {
             .formatted(FIRST_HOLDER, unlinked, Instant.now().getEpochSecond()));
 
     for (String path : List.of("/status.json", "/readyz")) {
-      assertThat(get(1, path).body()).contains(unlinked);
+      // These pages show the node's own store, and a follower may not have applied the lease yet.
+      await()
+          .atMost(ReadinessPoller.READY_TIMEOUT)
+          .untilAsserted(() -> assertThat(get(1, path).body()).contains(unlinked));
       assertThat(getThroughProxy(path).body()).contains("unknown links").doesNotContain(unlinked);
     }
     for (String path :

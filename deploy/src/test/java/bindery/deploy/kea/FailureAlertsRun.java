@@ -25,6 +25,7 @@ final class FailureAlertsRun {
   private static final String FEEDER_HTTP = "127.0.0.1:5475";
   private static final String ROUTES_HTTP = "127.0.0.1:5474";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int ATTEMPTS_MAX = 5;
   private static final String LINK = "2001:db8:a::1";
 
   private final KeaTestbed testbed;
@@ -114,17 +115,22 @@ final class FailureAlertsRun {
   }
 
   private void reloadAfterAdministratorsCommands() throws IOException {
-    awaitLog(feeder, "event=kea_corrected updated=2 removed=0 ");
-    assertSuccess(
-        testbed
-            .kea()
-            .command("lease6-del", "{ \"type\": \"IA_PD\", \"ip-address\": \"3fff:a:2::\" }"));
-    addLease(testbed, 3);
-    addLease(testbed, 4);
+    awaitLog(feeder, "event=kea_corrected updated=2 ");
+    // The cluster keeps the count of removals only briefly, so a stalled feeder reports "unknown".
+    for (int i = 0; i < ATTEMPTS_MAX && !feeder.log().contains(" removed=0 "); i++) {
+      var unused = reconcile();
+    }
+    assertThat(feeder.log()).contains(" removed=0 ");
+    String report = replaceLeases();
+    for (int i = 0; i < ATTEMPTS_MAX && report.contains("removed=unknown"); i++) {
+      addLease(testbed, 2);
+      var unused = reconcile();
+      deleteLease(3);
+      deleteLease(4);
+      report = replaceLeases();
+    }
 
-    feeder.reload();
-
-    awaitLog(feeder, "event=kea_corrected updated=2 removed=1 ");
+    assertThat(report).contains("event=kea_corrected updated=2 removed=1 ");
     try (InputStream page = URI.create("http://" + FEEDER_HTTP + "/status").toURL().openStream()) {
       assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
           .contains("reconciliation: complete\n", "changed: 2\n", "removed: 1\n");
@@ -148,6 +154,28 @@ final class FailureAlertsRun {
     awaitLog(routes, "event=routes_resync_requested");
     prometheus.awaitSeries("bindery_routes_kept == 3", 1);
     prometheus.awaitAlerts();
+  }
+
+  private String replaceLeases() throws IOException {
+    deleteLease(2);
+    addLease(testbed, 3);
+    addLease(testbed, 4);
+    return reconcile();
+  }
+
+  private void deleteLease(int client) throws IOException {
+    String lease = "{ \"type\": \"IA_PD\", \"ip-address\": \"3fff:a:%d::\" }".formatted(client);
+    assertSuccess(testbed.kea().command("lease6-del", lease));
+  }
+
+  /** Reloads the feeder, and returns its new log lines once it has reported the result. */
+  private String reconcile() {
+    int start = feeder.log().length();
+    feeder.reload();
+    return await()
+        .atMost(TIMEOUT)
+        .failFast(feeder::requireAlive)
+        .until(() -> feeder.log().substring(start), log -> log.contains("event=kea_corrected "));
   }
 
   // Prometheus must accept every query, and those about the cluster, Kea and routes must have data.

@@ -112,6 +112,7 @@ final class PrometheusProcess implements AutoCloseable {
   private void eventually(ThrowingRunnable assertion) {
     await()
         .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(IOException.class) // not listening yet
         .failFast(process::requireAlive)
