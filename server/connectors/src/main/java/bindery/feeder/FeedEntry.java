@@ -63,7 +63,8 @@ public sealed interface FeedEntry {
    * A range of input lines, numbered from 1.
    *
    * @param name the file name, or {@code -} for standard input
-   * @param count the number of lines with content; at least 1, except in {@link #NONE}
+   * @param count the number of lines with content, including a joined row from outside the range;
+   *     at least 1, except in {@link #NONE}
    */
   record LineRange(String name, long first, long last, int count) {
     /** Used for control items, which have no input line. */

@@ -3,6 +3,7 @@ package bindery.kea;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.model.LeaseKey.Kind;
 import bindery.model.UpdateLimits;
@@ -14,9 +15,11 @@ import bindery.v1.LeaseUpdate.Operation;
 import bindery.v1.RelayHop;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds one Kea lease, parsed from CSV or JSON, and converts it to a feed exchange.
@@ -114,6 +117,31 @@ public record KeaLease(
     }
     // Kea 2.2 grants leases to a client whose DUID is 00:00:00, so a held lease keeps that client.
     return exchangeWithClient().addLeases(isHeld() ? putUpdate() : endUpdate()).build();
+  }
+
+  /**
+   * Returns one exchange that grants both leases. Returns null unless they are from the same
+   * exchange, and the cluster would reject or warn about neither without the other.
+   *
+   * @param other another lease with the same relays
+   */
+  @Nullable Exchange toExchangeWith(KeaLease other) throws MalformedLeaseException {
+    boolean isSameExchange =
+        cltt == other.cltt
+            && subnetId == other.subnetId
+            && duid.equals(other.duid)
+            && hardwareAddress.equals(other.hardwareAddress);
+    return isSameExchange && isOrdinaryGrant() && other.isOrdinaryGrant()
+        ? exchangeWithClient().addLeases(putUpdate()).addLeases(other.putUpdate()).build()
+        : null;
+  }
+
+  private boolean isOrdinaryGrant() {
+    Ipv6Address address = key.prefix().address();
+    return isHeld()
+        && !address.isUnspecified()
+        && !address.isMulticast()
+        && hostname.getBytes(StandardCharsets.UTF_8).length <= UpdateLimits.HOSTNAME_BYTES_MAX;
   }
 
   /** Returns an exchange that ends the lease, whatever its state. */

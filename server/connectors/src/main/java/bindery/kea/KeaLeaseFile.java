@@ -12,6 +12,7 @@ import bindery.feeder.FilePosition;
 import bindery.feeder.FileSignature;
 import bindery.feeder.IdentifiedFile;
 import bindery.feeder.LineReader;
+import bindery.v1.Exchange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -177,17 +178,38 @@ final class KeaLeaseFile implements Closeable {
   private @Nullable FeedEntry nextSortedRow() throws IOException {
     while (sorted != null) {
       SortedRows.Row row = sorted.next();
+      FeedEntry entry = isBlank(row.bytes) ? null : parseSortedRow(row, sorted);
       if (sorted.unreadBytes() == 0) {
         FilePosition end = sorted.end();
         sorted = null;
         position = end;
         seek(end.offset(), end.line());
       }
-      if (!isBlank(row.bytes)) {
-        return parseRow(row.bytes, LineRange.of(name, row.line));
+      if (entry != null) {
+        return entry;
       }
     }
     return null;
+  }
+
+  /** Parses a row, together with the next one if both come from the same exchange. */
+  private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows) throws IOException {
+    SortedRows.Row following = rows.peekSameClient(row);
+    Exchange joined = following == null ? null : join(row.bytes, following.bytes);
+    if (joined == null) {
+      return parseRow(row.bytes, LineRange.of(name, row.line));
+    }
+    var unused = rows.next();
+    return new Update(new LineRange(name, row.line, row.line, 2), joined);
+  }
+
+  private @Nullable Exchange join(byte[] first, byte[] second) {
+    try {
+      return LeaseRowParser.of(requireColumns().split(first))
+          .toExchangeWith(LeaseRowParser.of(requireColumns().split(second)));
+    } catch (MalformedLeaseException e) {
+      return null; // parsing the rows one by one reports the error with its line
+    }
   }
 
   // Skips blank lines, as Kea does.

@@ -2,6 +2,7 @@ package bindery.kea;
 
 import bindery.v1.RelayHop;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -35,6 +36,15 @@ final class LeaseRowCells {
     return index < count
         ? new String(row, starts[index], end(index) - starts[index], StandardCharsets.ISO_8859_1)
         : "";
+  }
+
+  /** Returns whether both rows have the same bytes in a column, or both lack it. */
+  boolean hasSame(String column, LeaseRowCells other) {
+    int index = columns.indexOf(column);
+    return index < count && index < other.count
+        ? Arrays.equals(
+            row, starts[index], end(index), other.row, other.starts[index], other.end(index))
+        : count == other.count;
   }
 
   private int end(int index) {

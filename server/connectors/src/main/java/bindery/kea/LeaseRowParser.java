@@ -7,6 +7,7 @@ import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the cells of one row of a Kea lease file to a feed exchange. */
 final class LeaseRowParser {
@@ -41,6 +42,15 @@ final class LeaseRowParser {
 
   Exchange toExchange() throws MalformedLeaseException {
     return toLease().toExchange();
+  }
+
+  /** Returns one exchange with the leases of both rows; see {@link KeaLease#toExchangeWith}. */
+  @Nullable Exchange toExchangeWith(LeaseRowParser other) throws MalformedLeaseException {
+    return ignoreReason().isEmpty()
+            && other.ignoreReason().isEmpty()
+            && cells.hasSame("user_context", other.cells)
+        ? toLease().toExchangeWith(other.toLease())
+        : null;
   }
 
   private KeaLease toLease() throws MalformedLeaseException {

@@ -209,6 +209,12 @@ final class SortedRows {
     return row;
   }
 
+  /** Returns the row that {@link #next} returns next, if it is buffered and has this row's DUID. */
+  @Nullable Row peekSameClient(Row row) {
+    Row following = buffer.peek();
+    return following != null && Row.compareDuids(row, following) == 0 ? following : null;
+  }
+
   private void fillBuffer() throws IOException {
     List<Row> rows = new ArrayList<>();
     long subnetId = sections.element().subnetId;

@@ -8,6 +8,8 @@ import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FilePosition;
+import bindery.model.UpdateLimits;
+import bindery.v1.Exchange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +21,19 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the reordering of a lease file that a cleanup has sorted by address. */
 final class SortedRowsTest {
   private static final int CLIENTS = SortedRows.ROWS_MIN / 2;
+
+  // Keeps a row from being joined with the client's other one.
+  private static final KeaCsvRows.Cell LATER = cell("expire", 1_788_007_201);
 
   private final Path file;
   private final List<String> rows = new ArrayList<>();
@@ -39,7 +46,8 @@ final class SortedRowsTest {
     for (int i = 0; i < CLIENTS; i++) {
       // The same subnet as the client's address, but in another order.
       int client = (i / (CLIENTS / 2) * (CLIENTS / 2) + i * 13 % (CLIENTS / 2)) * 7 % CLIENTS;
-      rows.add(KeaCsvRows.prefix(cell("address", hex("3fff:%x::", i)), duid(client), subnet(i)));
+      rows.add(
+          KeaCsvRows.prefix(cell("address", hex("3fff:%x::", i)), duid(client), subnet(i), LATER));
     }
   }
 
@@ -99,6 +107,73 @@ final class SortedRowsTest {
     assertThat(subnetAndClient(entries.get(0))).isEqualTo(subnetAndClient(entries.get(1)));
   }
 
+  /** Returns a new client's entries, after adding its address and a prefix with these cells. */
+  private List<FeedEntry> readClientWithPrefix(KeaCsvRows.Cell... cells) throws Exception {
+    rows.add(CLIENTS, KeaCsvRows.address(cell("user_context", KeaCsvRows.CONTEXT)));
+    rows.add(
+        KeaCsvRows.prefix(
+            Stream.concat(
+                    Stream.of(
+                        cell("address", "3fff:fff::"), cell("user_context", KeaCsvRows.CONTEXT)),
+                    Stream.of(cells))
+                .toArray(KeaCsvRows.Cell[]::new)));
+    List<Long> own = List.of(CLIENTS + 2L, rows.size() + 1L);
+    return KeaCsvRows.read(write()).stream()
+        .filter(entry -> own.contains(entry.lines().first()))
+        .toList();
+  }
+
+  /** Returns the entries of that client's two rows, read from a file that is not reordered. */
+  private List<FeedEntry> readClientAlone() throws Exception {
+    return KeaCsvRows.read(KeaCsvRows.write(file, rows.get(CLIENTS), rows.get(rows.size() - 1)));
+  }
+
+  private static Object content(FeedEntry entry) {
+    return entry instanceof Update update ? update.exchange() : entry.getClass();
+  }
+
+  private static Exchange exchange(FeedEntry entry) {
+    return ((Update) entry).exchange();
+  }
+
+  @Test
+  void next_twoRowsOfOneExchange_areJoined() throws Exception {
+    List<FeedEntry> joined =
+        readClientWithPrefix(cell("iaid", 7), cell("hostname", "cpe"), cell("pool_id", 3));
+
+    List<FeedEntry> alone = readClientAlone();
+    assertThat(joined).singleElement().matches(entry -> entry.lines().count() == 2);
+    assertThat(exchange(joined.get(0)))
+        .isEqualTo(
+            exchange(alone.get(0)).toBuilder()
+                .addLeases(exchange(alone.get(1)).getLeases(0))
+                .build());
+  }
+
+  static Stream<KeaCsvRows.Cell> differences() {
+    return Stream.of(
+        LATER,
+        cell("duid", "00:03:00:01:00:11:22:33:44:55:00"),
+        cell("subnet_id", 1_025),
+        cell("hwaddr", "00:11:22:33:44:55"),
+        cell("user_context", ""),
+        cell("state", 2),
+        cell("state", 4),
+        cell("address", "ff00::"),
+        cell("hostname", "x".repeat(UpdateLimits.HOSTNAME_BYTES_MAX + 1)),
+        cell("iaid", "x"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("differences")
+  void next_rowsThatDifferOrMayBeRejected_stayApart(KeaCsvRows.Cell difference) throws Exception {
+    List<FeedEntry> entries = readClientWithPrefix(difference);
+
+    assertThat(entries)
+        .map(SortedRowsTest::content)
+        .isEqualTo(readClientAlone().stream().map(SortedRowsTest::content).toList());
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 10_000, SortedRows.BUFFER_BYTES_MAX})
   void next_damagedRowsAndAnyBuffer_returnsTheEntriesOfFileOrder(int bufferBytes) throws Exception {
@@ -108,7 +183,7 @@ final class SortedRowsTest {
     rows.set(900, rows.get(900) + "\r");
     rows.set(1_100, rows.get(1_100).replace(",7200,", ",x,"));
     rows.add("");
-    String first = address(0, 0).replace("2001:db8::1:0", "::1");
+    String first = address(0, CLIENTS).replace("2001:db8::1:0", "::1");
     rows.add(0, first.replace("::1", "3fff:ffff::")); // ends the sorted part at once
     write();
     List<FeedEntry> inFileOrder = read(bufferBytes);
