@@ -27,10 +27,17 @@ class LeaseFile:
         self.clients = rows // clients.LEASES_PER_CLIENT
         self.relays = range(first_relay, first_relay + -(-self.clients // CLIENTS_PER_RELAY))
         self.first_client = first_client
+        self.created = self.renewed = int(time.time())
 
-    def write(self, path, order=ORDERS[0], now=None):
-        """Writes the file. Only the expiry times depend on `now`, the time of the latest renewal."""
-        now = now or int(time.time())
+    def renew(self):
+        """Renews the leases of every tenth client, for the next `write`."""
+        self.renewed = int(time.time())
+
+    def row(self, address, kind, relay, client):
+        latest = self.created if client % 10 else self.renewed
+        return kea.lease_row(address, *kind, relay, client, latest - client * 7_919 % RENEWAL_SECONDS + clients.VALID_SECONDS)
+
+    def write(self, path, order=ORDERS[0]):
         chance = random.Random(1)
         numbers = list(range(self.first_client, self.first_client + self.clients))
         chance.shuffle(numbers)
@@ -39,16 +46,16 @@ class LeaseFile:
             file.write(kea.COLUMNS + "\n")
             if order == "cleanup":
                 for relay, own in by_relay.items():
-                    file.writelines(row(clients.address(relay, slot), ADDRESS, relay, client, now) for slot, client in enumerate(own))
+                    file.writelines(self.row(clients.address(relay, slot), ADDRESS, relay, client) for slot, client in enumerate(own))
             for relay, own in by_relay.items():
                 slots = list(range(len(own)))
                 chance.shuffle(slots)
                 if order == "cleanup":
-                    file.writelines(row(clients.prefix(relay, slot), PREFIX, relay, client, now) for slot, client in sorted(zip(slots, own)))
+                    file.writelines(self.row(clients.prefix(relay, slot), PREFIX, relay, client) for slot, client in sorted(zip(slots, own)))
                 else:
                     for index, (slot, client) in enumerate(zip(slots, own)):
-                        file.write(row(clients.address(relay, index), ADDRESS, relay, client, now))
-                        file.write(row(clients.prefix(relay, slot), PREFIX, relay, client, now))
+                        file.write(self.row(clients.address(relay, index), ADDRESS, relay, client))
+                        file.write(self.row(clients.prefix(relay, slot), PREFIX, relay, client))
 
     def subnets(self):
         return [kea.subnet(relay) for relay in self.relays]
@@ -57,10 +64,6 @@ class LeaseFile:
         """Writes the part of Kea's configuration that `bindery link import-kea` reads."""
         with open(path, "w") as file:
             json.dump({"Dhcp6": {"subnet6": self.subnets()}}, file, indent=1)
-
-
-def row(address, kind, relay, client, now):
-    return kea.lease_row(address, *kind, relay, client, now - client * 7_919 % RENEWAL_SECONDS + clients.VALID_SECONDS)
 
 
 def main():
