@@ -7,7 +7,6 @@ import bindery.store.rocks.StoreOptions;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.rocksdb.Cache;
-import org.rocksdb.RocksDB;
 
 /** Opens a database to which a test writes rows directly, without log entries. */
 public final class RocksDbFixture implements AutoCloseable {
@@ -17,7 +16,6 @@ public final class RocksDbFixture implements AutoCloseable {
   private final RocksDbHandle database;
 
   public RocksDbFixture(Path directory) {
-    RocksDB.loadLibrary();
     cache = RocksDbOptions.newCache(8L << 20);
     database = new RocksDbHandle(directory, cache, new StoreOptions(8L << 20, MEMTABLE_BYTES));
   }

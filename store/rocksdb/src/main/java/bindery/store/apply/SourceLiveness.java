@@ -23,8 +23,7 @@ public final class SourceLiveness {
    * Returns true if the source has sent nothing for too long, whether or not it follows a server.
    */
   public static boolean isIdle(Source source, Settings settings, ClusterTime time) {
-    return time.millisSince(source.getLastItemMillis())
-        > 1_000 * StoreSettings.sourceSilentAfterSeconds(settings);
+    return StoreSettings.isSilentSince(source.getLastItemMillis(), settings, time);
   }
 
   /**

@@ -66,7 +66,7 @@ public final class SourceGapLog {
     } else if (item.hasEndSync() && !item.getEndSync().getIncomplete() && feeder.getSyncOpen()) {
       // A dead feeder never closes its gap, but this resync has repaired it.
       for (Feeder.Builder other : source.getFeedersBuilderList()) {
-        if (isLongAgo(other.getLastItemMillis())) {
+        if (StoreSettings.isSilentSince(other.getLastItemMillis(), settings, time)) {
           closeReported(source, other);
         }
       }
@@ -131,11 +131,8 @@ public final class SourceGapLog {
 
   // Unlike for answers, a one-time import counts too: its server has continued to grant leases.
   private boolean isSilent(SourceOrBuilder source) {
-    return source.getFed() && isLongAgo(source.getLastItemMillis());
-  }
-
-  private boolean isLongAgo(long millis) {
-    return time.millisSince(millis) > 1_000 * StoreSettings.sourceSilentAfterSeconds(settings);
+    return source.getFed()
+        && StoreSettings.isSilentSince(source.getLastItemMillis(), settings, time);
   }
 
   private SourceGap gap(SourceOrBuilder source, Reason reason, long since) {

@@ -15,6 +15,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.HistogramType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDB;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
 import org.rocksdb.TickerType;
@@ -85,6 +86,7 @@ public final class RocksDbOptions implements AutoCloseable {
    * leases.
    */
   public static Cache newCache(long bytes) {
+    RocksDB.loadLibrary(); // unlike other RocksDB classes, the cache does not load it
     return new LRUCache(bytes, shardBits(bytes), false, HIGH_PRIORITY_SHARE);
   }
 

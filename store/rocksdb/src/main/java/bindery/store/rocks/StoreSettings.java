@@ -1,6 +1,7 @@
 package bindery.store.rocks;
 
 import bindery.log.v1.Settings;
+import bindery.store.model.ClusterTime;
 import bindery.store.row.MetaKey;
 
 /**
@@ -43,6 +44,13 @@ public final class StoreSettings {
     return settings.hasSourceSilentAfterSeconds()
         ? settings.getSourceSilentAfterSeconds()
         : SOURCE_SILENT_AFTER_SECONDS;
+  }
+
+  /**
+   * Returns true if more than {@code source-silent-after} has passed since a time in milliseconds.
+   */
+  public static boolean isSilentSince(long millis, Settings settings, ClusterTime time) {
+    return time.millisSince(millis) > 1_000 * sourceSilentAfterSeconds(settings);
   }
 
   /** Returns the share of a source's live leases that one sweep may end, in thousandths. */
