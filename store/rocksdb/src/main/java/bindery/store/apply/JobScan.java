@@ -73,13 +73,16 @@ record JobScan(ByteString cursor, int visited, int changed) {
    * Scans lease rows, including tombstones, from the given key. A lease keeps its key when it moves
    * to another link or client, so it cannot slip behind the cursor.
    *
-   * @param needsVisit selects the owned leases whose binding is read and passed to the visitor
+   * @param source the leases that only another source holds are skipped, if their rows show it
+   * @param needsVisit selects the remaining owned leases whose binding is read and passed to the
+   *     visitor
    */
   static JobScan scanLeases(
       RowReader reader,
       Overlay overlay,
       ByteString from,
       JobLimits limits,
+      int source,
       Predicate<LeaseKey> needsVisit,
       LeaseVisitor visitor) {
     return scan(
@@ -90,8 +93,9 @@ record JobScan(ByteString cursor, int visited, int changed) {
         limits,
         (key, value) -> {
           LeaseKey lease = Keys.parseLease(key);
-          BindingKey owner = LeaseOwnerRow.decode(value).owner();
-          if (owner == null || !needsVisit.test(lease)) {
+          LeaseOwnerRow row = LeaseOwnerRow.decode(value);
+          BindingKey owner = row.owner();
+          if (owner == null || !row.mayBeHeldBy(source) || !needsVisit.test(lease)) {
             return new Cost(0, 0);
           }
           BindingRecord holder = overlay.binding(owner);
@@ -105,6 +109,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
                     + ", but that binding does not contain it; "
                     + StoreException.REMEDY);
           }
+          overlay.upgradeLeaseRow(row, holder, stored);
           return Cost.of(holder.leases().size(), visitor.visit(holder, stored));
         });
   }

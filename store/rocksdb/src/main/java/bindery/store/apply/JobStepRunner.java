@@ -101,7 +101,9 @@ final class JobStepRunner {
 
   private JobScan scanLeases(
       Job job, Predicate<LeaseKey> needsVisit, JobScan.LeaseVisitor visitor) {
-    return JobScan.scanLeases(reader, overlay, job.getCursor(), jobLimits, needsVisit, visitor);
+    int source = job.hasSweep() ? job.getSweep().getSourceId() : job.getRemoval().getSourceId();
+    return JobScan.scanLeases(
+        reader, overlay, job.getCursor(), jobLimits, source, needsVisit, visitor);
   }
 
   private StepResult saveProgress(Job.Builder job, JobScan scan) {

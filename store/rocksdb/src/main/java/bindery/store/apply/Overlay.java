@@ -60,6 +60,7 @@ final class Overlay {
   private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
   private final ChangeCollector changes;
   private final HistoryWriter history;
+  private final long level;
   private long bytes;
   private long modifications;
 
@@ -97,6 +98,7 @@ final class Overlay {
     this.reader = reader;
     this.limits = limits;
     changes = reader.database().changeCollector();
+    level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
   }
 
   /** Returns an upper bound for the size of all rows of the loaded bindings. */
@@ -239,11 +241,28 @@ final class Overlay {
    * @param isNew true if the binding did not hold it
    */
   void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
+    LeaseRecord previous = isNew ? null : binding.leases().get(lease.key());
     binding.put(lease);
     markChanged(binding);
-    if (isNew) {
-      leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key()));
+    if (previous == null || sourceInRow(previous) != sourceInRow(lease)) {
+      putLeaseRow(binding, lease);
     }
+  }
+
+  /** Adds the source to a lease row that was written before the level could store it. */
+  void upgradeLeaseRow(LeaseOwnerRow row, BindingRecord binding, LeaseRecord lease) {
+    if (row.source() != sourceInRow(lease)) {
+      leasesRead.putIfAbsent(lease.key(), row);
+      putLeaseRow(binding, lease);
+    }
+  }
+
+  private void putLeaseRow(BindingRecord binding, LeaseRecord lease) {
+    leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key(), sourceInRow(lease)));
+  }
+
+  private int sourceInRow(LeaseRecord lease) {
+    return level >= Schema.LEVEL_OF_MARKS ? lease.onlySource() : 0;
   }
 
   /** Returns the approximate number of rows written when the binding is created or deleted. */
@@ -301,7 +320,6 @@ final class Overlay {
    * @param carried receives every binding that is written
    */
   void writeTo(RowBatch batch, CarriedIdTracker carried) {
-    long level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
     for (Map.Entry<LeaseKey, LeaseOwnerRow> lease : leasesToWrite.entrySet()) {
       writeLease(batch, lease.getKey(), lease.getValue(), level == Schema.LEVEL_OF_ENDS);
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * row       = owned / ended / absent
  * owned     = format(1)=01 kind(1)=01 binding-key             ; link id (4), client DUID
+ *           / format(1)=03 kind(1)=01 source(varint) binding-key
  * ended     = format(1)=01 kind(1)=02 size(1) client          ; size 0: unknown client
  *             clt(varint, zigzag) feeder(varint) sequence(varint) end(varint, zigzag)
  * absent    = format(1)=01 kind(1)=03, the fields of ended, source(varint) generation(varint)
@@ -23,22 +24,24 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Examples: {@code 01 01 00000007 000300010a0b0c0d0e0f} is owned by client
- * 00:03:00:01:0a:0b:0c:0d:0e:0f on link 7. {@code 01 02 00 14 03 05 28} is a tombstone without a
- * client: CLT 10, item 5 of feeder 3, ended at 20. {@code 02 02 00 14 03 05 28 07 00 00} adds that
- * a binding on link 7 held it.
+ * 00:03:00:01:0a:0b:0c:0d:0e:0f on link 7. {@code 03 01 02 00000007 000300010a0b0c0d0e0f} adds that
+ * only source 2 holds the lease. {@code 01 02 00 14 03 05 28} is a tombstone without a client: CLT
+ * 10, item 5 of feeder 3, ended at 20. {@code 02 02 00 14 03 05 28 07 00 00} adds that a binding on
+ * link 7 held it.
  *
  * @param owner null for a tombstone
+ * @param source the only source that holds the lease, so that the sweep of another source need not
+ *     read the binding; 0 if unknown, or if several hold it
  * @param tombstone null if the lease is owned
  */
-public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tombstone) {
+public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable Tombstone tombstone) {
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_FORMER = 2;
+  private static final int FORMAT_WITH_SOURCE = 3;
   private static final int IDS_MAX = 0xffff;
   private static final int OWNED = 1;
   private static final int ENDED = 2;
   private static final int ABSENT = 3;
-
-  static final int OWNER_OFFSET = 2;
 
   public LeaseOwnerRow {
     if ((owner == null) == (tombstone == null)) {
@@ -48,15 +51,24 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
   }
 
   public static LeaseOwnerRow ownedBy(BindingKey owner) {
-    return new LeaseOwnerRow(owner, null);
+    return ownedBy(owner, 0);
+  }
+
+  public static LeaseOwnerRow ownedBy(BindingKey owner, int source) {
+    return new LeaseOwnerRow(owner, source, null);
   }
 
   public static LeaseOwnerRow ended(Tombstone tombstone) {
-    return new LeaseOwnerRow(null, tombstone);
+    return new LeaseOwnerRow(null, 0, tombstone);
   }
 
   public static boolean isOwned(byte[] row) {
-    return row.length > OWNER_OFFSET && row[0] == FORMAT && row[1] == OWNED;
+    return row.length > 2 && (row[0] == FORMAT || row[0] == FORMAT_WITH_SOURCE) && row[1] == OWNED;
+  }
+
+  /** Returns false if the row shows that this source does not hold the lease. */
+  public boolean mayBeHeldBy(int candidate) {
+    return owner != null && (source == 0 || source == candidate);
   }
 
   /**
@@ -66,13 +78,17 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
    */
   public static LeaseOwnerRow decode(byte[] row) {
     RowDecoder in = new RowDecoder("lease row", row);
-    int format = in.formatUpTo(FORMAT_WITH_FORMER);
+    int format = in.formatUpTo(FORMAT_WITH_SOURCE);
     int kind = in.u8();
     if (kind == OWNED) {
-      if (format != FORMAT) {
-        throw in.corrupt("an owner in format " + format, "format " + FORMAT);
+      if (format == FORMAT_WITH_FORMER) {
+        throw in.corrupt("an owner in format " + format, "format 1 or 3");
       }
-      return ownedBy(BindingKey.parse(row, OWNER_OFFSET));
+      int source = format == FORMAT ? 0 : (int) in.varint();
+      return ownedBy(BindingKey.parse(row, in.position()), source);
+    }
+    if (format == FORMAT_WITH_SOURCE) {
+      throw in.corrupt("a tombstone in format " + format, "format 1 or 2");
     }
     if (kind != ENDED && kind != ABSENT) {
       throw in.corrupt("kind " + kind, "1..3");
@@ -121,8 +137,11 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, @Nullable Tombstone tomb
    */
   public byte[] encode(boolean includeFormer) {
     if (owner != null) {
-      byte[] key = owner.toBytes();
-      return new RowEncoder(160).u8(FORMAT).u8(OWNED).bytes(key).toArray();
+      RowEncoder out = new RowEncoder(160).u8(source == 0 ? FORMAT : FORMAT_WITH_SOURCE).u8(OWNED);
+      if (source != 0) {
+        out.varint(Integer.toUnsignedLong(source));
+      }
+      return out.bytes(owner.toBytes()).toArray();
     }
     if (tombstone == null) {
       throw new IllegalStateException("the lease row has neither an owner nor a tombstone");

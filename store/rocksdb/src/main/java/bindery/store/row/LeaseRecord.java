@@ -192,6 +192,11 @@ public record LeaseRecord(
     return holders.isEmpty() ? 0 : holders.get(0).source();
   }
 
+  /** Returns the id of the source that holds it; 0 if several do. */
+  public int onlySource() {
+    return holders.size() == 1 ? firstSource() : 0;
+  }
+
   /** Returns false if it was never valid here, or its expiry is already in the history. */
   public boolean hasOpenPeriod(long now) {
     return since < validEnd || isLive(now);

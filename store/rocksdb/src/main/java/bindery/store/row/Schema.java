@@ -87,7 +87,10 @@ public final class Schema {
    */
   public static final int LEVEL_OF_TIMELINE = 5;
 
-  /** The first level at which a resync marks unchanged leases without rewriting their bindings. */
+  /**
+   * The first level at which a resync marks unchanged leases without rewriting their bindings, and
+   * at which a lease row names its source.
+   */
   public static final int LEVEL_OF_MARKS = 5;
 
   /** The first level that stores whether a source has a long-running feeder. */

@@ -20,6 +20,7 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
 import java.util.Arrays;
 import java.util.List;
@@ -149,7 +150,7 @@ public final class StoreVerifier {
         errors.add(key + ": missing from the remote-ID index for " + remote);
       }
     }
-    for (LeaseKey lease : binding.leases().keySet()) {
+    for (LeaseRecord lease : binding.leases().values()) {
       verifyLease(binding, lease);
     }
     verifyScheduledExpiry(binding);
@@ -174,13 +175,18 @@ public final class StoreVerifier {
     }
   }
 
-  private void verifyLease(BindingRecord binding, LeaseKey lease) {
+  private void verifyLease(BindingRecord binding, LeaseRecord stored) {
+    LeaseKey lease = stored.key();
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(binding.space(), lease));
     if (row == null) {
       errors.add(binding.key() + ": missing from the lease index for " + lease);
       return;
     }
-    BindingKey owner = LeaseOwnerRow.decode(row).owner();
+    LeaseOwnerRow decoded = LeaseOwnerRow.decode(row);
+    if (decoded.source() != 0 && decoded.source() != stored.onlySource()) {
+      errors.add(binding.key() + ": holds " + lease + ", but the lease index names another source");
+    }
+    BindingKey owner = decoded.owner();
     if (owner == null) {
       errors.add(binding.key() + ": holds " + lease + ", but the lease index records it as ended");
     } else if (!owner.equals(binding.key())) {

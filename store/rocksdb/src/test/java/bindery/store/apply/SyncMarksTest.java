@@ -19,18 +19,23 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RowIterator;
+import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
 import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MarkPage;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -226,6 +231,49 @@ final class SyncMarksTest {
     assertThat(hasMarks()).isFalse();
   }
 
+  private static int sourceInRow(ApplyFixture fixture, int number) {
+    try (StoreView view = fixture.view()) {
+      return ApplyFixture.leaseRow(view, lease(number)).map(LeaseOwnerRow::source).orElse(0);
+    }
+  }
+
+  private void resyncWithoutLeases(ApplyFixture.Feed feed) {
+    send(feed, BEGIN_SYNC);
+    send(feed, END_SYNC);
+    var unused = store.stepAll();
+  }
+
+  @Test
+  void sweep_readsNoBindingOfAnotherSource_onceAnOldLeaseRowIsUpgraded() {
+    var unused = imported(Schema.LEVEL_OF_MARKS - 1);
+    ApplyFixture.Feed other = store.feed("other", "a");
+    resyncWithoutLeases(other);
+    assertThat(sourceInRow(store, 3)).isZero();
+    var unused1 = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+
+    resyncWithoutLeases(other);
+    assertThat(sourceInRow(store, 3)).isPositive();
+    assertThat(stored()).hasSize(LEASES);
+    assertThat(store.verify().errors()).isEmpty();
+    corruptBinding(3);
+    resyncWithoutLeases(other);
+
+    assertThat(store.jobs()).isEmpty();
+  }
+
+  private void corruptBinding(int client) {
+    try (StoreView view = store.view()) {
+      PinnedSnapshot pinned = view.pin();
+      try {
+        RocksDbHandle database = pinned.reader().database();
+        byte[] key = new BindingKey(0, StoreSamples.client(client)).toBytes();
+        database.write(database.newBatch().put(ColumnFamily.BINDING, key, new byte[1]));
+      } finally {
+        pinned.release();
+      }
+    }
+  }
+
   @Test
   void malformedUnchangedItem_isRejected() {
     ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
@@ -286,6 +334,7 @@ final class SyncMarksTest {
         if (random.nextInt(4) == 0) {
           List.of(before, after).forEach(ApplyFixture::stepAll);
           assertThat(holders(after)).as("step %d", step).isEqualTo(holders(before));
+          assertThat(sourcesInRows(after)).isEqualTo(onlySources(before));
         }
       }
     }
@@ -303,6 +352,22 @@ final class SyncMarksTest {
       return exchange.end(lease(number)).item();
     }
     return (random.nextBoolean() ? exchange.copy() : exchange).put(lease(number)).item();
+  }
+
+  private static List<Integer> sourcesInRows(ApplyFixture fixture) {
+    return IntStream.range(0, LEASES).mapToObj(number -> sourceInRow(fixture, number)).toList();
+  }
+
+  private static List<Integer> onlySources(ApplyFixture fixture) {
+    Map<LeaseKey, Integer> sources = new HashMap<>();
+    IntStream.range(0, LEASES)
+        .boxed()
+        .flatMap(client -> fixture.binding(0, StoreSamples.client(client)).stream())
+        .flatMap(binding -> binding.leases().values().stream())
+        .forEach(lease -> sources.put(lease.key(), lease.onlySource()));
+    return IntStream.range(0, LEASES)
+        .mapToObj(number -> sources.getOrDefault(lease(number), 0))
+        .toList();
   }
 
   private static List<String> holders(ApplyFixture fixture) {

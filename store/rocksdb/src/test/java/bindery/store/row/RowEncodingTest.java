@@ -58,6 +58,10 @@ class RowEncodingTest {
     assertHex(owned.encode(), "01 01 00000007 000300010a0b0c0d0e0f");
     assertThat(LeaseOwnerRow.decode(owned.encode())).isEqualTo(owned);
     assertThat(LeaseOwnerRow.isOwned(owned.encode())).isTrue();
+    LeaseOwnerRow withSource = LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.CLIENT), 2);
+    assertHex(withSource.encode(), "03 01 02 00000007 000300010a0b0c0d0e0f");
+    assertThat(LeaseOwnerRow.decode(withSource.encode())).isEqualTo(withSource);
+    assertThat(LeaseOwnerRow.isOwned(withSource.encode())).isTrue();
     assertHex(
         LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(), "01 02 00 14 03 05 28");
     FormerBinding former = new FormerBinding(7, List.of(), List.of());
@@ -70,7 +74,7 @@ class RowEncodingTest {
     assertThatThrownBy(() -> LeaseOwnerRow.decode(ownedInFormat2))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("an owner in format 2");
-    assertThatIllegalArgumentException().isThrownBy(() -> new LeaseOwnerRow(null, null));
+    assertThatIllegalArgumentException().isThrownBy(() -> new LeaseOwnerRow(null, 0, null));
   }
 
   @Example

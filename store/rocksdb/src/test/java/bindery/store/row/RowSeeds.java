@@ -33,6 +33,7 @@ public final class RowSeeds {
         seed(0, row),
         seed(2, row),
         seed(1, LeaseOwnerRow.ownedBy(binding.key()).encode()),
+        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 300).encode()),
         seed(1, LeaseOwnerRow.ended(explicit).encode()),
         seed(1, LeaseOwnerRow.ended(inferred).encode(true)));
   }

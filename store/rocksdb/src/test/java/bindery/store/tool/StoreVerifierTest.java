@@ -128,6 +128,16 @@ class StoreVerifierTest {
   }
 
   @Test
+  void verify_leaseRowWithAnotherSource_reportsIt() {
+    byte[] row = LeaseOwnerRow.ownedBy(KEY, 99).encode();
+
+    assertThat(verify(b -> b.put(ColumnFamily.LEASE, Keys.lease(0, ADDRESS), row)).errors())
+        .singleElement()
+        .asString()
+        .endsWith("but the lease index names another source");
+  }
+
+  @Test
   void verify_indexRowWithoutBinding_reportsIt() {
     BindingKey gone = new BindingKey(8, StoreSamples.CLIENT);
     List<Consumer<RowBatch>> changes =
