@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.SocketRequestor.Answer;
+import java.io.IOException;
+import java.io.Writer;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ResyncIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String UNCHANGED = "bindery_feed_unchanged_total";
 
   /** More bindings than one job step processes. */
   private static final int MANY = 12_000;
@@ -49,8 +57,12 @@ final class ResyncIT {
   }
 
   private static String lines(String subnet, int count) {
+    return lines(subnet, 1, count);
+  }
+
+  private static String lines(String subnet, int first, int last) {
     StringBuilder lines = new StringBuilder();
-    for (int i = 1; i <= count; i++) {
+    for (int i = first; i <= last; i++) {
       lines.append(line(subnet, i));
     }
     return lines.toString();
@@ -109,13 +121,60 @@ final class ResyncIT {
         .atMost(TIMEOUT)
         .until(
             () -> {
-              double before = cluster.metric(2, "bindery_feed_unchanged_total");
+              double before = cluster.metric(2, UNCHANGED);
               run(lines("2001:db8:d", 1_990), 2, "feed", "json", "-", "--sync", "--source", "same");
-              return cluster.metric(2, "bindery_feed_unchanged_total") - before > 1_900;
+              return cluster.metric(2, UNCHANGED) - before > 1_900;
             });
 
     awaitClientCountOnAllNodes("2001:db8:d::1", 1_990);
     assertThat(run("", 1, "hash").exitCode()).isZero();
+  }
+
+  @Test
+  void resync_ofUnchangedLeases_survivesTheDeathOfTheLeader() throws Exception {
+    String subnet = "2001:db8:c";
+    run("", 1, "link", "put", "killed", subnet + "::/64");
+    run(lines(subnet, 1, 6_000), 1, "feed", "json", "-", "--sync", "--source", "killed");
+    awaitClientCountOnAllNodes(subnet + "::1", 6_000);
+    int leader = await().atMost(TIMEOUT).until(ResyncIT::leader, node -> node != 0);
+    double before = cluster.metric(leader, UNCHANGED);
+    String servers =
+        IntStream.range(0, 3)
+            .mapToObj(offset -> cluster.apiAddress(1 + (leader - 1 + offset) % 3))
+            .collect(Collectors.joining(","));
+    Path log = directory.resolve("killed.log");
+
+    Process feeder =
+        program.startWithPipedInput(
+            log, "feed", "json", "-", "--sync", "--source", "killed", "--server", servers);
+    try {
+      try (Writer input = feeder.outputWriter(StandardCharsets.UTF_8)) {
+        input.append(lines(subnet, 1, 2_000)).flush();
+        await().atMost(TIMEOUT).until(() -> cluster.metric(leader, UNCHANGED) > before);
+        input.append(lines(subnet, 2_001, 4_000)).flush(); // some are in flight at the kill
+        cluster.kill9(leader);
+        cluster.restart(leader);
+        input.append(lines(subnet, 4_001, 5_990));
+      }
+      assertThat(feeder.waitFor(4, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      feeder.destroyForcibly();
+    }
+    cluster.awaitReady(leader);
+
+    assertThat(feeder.exitValue()).as(Files.readString(log)).isZero();
+    awaitClientCountOnAllNodes(subnet + "::1", 5_990);
+    program.runSuccessfully("hash", "--server", servers);
+  }
+
+  /** Returns the node that is the leader, or 0. */
+  private static int leader() throws IOException, InterruptedException {
+    for (int node = 1; node <= 3; node++) {
+      if (cluster.metric(node, "bindery_raft_is_leader") == 1) {
+        return node;
+      }
+    }
+    return 0;
   }
 
   @Test

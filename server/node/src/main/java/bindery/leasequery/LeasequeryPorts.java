@@ -52,14 +52,11 @@ public final class LeasequeryPorts implements AutoCloseable {
   private final List<Port> ports = new ArrayList<>();
 
   // Bound but not listening.
-  @GuardedBy("this")
-  private final List<SocketChannel> reserved = new ArrayList<>();
+  @GuardedBy("this") private final List<SocketChannel> reserved = new ArrayList<>();
 
-  @GuardedBy("this")
-  private final List<Channel> listening = new ArrayList<>();
+  @GuardedBy("this") private final List<Channel> listening = new ArrayList<>();
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   private LeasequeryPorts() {}
 
@@ -161,8 +158,7 @@ public final class LeasequeryPorts implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void releaseReserved() {
+  @GuardedBy("this") private void releaseReserved() {
     for (SocketChannel socket : reserved) {
       try {
         socket.close();
