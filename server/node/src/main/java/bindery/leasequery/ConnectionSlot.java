@@ -124,7 +124,8 @@ final class ConnectionSlot {
       SlotQueue.Ticket next = ticketFactory.apply(this::grantedOnAnyThread);
       ticket = next;
       requestedNanos = System.nanoTime();
-      if (queue.request(next)) {
+      long ageNanos = waiting.isEmpty() ? 0 : waiting.get(0).ageNanos(requestedNanos);
+      if (queue.request(next, requestedNanos - ageNanos)) {
         onSlotAcquired();
       }
     }

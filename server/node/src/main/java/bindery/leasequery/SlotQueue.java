@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * bound the snapshots and the memory that answers use.
  *
  * <p>A free slot goes round-robin to the entries of the access list, within an entry round-robin to
- * its addresses, and within an address to the oldest request. So a requestor gains nothing from
- * opening many connections. Each connection has at most one request, so {@link ConnectionRegistry}
- * bounds the queue. A grant skips only entries and addresses that hold a slot: its cost does not
- * grow with the length of the queue.
+ * its addresses ({@link AddressQueue}), and within an address to the oldest request. So a requestor
+ * gains nothing from opening many connections. Each connection has at most one request, so {@link
+ * ConnectionRegistry} bounds the queue. A grant skips only entries and addresses that hold a slot:
+ * its cost grows only with the logarithm of the length of the queue.
  *
  * <p>Thread-safe. Callbacks run outside the lock.
  */
@@ -52,8 +51,8 @@ final class SlotQueue {
   private final int slots;
   private final LeasequeryStats stats;
 
-  // By entry, then by address; the one that was served last is at the end.
-  @GuardedBy("this") private final Map<String, Map<InetAddress, Set<Ticket>>> waiting = new LinkedHashMap<>();
+  // By entry; the one that was served last is at the end.
+  @GuardedBy("this") private final Map<String, AddressQueue<Ticket>> waiting = new LinkedHashMap<>();
 
   @GuardedBy("this") private final Set<Ticket> holders = new HashSet<>();
 
@@ -69,17 +68,20 @@ final class SlotQueue {
     this.stats = stats;
   }
 
-  /** Takes a slot and returns true, or queues the request and returns false. */
-  synchronized boolean request(Ticket ticket) {
+  /**
+   * Takes a slot and returns true, or queues the request and returns false.
+   *
+   * @param arrivalNanos when the oldest query that needs the slot arrived
+   */
+  synchronized boolean request(Ticket ticket, long arrivalNanos) {
     // No queued request can use a slot that is free now, so this overtakes none.
     if (holders.size() < slots && mayTake(ticket.entry) && mayTake(ticket)) {
       hold(ticket);
       return true;
     }
     waiting
-        .computeIfAbsent(ticket.entry, entry -> new LinkedHashMap<>())
-        .computeIfAbsent(ticket.address, address -> new LinkedHashSet<>())
-        .add(ticket);
+        .computeIfAbsent(ticket.entry, entry -> new AddressQueue<>())
+        .add(ticket.address, arrivalNanos, ticket);
     stats.waitingChanged(1);
     return false;
   }
@@ -110,12 +112,11 @@ final class SlotQueue {
     List<Ticket> granted;
     synchronized (this) {
       reservedFor = newReservedFor;
-      for (Map<InetAddress, Set<Ticket>> addresses : waiting.values()) {
-        addresses.forEach(
-            (address, tickets) -> {
-              int limit = addressLimit.applyAsInt(address);
-              tickets.forEach(ticket -> ticket.addressLimit = limit);
-            });
+      for (AddressQueue<Ticket> addresses : waiting.values()) {
+        for (Set<Ticket> tickets : addresses.inOrder()) {
+          int limit = addressLimit.applyAsInt(tickets.iterator().next().address);
+          tickets.forEach(ticket -> ticket.addressLimit = limit);
+        }
       }
       granted = grant();
     }
@@ -130,9 +131,10 @@ final class SlotQueue {
         break;
       }
       dequeue(ticket);
-      Map<InetAddress, Set<Ticket>> addresses = moveToEnd(waiting, ticket.entry);
+      AddressQueue<Ticket> addresses = waiting.remove(ticket.entry);
       if (addresses != null) {
-        var unused = moveToEnd(addresses, ticket.address);
+        waiting.put(ticket.entry, addresses); // at the end
+        addresses.moveToEnd(ticket.address);
       }
       hold(ticket);
       granted.add(ticket);
@@ -140,18 +142,10 @@ final class SlotQueue {
     return granted;
   }
 
-  private static <K, V> @Nullable V moveToEnd(Map<K, V> order, K key) {
-    V value = order.remove(key);
-    if (value != null) {
-      order.put(key, value);
-    }
-    return value;
-  }
-
   @GuardedBy("this") private @Nullable Ticket next() {
-    for (Map.Entry<String, Map<InetAddress, Set<Ticket>>> entry : waiting.entrySet()) {
+    for (Map.Entry<String, AddressQueue<Ticket>> entry : waiting.entrySet()) {
       if (mayTake(entry.getKey())) {
-        for (Set<Ticket> tickets : entry.getValue().values()) {
+        for (Set<Ticket> tickets : entry.getValue().inOrder()) {
           Ticket oldest = tickets.iterator().next();
           if (mayTake(oldest)) {
             return oldest;
@@ -186,15 +180,11 @@ final class SlotQueue {
   }
 
   @GuardedBy("this") private void dequeue(Ticket ticket) {
-    Map<InetAddress, Set<Ticket>> addresses = waiting.get(ticket.entry);
-    Set<Ticket> tickets = addresses == null ? null : addresses.get(ticket.address);
-    if (addresses == null || tickets == null || !tickets.remove(ticket)) {
+    AddressQueue<Ticket> addresses = waiting.get(ticket.entry);
+    if (addresses == null || !addresses.remove(ticket.address, ticket)) {
       return;
     }
     stats.waitingChanged(-1);
-    if (tickets.isEmpty()) {
-      addresses.remove(ticket.address);
-    }
     if (addresses.isEmpty()) {
       waiting.remove(ticket.entry);
     }

@@ -17,6 +17,7 @@ final class SlotQueueTest {
   private final LeasequeryStats stats = new LeasequeryStats();
   private final Map<String, Ticket> tickets = new HashMap<>();
   private final List<String> granted = new ArrayList<>();
+  private long nowNanos = Long.MAX_VALUE - 2; // System.nanoTime may overflow
 
   private void request(SlotQueue queue, int addressLimit, String... names) {
     for (String name : names) {
@@ -28,7 +29,7 @@ final class SlotQueueTest {
               addressLimit,
               unused -> granted.add(name));
       tickets.put(name, ticket);
-      if (queue.request(ticket)) {
+      if (queue.request(ticket, nowNanos++)) {
         granted.add(name);
       }
     }
@@ -51,6 +52,19 @@ final class SlotQueueTest {
     assertThat(stats.connectionsWaiting()).isZero();
     assertThat(stats.slotsUsed()).isZero();
     assertThat(queue.hasWaiters()).isFalse();
+  }
+
+  @Test
+  void olderQueryThatIsQueuedLater_goesFirst_butOnlyOnce() {
+    SlotQueue queue = new SlotQueue(1, ReservedFor.NOBODY, stats);
+    request(queue, 10, "a11", "a21", "a31");
+    nowNanos -= 100;
+    request(queue, 10, "a41", "a42");
+    for (int i = 0; i < tickets.size(); i++) {
+      release(queue, granted.get(i));
+    }
+
+    assertThat(granted).containsExactly("a11", "a41", "a21", "a31", "a42");
   }
 
   @Test
