@@ -84,17 +84,7 @@ final class LookupIT {
   }
 
   private static void feed(String lines) {
-    CommandResult fed =
-        cluster.run(
-            lines,
-            "kea-1",
-            "feed",
-            "json",
-            "-",
-            "--source",
-            "kea1",
-            "--server",
-            cluster.apiAddress(1));
+    CommandResult fed = cluster.feed(1, "kea1", lines);
     assertThat(fed.exitCode()).as(fed.err()).isZero();
   }
 

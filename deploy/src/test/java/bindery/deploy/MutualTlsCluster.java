@@ -188,6 +188,12 @@ final class MutualTlsCluster implements AutoCloseable {
     return program.runWithInput(input, all.toArray(new String[0]));
   }
 
+  /** Feeds JSON lines to a node with the certificate {@code kea-1}. */
+  PackagedProgram.CommandResult feed(int node, String source, String lines) {
+    return run(
+        lines, "kea-1", "feed", "json", "-", "--source", source, "--server", apiAddress(node));
+  }
+
   @Override
   public void close() {
     nodes.values().forEach(Process::destroy);

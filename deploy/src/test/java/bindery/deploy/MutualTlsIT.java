@@ -104,30 +104,10 @@ final class MutualTlsIT {
                 .exitCode())
         .isZero();
 
-    PackagedProgram.CommandResult other =
-        cluster.run(
-            JsonPutLines.of(0, 1),
-            "kea-1",
-            "feed",
-            "json",
-            "-",
-            "--source",
-            "kea2",
-            "--server",
-            cluster.apiAddress(1));
+    PackagedProgram.CommandResult other = cluster.feed(1, "kea2", JsonPutLines.of(0, 1));
     assertThat(other.exitCode()).isEqualTo(5);
     assertThat(other.err()).contains("feeder kea-1 of kea1 is not allowed to feed as source kea2");
-    PackagedProgram.CommandResult fed =
-        cluster.run(
-            JsonPutLines.of(0, LINES),
-            "kea-1",
-            "feed",
-            "json",
-            "-",
-            "--source",
-            "kea1",
-            "--server",
-            cluster.apiAddress(3));
+    PackagedProgram.CommandResult fed = cluster.feed(3, "kea1", JsonPutLines.of(0, LINES));
     assertThat(fed.exitCode()).as(fed.err()).isZero();
   }
 
@@ -430,17 +410,7 @@ final class MutualTlsIT {
                       .contains(
                           "grants no role in cluster edge; it contains bindery:core/node/n3"));
     }
-    PackagedProgram.CommandResult fed =
-        cluster.run(
-            JsonPutLines.of(LINES, 1),
-            "kea-1",
-            "feed",
-            "json",
-            "-",
-            "--source",
-            "kea1",
-            "--server",
-            cluster.apiAddress(1));
+    PackagedProgram.CommandResult fed = cluster.feed(1, "kea1", JsonPutLines.of(LINES, 1));
     assertThat(fed.exitCode()).as(fed.err()).isZero();
   }
 }
