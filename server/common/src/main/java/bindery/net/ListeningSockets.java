@@ -36,7 +36,7 @@ public final class ListeningSockets {
               var unused =
                   channel
                       .eventLoop()
-                      .schedule(() -> released.setSuccess(channel), 0, TimeUnit.NANOSECONDS);
+                      .schedule(() -> released.trySuccess(channel), 0, TimeUnit.NANOSECONDS);
             });
     return released;
   }

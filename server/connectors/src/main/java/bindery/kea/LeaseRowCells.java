@@ -41,7 +41,7 @@ final class LeaseRowCells {
   /** Returns whether both rows have the same bytes in a column, or both lack it. */
   boolean hasSame(String column, LeaseRowCells other) {
     int index = columns.indexOf(column);
-    return index < count && index < other.count
+    return index < Math.min(count, other.count)
         ? Arrays.equals(
             row, starts[index], end(index), other.row, other.starts[index], other.end(index))
         : count == other.count;
