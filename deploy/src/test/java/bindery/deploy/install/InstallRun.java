@@ -141,6 +141,10 @@ final class InstallRun {
             case "nodes" -> nodes();
             default -> List.of(machine(step.target()));
           };
+      if (step.commands().strip().endsWith("\nbindery status --server n1,n2,n3")) {
+        // As the guide says, repeat it until the nodes have reached each other.
+        await().atMost(TIMEOUT).until(() -> targets.get(0).run(step.commands()).exit() == 0);
+      }
       List<String> printed =
           targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
       step.assertOutput(printed.get(0)); // the guide shows only the first node's output
