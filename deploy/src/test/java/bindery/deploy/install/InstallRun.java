@@ -142,8 +142,10 @@ final class InstallRun {
             default -> List.of(machine(step.target()));
           };
       if (step.commands().strip().endsWith("\nbindery status --server n1,n2,n3")) {
-        // As the guide says, repeat it until the nodes have reached each other.
-        await().atMost(TIMEOUT).until(() -> targets.get(0).run(step.commands()).exit() == 0);
+        // As the guide says, repeat it until all nodes are ready.
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(() -> step.assertOutput(targets.get(0).runChecked(step.commands())));
       }
       List<String> printed =
           targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
