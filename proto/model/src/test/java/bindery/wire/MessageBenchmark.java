@@ -41,7 +41,7 @@ public class MessageBenchmark {
     byte[] frame =
         QueryEncoder.encode(LeaseQuery.of(1, REQUESTOR, new QueryKey.ByRelayId(REQUESTOR)));
     query = Arrays.copyOfRange(frame, Frame.PREFIX_SIZE, frame.length);
-    frameEnd = encode();
+    frameEnd = encodeData();
   }
 
   @Benchmark
@@ -52,6 +52,10 @@ public class MessageBenchmark {
   /** Frames a LEASEQUERY-DATA around pre-encoded options. */
   @Benchmark
   public int encode() {
+    return encodeData();
+  }
+
+  private int encodeData() {
     int at = encoder.beginData(page, 0);
     System.arraycopy(CLIENT_OPTIONS, 0, page, at, CLIENT_OPTIONS.length);
     int end = at + CLIENT_OPTIONS.length;

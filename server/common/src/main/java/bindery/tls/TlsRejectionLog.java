@@ -30,17 +30,17 @@ public final class TlsRejectionLog {
   private final LongSupplier nanos;
   private final LineLimit lines;
 
-  @GuardedBy("this") private final Map<String, Entry> known =
+  @GuardedBy("this") private final Map<String, Rejection> known =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Entry> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Rejection> eldest) {
           return size() > KNOWN_MAX;
         }
       };
 
-  private record Entry(long loggedNanos, long count) {}
+  private record Rejection(long loggedNanos, long count) {}
 
   /**
    * Creates a log.
@@ -63,17 +63,17 @@ public final class TlsRejectionLog {
     synchronized (this) {
       long now = nanos.getAsLong();
       String key = PORT_SUFFIX.matcher(peer).replaceFirst("") + " " + reason;
-      Entry entry = known.get(key);
-      if (entry != null && now - entry.loggedNanos() < REPEAT_NANOS) {
-        known.put(key, new Entry(entry.loggedNanos(), entry.count() + 1));
+      Rejection last = known.get(key);
+      if (last != null && now - last.loggedNanos() < REPEAT_NANOS) {
+        known.put(key, new Rejection(last.loggedNanos(), last.count() + 1));
         return;
       }
       if (!lines.admits()) {
         return;
       }
       suppressedBefore = lines.takeLeftOut();
-      count = entry == null ? 1 : entry.count() + 1;
-      known.put(key, new Entry(now, 0));
+      count = last == null ? 1 : last.count() + 1;
+      known.put(key, new Rejection(now, 0));
     }
     LOG.warn(
         "event=tls_refused port={} from={} times={} left_out={} reason=\"{}\" refused or"
