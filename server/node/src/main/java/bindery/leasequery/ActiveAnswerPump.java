@@ -51,7 +51,7 @@ final class ActiveAnswerPump {
   private final EventLoop loop;
   private final Listener listener;
   private final PageWriter writer;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
 
   private boolean isAdmitted;
   private boolean isStepping;
@@ -60,8 +60,8 @@ final class ActiveAnswerPump {
   private boolean hasMore;
   private boolean hasEnded;
   private long bytesSent;
-  private long lastProgressNanos = System.nanoTime();
-  private long lastSendNanos = System.nanoTime();
+  private long lastProgressNanos;
+  private long lastSendNanos;
 
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private volatile @Nullable String endReason;
@@ -85,6 +85,9 @@ final class ActiveAnswerPump {
     this.activeContext = activeContext;
     this.channel = channel;
     this.listener = listener;
+    startNanos = serverContext.nanos().getAsLong();
+    lastProgressNanos = startNanos;
+    lastSendNanos = startNanos;
     loop = channel.eventLoop();
     writer = new PageWriter(channel, serverContext.stats(), this::onProgress, this::onPageWritten);
     audit = QueryAudit.of(requestor, new Incoming.Active(query));
@@ -237,7 +240,7 @@ final class ActiveAnswerPump {
 
   private void write(ByteBuf page) {
     isWriting = true;
-    lastProgressNanos = System.nanoTime();
+    lastProgressNanos = serverContext.nanos().getAsLong();
     writer.write(page);
   }
 
@@ -247,14 +250,14 @@ final class ActiveAnswerPump {
       listener.onWriteFailed(cause);
       return;
     }
-    lastSendNanos = System.nanoTime();
+    lastSendNanos = serverContext.nanos().getAsLong();
     resumeIfNeeded();
   }
 
   private void onProgress(long totalBytes) {
     if (totalBytes > bytesSent) {
       bytesSent = totalBytes;
-      lastProgressNanos = System.nanoTime();
+      lastProgressNanos = serverContext.nanos().getAsLong();
     }
   }
 
@@ -309,7 +312,7 @@ final class ActiveAnswerPump {
           current.revision(),
           current.bindings(),
           bytesSent,
-          System.nanoTime() - startNanos,
+          serverContext.nanos().getAsLong() - startNanos,
           outcome,
           current.status());
     } else {

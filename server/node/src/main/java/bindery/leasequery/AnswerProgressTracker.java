@@ -3,18 +3,29 @@ package bindery.leasequery;
 import bindery.query.Answer;
 import bindery.store.scan.BindingSelector;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Tracks the age, bytes sent and binding count of one TCP answer. Any thread may read it. */
 final class AnswerProgressTracker {
-  private final long startNanos = System.nanoTime();
+  private final LongSupplier nanos;
+  private final long startNanos;
   // Written only on the connection's event loop.
   private volatile long bytesSent;
   // Written only by the step that fills pages.
   private volatile long bindings;
   private volatile Optional<BindingSelector> selector = Optional.empty();
 
-  long ageNanos(long now) {
-    return now - startNanos;
+  AnswerProgressTracker(LongSupplier nanos) {
+    this.nanos = nanos;
+    startNanos = nanos.getAsLong();
+  }
+
+  long startNanos() {
+    return startNanos;
+  }
+
+  long ageNanos() {
+    return nanos.getAsLong() - startNanos;
   }
 
   long bytesSent() {
@@ -35,11 +46,6 @@ final class AnswerProgressTracker {
 
   AnswerProgress progress(QueryAudit audit) {
     return new AnswerProgress(
-        audit.from(),
-        audit.description(),
-        ageNanos(System.nanoTime()),
-        bytesSent,
-        bindings,
-        selector);
+        audit.from(), audit.description(), ageNanos(), bytesSent, bindings, selector);
   }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,7 @@ final class AnswerPump {
   private final Channel channel;
   private final EventLoop loop;
   private final Listener listener;
-  private final AnswerProgressTracker tracker = new AnswerProgressTracker();
+  private final AnswerProgressTracker tracker;
   private final PinnedAnswer answer;
   private final PageWriter writer;
 
@@ -103,7 +104,8 @@ final class AnswerPump {
       ScanExecutor scanExecutor,
       LeasequeryStats stats,
       Channel channel,
-      Listener listener) {
+      Listener listener,
+      LongSupplier nanos) {
     this.transactionId = transactionId;
     this.queryType = queryType;
     this.audit = audit;
@@ -112,6 +114,7 @@ final class AnswerPump {
     this.channel = channel;
     this.loop = channel.eventLoop();
     this.listener = listener;
+    tracker = new AnswerProgressTracker(nanos);
     answer = new PinnedAnswer(opener, stats, tracker);
     writer = new PageWriter(channel, stats, this::onProgress, this::onPageWritten);
   }
@@ -199,8 +202,12 @@ final class AnswerPump {
     }
   }
 
-  long ageNanos(long now) {
-    return tracker.ageNanos(now);
+  long startNanos() {
+    return tracker.startNanos();
+  }
+
+  long ageNanos() {
+    return tracker.ageNanos();
   }
 
   /** Returns the current progress. Thread-safe. */
@@ -355,7 +362,7 @@ final class AnswerPump {
 
   private void onProgress(long totalBytes) {
     if (tracker.recordBytesSent(totalBytes)) {
-      stats.recordFirstByteTime(ageNanos(System.nanoTime()));
+      stats.recordFirstByteTime(ageNanos());
     }
   }
 
@@ -387,7 +394,7 @@ final class AnswerPump {
             ? QueryOutcome.CUT_OFF
             : QueryOutcome.of(finished.result());
     stats.queries().add(queryType, outcome);
-    long elapsedNanos = ageNanos(System.nanoTime());
+    long elapsedNanos = ageNanos();
     stats.answerEnded(this, outcome, elapsedNanos);
     audit.log(
         stats.lastQueries(),

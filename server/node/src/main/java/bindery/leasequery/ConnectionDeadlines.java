@@ -1,6 +1,7 @@
 package bindery.leasequery;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks the frame, idle and wait timeouts of one connection. Confined to the connection's event
@@ -10,10 +11,17 @@ final class ConnectionDeadlines {
   private static final long TICK_MILLIS_MIN = 5;
   private static final long TICK_MILLIS_MAX = 1_000;
 
+  private final LongSupplier nanos;
   // When the wait for the rest of a frame began; 0 if no frame is awaited.
   private long frameStartNanos;
-  private long idleStartNanos = System.nanoTime();
-  private long waitStartNanos = System.nanoTime();
+  private long idleStartNanos;
+  private long waitStartNanos;
+
+  ConnectionDeadlines(LongSupplier nanos) {
+    this.nanos = nanos;
+    idleStartNanos = nanos.getAsLong();
+    waitStartNanos = idleStartNanos;
+  }
 
   /** Returns how often to check the timeouts: a fraction of the shortest one. */
   static long tickMillis(Duration dataTimeout, LeasequeryLimits limits) {
@@ -27,7 +35,7 @@ final class ConnectionDeadlines {
   /** Starts the frame timer, unless it is already running. */
   void startFrameTimer() {
     if (frameStartNanos == 0) {
-      frameStartNanos = System.nanoTime();
+      frameStartNanos = nanos.getAsLong();
     }
   }
 
@@ -37,12 +45,12 @@ final class ConnectionDeadlines {
   }
 
   void restartIdleTimer() {
-    idleStartNanos = System.nanoTime();
+    idleStartNanos = nanos.getAsLong();
   }
 
   /** Restarts the wait for an answer: a first query has arrived, or an answer has ended. */
   void restartWaitTimer() {
-    waitStartNanos = System.nanoTime();
+    waitStartNanos = nanos.getAsLong();
   }
 
   boolean isWaitOverdue(long now, Duration maxWait) {

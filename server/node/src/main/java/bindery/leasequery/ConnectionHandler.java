@@ -75,8 +75,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private final Supplier<AccessList> access;
   private final Channel channel;
   private final FrameDecoder frames;
-  private final ConnectionDeadlines deadlines = new ConnectionDeadlines();
-  private final SlowReaderDetector slowReaderDetector = new SlowReaderDetector();
+  private final ConnectionDeadlines deadlines;
+  private final SlowReaderDetector slowReaderDetector;
   private final EmptyReplyLimiter emptyReplyLimiter;
   private final ConnectionAcceptor.TlsMode tlsMode;
   private final ActiveQuerySlot activeSlot;
@@ -111,6 +111,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
     this.channel = channel;
     this.frames = frames;
     this.tlsMode = tlsMode;
+    deadlines = new ConnectionDeadlines(serverContext.nanos());
+    slowReaderDetector = new SlowReaderDetector(serverContext.nanos().getAsLong());
     emptyReplyLimiter = new EmptyReplyLimiter(requestor, serverContext);
     activeSlot = new ActiveQuerySlot(requestor, serverContext, channel, this);
     lastRule = rule;
@@ -502,7 +504,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
             serverContext.scanExecutor(),
             serverContext.stats(),
             channel,
-            this);
+            this,
+            serverContext.nanos());
     outstanding.put(transactionId, pump);
     return Optional.of(pump);
   }
@@ -579,7 +582,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   }
 
   private void checkDeadlines(ChannelHandlerContext ctx) {
-    long now = System.nanoTime();
+    long now = serverContext.nanos().getAsLong();
     Duration dataTimeout = dataTimeout();
     if (state == State.OPEN && deadlines.isFrameOverdue(now, dataTimeout)) {
       new StallReporter(requestor, serverContext.stats())
@@ -615,7 +618,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
       return;
     }
     for (AnswerPump pump : List.copyOf(outstanding.values())) {
-      if (pump.ageNanos(now) > serverContext.limits().maxAnswerTime().toNanos()) {
+      if (pump.ageNanos() > serverContext.limits().maxAnswerTime().toNanos()) {
         if (pump.terminate(
             "the answer exceeded the time limit of "
                 + serverContext.limits().maxAnswerTime().toSeconds()
@@ -667,7 +670,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private void closeIfIdle(ChannelHandlerContext ctx) {
     if (activity() == ConnectionRegistry.Activity.IDLE
         && deadlines.isIdleOverdue(
-            System.nanoTime(), serverContext.limits().waiting().idleGrace())) {
+            serverContext.nanos().getAsLong(), serverContext.limits().waiting().idleGrace())) {
       serverContext.stats().count(LeasequeryCounter.IDLE_EVICTED);
       LOG.debug(
           "event=connection_evicted from={} closing an idle leasequery connection to free"
@@ -767,7 +770,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
               () -> {
                 activeSlot.terminate(reason);
                 if (activity() == ConnectionRegistry.Activity.IDLE
-                    && deadlines.isIdleOverdue(System.nanoTime(), FINISH_IDLE_TIME)) {
+                    && deadlines.isIdleOverdue(
+                        serverContext.nanos().getAsLong(), FINISH_IDLE_TIME)) {
                   drain(ctx);
                 }
               });

@@ -124,8 +124,7 @@ final class ConnectionSlot {
       SlotQueue.Ticket next = ticketFactory.apply(this::grantedOnAnyThread);
       ticket = next;
       requestedNanos = System.nanoTime();
-      long ageNanos = waiting.isEmpty() ? 0 : waiting.get(0).ageNanos(requestedNanos);
-      if (queue.request(next, requestedNanos - ageNanos)) {
+      if (queue.request(next, waiting.isEmpty() ? requestedNanos : waiting.get(0).startNanos())) {
         onSlotAcquired();
       }
     }

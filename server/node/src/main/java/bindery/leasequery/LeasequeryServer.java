@@ -105,7 +105,8 @@ public final class LeasequeryServer implements AutoCloseable {
       ReadBarrier barrier,
       Supplier<StoreView> views,
       ChangeSource changes,
-      Consumer<StoreException> onStoreFailure) {
+      Consumer<StoreException> onStoreFailure,
+      LongSupplier connectionNanos) {
     this.ports = ports;
     this.tlsConnections = tlsConnections;
     this.options = options;
@@ -162,7 +163,8 @@ public final class LeasequeryServer implements AutoCloseable {
             new SlotQueue(limits.maxConnections(), access.slotReservation(), stats),
             new RequestorQueryLimiter(stats),
             logLimiter,
-            active);
+            active,
+            connectionNanos);
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             EVENT_LOOP_THREADS,
@@ -190,13 +192,33 @@ public final class LeasequeryServer implements AutoCloseable {
       ChangeSource changes,
       Consumer<StoreException> onStoreFailure)
       throws IOException {
+    return start(ports, options, barrier, views, changes, onStoreFailure, System::nanoTime);
+  }
+
+  /** Starts a server whose connections measure their timeouts with the given clock. */
+  static LeasequeryServer start(
+      LeasequeryPorts ports,
+      LeasequeryOptions options,
+      ReadBarrier barrier,
+      Supplier<StoreView> views,
+      ChangeSource changes,
+      Consumer<StoreException> onStoreFailure,
+      LongSupplier connectionNanos)
+      throws IOException {
     Optional<LeasequeryTls> tlsConnections =
         options.tls().isPresent()
             ? Optional.of(new LeasequeryTls(options.tls().get()))
             : Optional.empty();
     LeasequeryServer server =
         new LeasequeryServer(
-            ports, options, tlsConnections, barrier, views, changes, onStoreFailure);
+            ports,
+            options,
+            tlsConnections,
+            barrier,
+            views,
+            changes,
+            onStoreFailure,
+            connectionNanos);
     server.warnIfLoopbackOnly();
     server.scheduleRefresh();
     server.checkReadiness();

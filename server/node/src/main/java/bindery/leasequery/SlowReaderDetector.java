@@ -11,7 +11,11 @@ import java.util.OptionalLong;
 final class SlowReaderDetector {
   private long bytesOfEndedAnswers;
   private long bytesAtWindowStart;
-  private long windowStartNanos = System.nanoTime();
+  private long windowStartNanos;
+
+  SlowReaderDetector(long now) {
+    windowStartNanos = now;
+  }
 
   void onAnswerEnded(AnswerPump pump) {
     bytesOfEndedAnswers += pump.bytesSent();

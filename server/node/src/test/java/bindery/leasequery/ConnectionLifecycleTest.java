@@ -267,9 +267,10 @@ final class ConnectionLifecycleTest {
   @Test
   void frame_neverCompleted_isClosedAtTheDataTimeout() throws IOException {
     fixture.dataTimeout = Duration.ofMillis(300);
-    fixture.start();
+    fixture.stopClock().start();
     try (RawRequestor requestor = fixture.connect()) {
       requestor.send(byLink(1).substring(0, 10));
+      fixture.advanceClockUntil(fixture.dataTimeout, LeasequeryCounter.STALLED, 1);
 
       assertThat(requestor.readAll()).isEmpty();
     }
@@ -280,9 +281,10 @@ final class ConnectionLifecycleTest {
   @Test
   void connection_idle_isClosedAtTheIdleTimeout() throws IOException {
     fixture.idleTimeout = Duration.ofMillis(300);
-    fixture.start();
+    fixture.stopClock().start();
     try (RawRequestor requestor = fixture.connect()) {
       assertComplete(requestor.send(byLink(1)).readAnswer());
+      fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, 1);
       assertThat(requestor.readAll()).isEmpty();
     }
     assertThat(fixture.stats().sum(LeasequeryCounter.IDLE_CLOSED)).isOne();
@@ -295,18 +297,20 @@ final class ConnectionLifecycleTest {
     CompletableFuture<ReadPoint> point = new CompletableFuture<>();
     fixture.barrier = () -> point;
     fixture.idleTimeout = Duration.ofMillis(300);
-    fixture.start();
+    fixture.stopClock().start();
     try (RawRequestor querying = fixture.connect()) {
       querying.send(byLink(1));
       await().until(() -> fixture.stats().answersInProgress() == 1);
-      for (int i = 0; i < 2; i++) {
+      for (int closed = 1; closed <= 2; closed++) {
         try (RawRequestor idle = fixture.connect()) {
+          fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, closed);
           assertThat(idle.readAll()).isEmpty();
         }
       }
       store.barrier().thenAccept(point::complete);
 
       assertComplete(querying.readAnswer());
+      fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, 3);
       assertThat(querying.readAll()).isEmpty();
     }
   }

@@ -90,13 +90,14 @@ final class LargeAnswerTest {
   @Test
   void slowReader_isCutOffAndItsSnapshotReleased() throws IOException {
     fixture.dataTimeout = Duration.ofSeconds(2);
-    fixture.start();
+    fixture.stopClock().start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
       await().until(() -> fixture.stats().snapshotsPinned() == 1);
       await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
 
-      await().atMost(Duration.ofSeconds(60)).until(() -> fixture.stats().connections() == 0);
+      fixture.advanceClockUntil(fixture.dataTimeout, LeasequeryCounter.STALLED, 1);
+      await().until(() -> fixture.stats().connections() == 0);
       assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
       assertThat(fixture.stats().snapshotsPinned()).isZero();
       assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
@@ -238,12 +239,12 @@ final class LargeAnswerTest {
   @Test
   void answer_overTimeLimit_endsWithQueryTerminated() throws IOException {
     fixture.maxAnswerTime = Duration.ofMillis(500);
-    fixture.start();
+    fixture.dataTimeout = Duration.ofDays(1);
+    fixture.stopClock().start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
-      await()
-          .pollDelay(Duration.ofMillis(700))
-          .until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
+      await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
+      fixture.advanceClockUntil(fixture.maxAnswerTime, LeasequeryCounter.OVER_TIME, 1);
 
       assertTerminatedLate(requestor.readAll(), "exceeded the time limit");
     }

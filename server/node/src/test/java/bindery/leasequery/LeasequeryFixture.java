@@ -1,5 +1,7 @@
 package bindery.leasequery;
 
+import static org.awaitility.Awaitility.await;
+
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
 import bindery.query.ReadMode;
@@ -19,6 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a leasequery server on loopback for tests. Change its fields before starting it. */
@@ -49,6 +53,8 @@ final class LeasequeryFixture implements AutoCloseable {
 
   private final QueryStoreFixture store;
   private final AtomicInteger barrierCount = new AtomicInteger();
+  private final AtomicLong stoppedNanos = new AtomicLong(System.nanoTime());
+  private LongSupplier nanos = System::nanoTime;
   private volatile @Nullable LeasequeryServer server;
 
   LeasequeryFixture(QueryStoreFixture store) {
@@ -84,6 +90,28 @@ final class LeasequeryFixture implements AutoCloseable {
         active);
   }
 
+  /**
+   * Makes the connections' timeouts expire only by {@link #advanceClockUntil}. Call before
+   * starting.
+   */
+  LeasequeryFixture stopClock() {
+    nanos = stoppedNanos::get;
+    return this;
+  }
+
+  /**
+   * Advances the clock in steps until a counter reaches a value. A single step could come before
+   * the server has started the timer.
+   */
+  void advanceClockUntil(Duration step, LeasequeryCounter counter, long value) {
+    await()
+        .until(
+            () -> {
+              stoppedNanos.addAndGet(step.toNanos());
+              return stats().sum(counter) >= value;
+            });
+  }
+
   /** Starts the server and waits until it listens. */
   LeasequeryFixture start() throws IOException {
     startAsync().awaitListening();
@@ -100,7 +128,8 @@ final class LeasequeryFixture implements AutoCloseable {
             this::barrier,
             store::view,
             changes,
-            storeFailures::add);
+            storeFailures::add,
+            nanos);
     return this;
   }
 

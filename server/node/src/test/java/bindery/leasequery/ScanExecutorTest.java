@@ -205,7 +205,8 @@ final class ScanExecutorTest {
         QueryAudit.of(
             Transport.TCP, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_024), REFUSED);
     AnswerOpener opener = (point, endReason) -> answers.refused(REFUSED);
-    return new AnswerPump(7, 4, opener, audit, scanExecutor, stats, channel, listener);
+    return new AnswerPump(
+        7, 4, opener, audit, scanExecutor, stats, channel, listener, System::nanoTime);
   }
 
   // A rejected step is retried, so the answer is not cut off.
