@@ -71,10 +71,8 @@ final class FailoverRun {
       run.checkVanishedHost();
     } catch (Exception | AssertionError e) {
       run.printLogs();
-      e.printStackTrace(System.out);
-      System.exit(1);
+      throw e;
     }
-    System.exit(0);
   }
 
   private void start() throws IOException {

@@ -38,7 +38,7 @@ final class FaultRunReport {
     increment("violations");
     if (violations.size() < VIOLATIONS_MAX) {
       violations.add(text);
-      log(VIOLATION + text);
+      log(VIOLATION + text + " (in step " + StepReporter.currentStep() + ")");
     }
   }
 

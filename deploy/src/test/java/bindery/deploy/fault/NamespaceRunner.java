@@ -7,6 +7,7 @@ import bindery.deploy.PackageInstaller;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,8 +44,16 @@ public final class NamespaceRunner {
 
   private NamespaceRunner() {}
 
-  /** Runs a main class, and fails unless it exits with 0 within the timeout. */
+  /**
+   * Runs a main class, and fails unless it ends without an error within the timeout. The failure
+   * names the step; see {@link StepReporter}.
+   */
   public static void run(Class<?> program, long minutes, String... arguments)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    run(program, Duration.ofMinutes(minutes), arguments);
+  }
+
+  static void run(Class<?> program, Duration timeout, String... arguments)
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     List<String> command = new ArrayList<>(UNSHARE);
     command.addAll(
@@ -56,6 +65,8 @@ public final class NamespaceRunner {
             "-cp",
             System.getProperty("java.class.path"),
             "-Dbindery.package=" + PackageInstaller.builtTar(),
+            StepReporter.class.getName(),
+            timeout.toString(),
             program.getName()));
     command.addAll(List.of(arguments));
     String text = program.getSimpleName() + " " + String.join(" ", arguments);
@@ -64,25 +75,27 @@ public final class NamespaceRunner {
     new Thread(output, "output of " + program.getSimpleName()).start();
     boolean hasExited;
     try {
-      hasExited = process.waitFor(minutes, TimeUnit.MINUTES);
+      hasExited = process.waitFor(timeout.toSeconds() + OUTPUT_SECONDS_MAX, TimeUnit.SECONDS);
     } finally {
       process.destroyForcibly();
     }
     String excerpt = output.get(OUTPUT_SECONDS_MAX, TimeUnit.SECONDS);
     assertThat(hasExited).as("timed out: %s%n%s", text, excerpt).isTrue();
-    assertThat(process.exitValue()).as("failed: %s%n%s", text, excerpt).isZero();
+    assertThat(process.exitValue()).as("%s: %s", program.getSimpleName(), excerpt).isZero();
   }
 
-  // Echoes the output. Returns only the violations and the last lines, to keep a failure message
-  // short.
+  // Echoes the output. Returns only the failed step, the violations and the last lines, to keep a
+  // failure message short.
   private static String echoOutput(Process process) throws IOException {
-    List<String> violations = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     Deque<String> last = new ArrayDeque<>();
     try (BufferedReader lines = process.inputReader(UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         System.out.println(line);
-        if (line.contains(FaultRunReport.VIOLATION) && violations.size() < LINES_MAX) {
-          violations.add(line);
+        if (line.startsWith(StepReporter.FAILED_STEP)) {
+          failures.add(0, line);
+        } else if (line.contains(FaultRunReport.VIOLATION) && failures.size() < LINES_MAX) {
+          failures.add(line);
         }
         last.add(line);
         if (last.size() > LINES_MAX) {
@@ -90,6 +103,6 @@ public final class NamespaceRunner {
         }
       }
     }
-    return String.join("\n", violations) + "\n...\n" + String.join("\n", last);
+    return String.join("\n", failures) + "\n...\n" + String.join("\n", last);
   }
 }
