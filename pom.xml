@@ -38,6 +38,9 @@
     <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
     <quick>false</quick>
+    <skipTests>false</skipTests>
+    <skipUnitTests>${skipTests}</skipUnitTests> <!-- true leaves the system tests -->
+    <jdk.options></jdk.options> <!-- JVM options of the tests that only newer JDKs accept -->
     <excludedGroups>root</excludedGroups> <!-- the JUnit tag of unit tests that need root -->
     <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test fixtures others use -->
     <maven.compiler.release>17</maven.compiler.release>
@@ -48,7 +51,7 @@
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.4.1</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <grpc.version>1.85.1</grpc.version>
@@ -60,7 +63,7 @@
     <jazzer.version>0.26.0</jazzer.version>
     <junit.version>5.13.4</junit.version>
     <kubernetes.model.version>7.5.2</kubernetes.model.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.8</logback.version>
     <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
@@ -68,13 +71,9 @@
     <protobuf.version>3.25.9</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.19</slf4j.version>
     <spotless.version>2.46.1</spotless.version>
     <uplot.version>1.6.30</uplot.version>
-
-    <!-- Override with -Dwarnings= to see all warnings of a build instead of the first. -->
-    <warnings>-Werror</warnings>
-    <checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(lint/)?generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</checks>
   </properties>
 
   <dependencyManagement>
@@ -197,8 +196,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- The C2 compiler does not pay off in JVMs that live for minutes. -->
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid</argLine>
+            <!--
+              The C2 compiler and G1 do not pay off in JVMs that live for minutes. Netty reports every leaked buffer with
+              the place of its allocation; recording each access too would be slow.
+            -->
+            <argLine>@{argLine} ${jdk.options} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xms256m -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
+            <skipTests>${skipUnitTests}</skipTests>
             <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests provoke warnings and stack traces. They go to target/surefire-reports. -->
@@ -270,27 +273,14 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDstringConcat=inline</arg> <!-- avoids generating code for each string concatenation at startup -->
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xlint:all,-processing,-serial</arg>
-            <arg>${warnings}</arg>
-            <arg>${checks}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
         <executions>
           <execution>
@@ -306,6 +296,12 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Otherwise each test JVM warns about RocksDB's native code and protobuf's use of sun.misc.Unsafe. -->
+      <id>jdk24</id>
+      <activation><jdk>[24,)</jdk></activation>
+      <properties><jdk.options>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jdk.options></properties>
+    </profile>
     <profile>
       <!-- Writes line coverage to target/site/jacoco of each module: mvn -Dcoverage verify. -->
       <id>coverage</id>
@@ -331,25 +327,64 @@
       <properties><excludedGroups/></properties>
     </profile>
     <profile>
-      <!-- Runs the static checks in a separate directory, so that tests can run in parallel: mvn -Plint test-compile. -->
+      <!--
+        Runs the static checks: mvn -Plint test-compile. Other builds leave them out, because a newer JDK brings new
+        warnings, and changes the compiler internals that Error Prone and the formatter use. The checks have their own
+        directory, so that tests can run in parallel.
+      -->
       <id>lint</id>
-      <build><directory>${project.basedir}/target/lint</directory></build>
+      <properties>
+        <warnings>-Werror</warnings> <!-- override with -Dwarnings= to see the findings of all modules -->
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xlint:all,-processing,-serial</arg>
+                <arg>${warnings}</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Compiles in a separate directory, so that another JDK can do so while the tests run. -->
+      <id>other-jdk</id>
+      <build><directory>${project.basedir}/target/other-jdk</directory></build>
     </profile>
     <profile>
       <!-- Builds only the tar: mvn -Dquick package. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>
-        <checks>-proc:none</checks>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
         <maven.antrun.skip>true</maven.antrun.skip>
         <japicmp.skip>true</japicmp.skip>
         <maven.source.skip>true</maven.source.skip>
         <asciidoctor.skip>true</asciidoctor.skip>
-        <exec.skip>true</exec.skip> <!-- the package for Debian -->
+        <exec.skip>true</exec.skip> <!-- the packages for Debian, and the bill of materials -->
       </properties>
     </profile>
   </profiles>

@@ -9,7 +9,6 @@
   <artifactId>deploy</artifactId>
   <name>Bindery deploy</name>
   <description>The package, its launcher and sample, and the tests of the packaged program.</description>
-  <properties><skipTests>false</skipTests></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
@@ -43,13 +42,11 @@
           <!-- Maps licence names to SPDX identifiers. -->
           <licenseMerges>
             <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
-            <licenseMerge>EPL-1.0|Eclipse Public License - v 1.0</licenseMerge>
-            <licenseMerge>LGPL-2.1-only|GNU Lesser General Public License</licenseMerge>
             <licenseMerge>GPL-2.0-only|GNU General Public License, version 2</licenseMerge>
             <licenseMerge>MIT|MIT license</licenseMerge>
           </licenseMerges>
           <!-- Any other licence fails the build. -->
-          <includedLicenses>Apache-2.0|BSD-3-Clause|MIT|EPL-1.0|Bouncy Castle Licence</includedLicenses>
+          <includedLicenses>Apache-2.0|BSD-3-Clause|MIT|EPL-2.0|Bouncy Castle Licence</includedLicenses>
           <failOnBlacklist>true</failOnBlacklist>
           <force>true</force>
         </configuration>
@@ -143,6 +140,21 @@
               <arguments><argument>${project.build.directory}/pages</argument><argument>${project.basedir}/..</argument></arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>embedded-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>bindery.pages.EmbeddedLibraries</argument>
+                <argument>${project.build.directory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -188,7 +200,7 @@
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
-          <argLine>@{argLine} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>@{argLine} ${jdk.options} -XX:TieredStopAtLevel=1</argLine>
           <forkCount>${it.forkCount}</forkCount>
           <!-- The long tests, in sub-packages, run first, so that all forks finish at about the same time. -->
           <runOrder>reversealphabetical</runOrder>

@@ -1,7 +1,7 @@
 # Functions shared by the scripts in this directory. Source this file from the root of the checkout.
 
-# A build is too short to benefit from Java's optimizing JIT compiler. Disabling it halves the CPU time.
-export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1}
+# A build is too short to benefit from Java's optimizing JIT compiler and from G1. Disabling them halves the CPU time.
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m}
 
 # need_program COMMAND PACKAGE: installs the Debian package if the command is missing.
 need_program() {
@@ -33,15 +33,42 @@ need_package() {
   rm -f "$said"
 }
 
-# need_jdk: installs a JDK if there is none, and checks that its version is 17 or later.
+# need_jdk: installs a JDK if there is none, checks that its version is 17 or later, and exports JAVA_HOME.
 need_jdk() {
-  need_program javac default-jdk-headless
+  if [ -z "${JAVA_HOME:-}" ]; then
+    need_program javac default-jdk-headless
+    JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")
+  fi
+  export JAVA_HOME
   local version
-  version=$(javac -version 2>&1 | sed -E 's/^javac ([0-9]+).*/\1/')
-  if ! [ "$version" -ge 17 ] 2>/dev/null; then
-    echo "Error: $(javac -version 2>&1) is too old (expected 17 or later: apt-get install default-jdk-headless, or set PATH)" >&2
+  version=$(jdk_version "$JAVA_HOME")
+  if [ "${version:-0}" -lt 17 ]; then
+    echo "Error: $JAVA_HOME is ${version:+JDK }${version:-no JDK} (expected JDK 17 or later: apt-get install default-jdk-headless, or set JAVA_HOME)" >&2
     exit 1
   fi
+  # Maven's own libraries would cause warnings at each start.
+  if [ "$version" -ge 24 ]; then
+    MAVEN_OPTS="$MAVEN_OPTS --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+  fi
+}
+
+# jdk_version DIRECTORY: prints the major version of the JDK there, or nothing if there is none.
+jdk_version() {
+  [ ! -x "$1/bin/javac" ] || "$1/bin/javac" -version 2>&1 | sed -nE 's/^javac (1\.)?([0-9]+).*/\2/p'
+}
+
+# newer_jdk: prints the directory of the newest installed JDK, if that is newer than JAVA_HOME.
+newer_jdk() {
+  local home version newest= highest
+  highest=$(jdk_version "$JAVA_HOME")
+  for home in /usr/lib/jvm/*; do
+    version=$(jdk_version "$home")
+    if [ "${version:-0}" -gt "$highest" ]; then
+      newest=$home
+      highest=$version
+    fi
+  done
+  echo "$newest"
 }
 
 # need_faults: checks for root and installs the tools that the fault injection tests need.
@@ -88,6 +115,12 @@ need_kea() {
   need_program kea-dhcp6 kea-dhcp6-server
 }
 
+# need_kea_databases: installs the lease databases, and the schemas of this machine's Kea.
+need_kea_databases() {
+  need_program kea-admin kea-admin
+  compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || need_package postgresql
+}
+
 # need_dhcpd: unpacks Debian's ISC dhcpd for the tests. It is not installed, because the package would start a service.
 need_dhcpd() {
   local root=${DHCPD_ROOT:-/var/cache/bindery/dhcpd}
@@ -130,17 +163,23 @@ need_keas() {
   need_kea_of sid
 }
 
-# unpack_of SUITE DIRECTORY PACKAGE...: unpacks packages of a Debian suite with their dependencies, without running their
-# maintainer scripts. Uses this machine's Debian mirror if it has one, and deb.debian.org otherwise.
-unpack_of() {
-  local suite=$1 folder=$2 mirror place deb
-  shift 2
+# debian_mirror: prints this machine's Debian mirror if it has one, and deb.debian.org otherwise.
+debian_mirror() {
+  local mirror
   mirror=$(apt-get indextargets --format '$(ORIGIN)|$(LABEL)|$(REPO_URI)' 'Created-By: Packages' \
     | sed -n 's/^Debian|Debian|//p' | head -1)
+  echo "${mirror:-http://deb.debian.org/debian}"
+}
+
+# unpack_of SUITE DIRECTORY PACKAGE...: unpacks packages of a Debian suite with their dependencies, without running their
+# maintainer scripts.
+unpack_of() {
+  local suite=$1 folder=$2 place deb
+  shift 2
   local apt=$folder/apt
   mkdir -p "$apt"/{lists,archives}/partial "$apt/none"
   : >"$apt/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-http://deb.debian.org/debian} $suite main" \
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) $suite main" \
     >"$apt/sources.list"
   local options=(-o "Dir::State::lists=$apt/lists" -o "Dir::State::status=$apt/status" -o "Dir::Cache::archives=$apt/archives"
     -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o "Dir::Etc::sourcelist=$apt/sources.list"

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,15 +26,20 @@ final class SbomIT {
   private static final String SBOM = "SBOM.cdx.json";
   private static final String NOTICES = "THIRD-PARTY.txt";
 
-  private static Map<String, JsonNode> components(PackagedProgram program) throws IOException {
+  /** Returns the components inside a jar, or those that are jars if the prefix is empty. */
+  private static Map<String, JsonNode> components(PackagedProgram program, String ownerPrefix)
+      throws IOException {
     JsonNode sbom = new ObjectMapper().readTree(program.home().resolve(SBOM).toFile());
     assertThat(sbom.get("bomFormat").asText()).isEqualTo("CycloneDX");
+    assertThat(sbom.get("components").findValuesAsText("bom-ref")).doesNotHaveDuplicates();
     Map<String, JsonNode> components = new TreeMap<>();
     for (JsonNode component : sbom.get("components")) {
-      components.put(
-          component.get("name").asText() + "-" + component.get("version").asText(), component);
+      String owner = component.at("/properties/0/value").asText();
+      if (ownerPrefix.isEmpty() ? owner.isEmpty() : owner.startsWith(ownerPrefix)) {
+        String name = component.get("name").asText() + "-" + component.get("version").asText();
+        assertThat(components.put(name, component)).as("an earlier " + name).isNull();
+      }
     }
-    assertThat(components).hasSize(sbom.get("components").size());
     return components;
   }
 
@@ -50,7 +56,7 @@ final class SbomIT {
   @Test
   void sbom_listsEachLibraryWithVersionAndLicence(@TempDir Path directory) throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);
-    Map<String, JsonNode> components = components(program);
+    Map<String, JsonNode> components = components(program, "");
     Set<String> unpacked =
         components.keySet().stream()
             .filter(name -> name.startsWith("rocksdbjni-"))
@@ -84,6 +90,23 @@ final class SbomIT {
             assertThat(notices).contains("(" + coordinates + " ");
           }
         });
+  }
+
+  @Test
+  void sbom_listsLibrariesInsideRatisWithTheirVersions(@TempDir Path directory) throws Exception {
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    Map<String, JsonNode> embedded =
+        components(program, "pkg:maven/org.apache.ratis/ratis-thirdparty-misc@");
+    // Ask the copy of gRPC itself, because the build reads only the jar's metadata.
+    String grpc = GrpcUtil.getGrpcBuildVersion().getImplementationVersion();
+
+    assertThat(embedded.keySet())
+        .contains("grpc-netty-" + grpc)
+        .anyMatch(name -> name.matches("netty-codec-http2-4\\..*"))
+        .anyMatch(name -> name.matches("netty-tcnative-boringssl-static-2\\..*"))
+        .noneMatch(name -> name.startsWith("slf4j"));
+    assertThat(Files.readString(program.home().resolve(NOTICES)))
+        .contains("(io.grpc:grpc-netty:" + grpc + " in ratis-thirdparty-misc-");
   }
 
   private static String licence(JsonNode component) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dfuzz.seconds=N} runs each target for that time instead. {@code -Dfuzz.corpus=DIR}
  * keeps the corpus between runs; the default is in the build directory.
  */
+@Tag("fuzz")
 final class FuzzTest {
   // 0: use the input count
   private static final int SECONDS = Integer.getInteger("fuzz.seconds", 0);
@@ -38,6 +40,7 @@ final class FuzzTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
+                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=" + (isCounted ? 1 : 4),
                 "-XX:+EnableDynamicAgentLoading",
                 "-cp",
