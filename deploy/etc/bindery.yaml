@@ -245,8 +245,8 @@ feed:
 
 kea-ha:
   # Address on which this node receives lease updates as a Kea HA backup server, like bindery feed
-  # kea-ha. Use it on Kea's own host: Kea waits 10s per request for an unreachable host, but not for
-  # a stopped node. Disabled if unset.
+  # kea-ha. Not for production: while the node is frozen or unreachable, Kea queues its updates in
+  # memory without limit. Disabled if unset.
   # No default; an example:
   #listen: "127.0.0.1:8765"
 
@@ -270,7 +270,12 @@ kea-ha:
   # No default; an example:
   #control-socket: /run/kea/kea6-ctrl-socket
 
-  # Maximum time to wait for the cluster to commit a lease update before responding to Kea. After
+  # When the response to Kea waits until the cluster has committed the lease update: always, never,
+  # or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be read. Waiting limits
+  # the update rate.
+  #wait-for-commit: auto
+
+  # Maximum time that a response to Kea waits for the commit (see kea-ha.wait-for-commit). After
   # this time Kea gets a success response anyway, and a reconciliation with Kea repairs any missed
   # update.
   #ack-within: 2s

@@ -163,6 +163,14 @@ groups:
         annotations:
           summary: "no feeder of source {{ $labels.source }} is connected; new leases are missing"
           runbook: docs/monitor.md#binderysourcedisconnected
+      - alert: BinderySourceBehind
+        expr: max by (job, source) (bindery_source_warning{warning="behind"}) == 1
+        for: 30s
+        labels:
+          severity: warning
+        annotations:
+          summary: "source {{ $labels.source }} is more than 10 s behind; its newest leases are missing"
+          runbook: docs/monitor.md#binderysourcebehind
       - alert: BinderySourceSilent
         expr: max by (job, source) (bindery_source_silent) == 1
         for: 1m
@@ -172,7 +180,7 @@ groups:
           summary: "source {{ $labels.source }} has stopped sending updates"
           runbook: docs/monitor.md#binderysourcesilent
       - alert: BinderySourceWarning
-        expr: max by (job, source, warning) (bindery_source_warning{warning!~"disconnected|silent|sweep-held"}) == 1
+        expr: max by (job, source, warning) (bindery_source_warning{warning!~"behind|disconnected|silent|sweep-held"}) == 1
         for: 30m
         labels:
           severity: warning

@@ -185,6 +185,21 @@ tests:
             exp_annotations:
               summary: "no feeder of source kea1 is connected; new leases are missing"
               runbook: docs/monitor.md#binderysourcedisconnected
+  - name: BinderySourceBehind
+    interval: 1m
+    input_series:
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="behind"}', values: '1x1' }
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea2", warning="behind"}', values: '0x1' }
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea2", warning="gap"}', values: '1x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderySourceBehind }
+      - eval_time: 1m
+        alertname: BinderySourceBehind
+        exp_alerts:
+          - exp_labels: { job: bindery, source: kea1, severity: warning }
+            exp_annotations:
+              summary: "source kea1 is more than 10 s behind; its newest leases are missing"
+              runbook: docs/monitor.md#binderysourcebehind
   - name: BinderySourceWarning
     interval: 1m
     input_series:

@@ -11,6 +11,7 @@ import bindery.v1.Opened;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class FeedOutbox {
   private final Deque<SealedBatch> sent = new ArrayDeque<>();
   private Batch.Builder filling;
   private int fillingBytes;
+  private long fillingSinceNanos;
   private final ByteString incarnation;
   private long acknowledged;
   private int itemCount;
@@ -92,7 +94,12 @@ final class FeedOutbox {
     return null;
   }
 
-  record SealedBatch(Batch batch, int bytes) {
+  /**
+   * A batch that takes no more items.
+   *
+   * @param queuedNanos when its first item was queued, by {@link System#nanoTime}
+   */
+  record SealedBatch(Batch batch, int bytes, long queuedNanos) {
     long throughSequence() {
       return batch.getFirstSequence() + batch.getItemsCount() - 1;
     }
@@ -123,6 +130,16 @@ final class FeedOutbox {
     return itemCount == 0;
   }
 
+  /** Returns how long the oldest item has waited for its acknowledgement; 0 if there is none. */
+  long oldestAgeMillis() {
+    if (isEmpty()) {
+      return 0;
+    }
+    SealedBatch oldest = hasSent() ? sent.peek() : waiting.peek();
+    long queuedNanos = oldest == null ? fillingSinceNanos : oldest.queuedNanos();
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - queuedNanos);
+  }
+
   boolean hasSent() {
     return !sent.isEmpty();
   }
@@ -132,6 +149,9 @@ final class FeedOutbox {
     if (filling.getItemsCount() == UpdateLimits.BATCH_ITEMS_MAX
         || (filling.getItemsCount() > 0 && fillingBytes + size > BATCH_BYTES_MAX)) {
       seal();
+    }
+    if (filling.getItemsCount() == 0) {
+      fillingSinceNanos = System.nanoTime();
     }
     long sequence = nextSequence();
     filling.addItems(item);
@@ -143,7 +163,7 @@ final class FeedOutbox {
 
   private void seal() {
     long next = nextSequence();
-    waiting.add(new SealedBatch(filling.build(), fillingBytes));
+    waiting.add(new SealedBatch(filling.build(), fillingBytes, fillingSinceNanos));
     filling = Batch.newBuilder().setFirstSequence(next);
     fillingBytes = 0;
   }
@@ -151,15 +171,14 @@ final class FeedOutbox {
   /**
    * Returns the next batch and marks it as sent; null if none is ready.
    *
-   * @param flush whether to send a batch that is not full
+   * @param takesPartial whether to send a batch that is not full
    */
-  @Nullable SealedBatch next(boolean flush) {
+  @Nullable SealedBatch next(boolean takesPartial) {
     if (waiting.isEmpty() && filling.getItemsCount() > 0) {
       boolean full =
           fillingBytes >= BATCH_BYTES_TARGET
               || filling.getItemsCount() == UpdateLimits.BATCH_ITEMS_MAX;
-      // With nothing in flight, there is no acknowledgement to wait for.
-      if (full || flush || sent.isEmpty()) {
+      if (full || takesPartial) {
         seal();
       }
     }

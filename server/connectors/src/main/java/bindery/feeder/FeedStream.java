@@ -27,6 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,6 +87,12 @@ public final class FeedStream implements AutoCloseable {
   @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
 
   @GuardedBy("this") private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
+
+  @GuardedBy("this") private @Nullable LongSupplier arrivalDelayMillis;
+
+  @GuardedBy("this") private @Nullable BatchPacer pacer;
+
+  @GuardedBy("this") private boolean isSendScheduled;
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -185,6 +193,30 @@ public final class FeedStream implements AutoCloseable {
    */
   public synchronized void reportSyncProgress(Supplier<OptionalDouble> share) {
     syncShare = share;
+  }
+
+  /**
+   * Reports the feeder's lag with each batch from now on.
+   *
+   * @param delayMillis returns how long the server's updates take to reach this stream; called from
+   *     any thread, and must not block
+   */
+  public synchronized void reportLag(LongSupplier delayMillis) {
+    arrivalDelayMillis = delayMillis;
+  }
+
+  /**
+   * Collects a steady flow of items into fewer batches from now on; see {@link BatchPacer}.
+   *
+   * @param isCommitAwaited whether the items' writers wait for the acknowledgement; must not block
+   */
+  public synchronized void paceBatches(BooleanSupplier isCommitAwaited) {
+    pacer = new BatchPacer(isCommitAwaited, System.nanoTime());
+  }
+
+  /** Returns how long the oldest item has waited for its acknowledgement; 0 if there is none. */
+  public synchronized long oldestAgeMillis() {
+    return outbox().oldestAgeMillis();
   }
 
   public synchronized long nextSequence() {
@@ -307,8 +339,9 @@ public final class FeedStream implements AutoCloseable {
     }
     FeedOutbox buffer = outbox();
     while (current.isReady()) {
+      // With nothing in flight, there is no acknowledgement to wait for.
       boolean idle = !buffer.hasSent();
-      FeedOutbox.SealedBatch next = buffer.next(flushers > 0);
+      FeedOutbox.SealedBatch next = buffer.next(flushers > 0 || (idle && !isPacing()));
       if (next == null) {
         return;
       }
@@ -318,8 +351,27 @@ public final class FeedStream implements AutoCloseable {
       Batch.Builder batch =
           next.batch().toBuilder().setSourceClockMillis(options.sourceClockMillis().getAsLong());
       syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));
+      if (arrivalDelayMillis != null) {
+        long lagMillis = arrivalDelayMillis.getAsLong() + buffer.oldestAgeMillis();
+        batch.setLagMillis((int) Math.min(Integer.MAX_VALUE, lagMillis));
+      }
       current.send(FeedRequest.newBuilder().setBatch(batch).build());
     }
+  }
+
+  // If it returns true, the timer sends the held items.
+  @GuardedBy("this") private boolean isPacing() {
+    long holdNanos = pacer == null ? 0 : pacer.holdNanos(outbox().itemCount(), System.nanoTime());
+    if (holdNanos > 0 && !isSendScheduled) {
+      isSendScheduled = true;
+      var unused = timer.schedule(this::sendHeld, holdNanos, TimeUnit.NANOSECONDS);
+    }
+    return holdNanos > 0;
+  }
+
+  private synchronized void sendHeld() {
+    isSendScheduled = false;
+    sendPending();
   }
 
   private synchronized void checkTimeout() {
@@ -414,6 +466,9 @@ public final class FeedStream implements AutoCloseable {
   // Releases an acknowledged batch. Returns null and fails the stream if the acknowledgement
   // matches no batch.
   @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
+    if (pacer != null) {
+      pacer.recordAck(outbox().itemCount(), System.nanoTime());
+    }
     FeedOutbox.SealedBatch batch = outbox().acknowledge(ack.getThroughSequence());
     if (batch == null) {
       String text =

@@ -172,6 +172,15 @@ public final class LeaseFileTailer {
     state.requestResync();
   }
 
+  /**
+   * Returns true unless the process is frozen or deadlocked, in which case it blocks. Reading
+   * progress is no condition, because the tailer rightly waits for the cluster and the file.
+   */
+  public boolean isResponding() {
+    var unused = tracker.counts(); // each row and each acknowledgement needs the tracker's lock
+    return true;
+  }
+
   /** Returns whether everything that existed at startup, or after the last gap, is acknowledged. */
   public boolean isCaughtUp() {
     return state.isCaughtUp();

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ final class TailerSession {
   private final LineLimit missingWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
   private final LineLimit unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
   private final LineLimit saveWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
+  private final TailerDelay delay = new TailerDelay(InstantSource.system(), System::nanoTime);
 
   private LeaseJournal.@Nullable Tail tail;
   private Phase phase = Phase.READING;
@@ -109,6 +111,7 @@ final class TailerSession {
    * @throws ApiException if the stream has failed permanently
    */
   void run(Optional<SavedPosition> from) throws ApiException, InterruptedException, IOException {
+    stream.reportLag(delay::millis);
     try {
       if (from.isPresent()) {
         resumeFrom(from.get());
@@ -137,6 +140,7 @@ final class TailerSession {
 
   private void enter(Phase next) {
     phase = next;
+    delay.setResyncing(next != Phase.TAILING);
     state.setCaughtUp(next == Phase.TAILING);
   }
 
@@ -219,7 +223,10 @@ final class TailerSession {
         return;
       }
       FeedEntry entry = current.next();
-      if (entry != null) {
+      if (entry == null) {
+        delay.recordEndOfFile();
+      } else {
+        delay.record(entry);
         feedEntry(entry, new EntryLocation(current.fileNumber(), current.position()));
       }
       if (phase == Phase.READING

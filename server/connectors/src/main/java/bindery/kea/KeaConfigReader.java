@@ -25,8 +25,8 @@ import java.util.function.Function;
  * <p>The input is a response to {@code config-get}, or Kea's extended JSON: it allows trailing
  * commas and the comment forms {@code //}, {@code #} and {@code /* *}{@code /}. Only {@code
  * subnet6} and {@code shared-networks} are read, with their {@code pd-pools} and {@code relay}
- * addresses (also the older {@code ip-address}). Invalid entries are reported and do not block the
- * others.
+ * addresses (also the older {@code ip-address}), and the HA hook's {@code wait-backup-ack}. Invalid
+ * entries are reported and do not block the others.
  */
 public final class KeaConfigReader {
   private static final JsonMapper MAPPER =
@@ -86,7 +86,8 @@ public final class KeaConfigReader {
     return new KeaConfigLinks(
         links,
         reader.problems.stream().map(problem -> location + ": " + problem).toList(),
-        root.has("Dhcp6") && !dhcp6.at("/config-control/config-databases").isEmpty());
+        root.has("Dhcp6") && !dhcp6.at("/config-control/config-databases").isEmpty(),
+        BackupAck.of(dhcp6));
   }
 
   // A config-get response has {@code Dhcp6} one level deeper, or two if several servers were

@@ -100,6 +100,11 @@ final class KeaControlSocket {
       }
     } catch (IOException e) {
       String text = String.valueOf(e.getMessage());
+      if (text.equals("Permission denied")) {
+        text +=
+            " (expected write access to the socket, which some Kea versions give only to Kea's own"
+                + " user; run the feeder as that user)";
+      }
       throw text.startsWith(socket.toString()) ? e : new IOException(socket + ": " + text, e);
     }
   }

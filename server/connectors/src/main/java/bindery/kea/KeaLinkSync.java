@@ -37,6 +37,7 @@ public final class KeaLinkSync {
   private final LinkImporter importer;
   private final Consumer<String> reporter;
   private final LongSupplier nanoClock;
+  private Consumer<BackupAck> backupAckListener = unused -> {};
   private String changeToken = "";
   private String appliedHash = ""; // hash of the last content processed
   private byte @Nullable [] pendingConfig; // read while the cluster was unreachable
@@ -64,6 +65,14 @@ public final class KeaLinkSync {
     this.importer = importer;
     this.reporter = reporter;
     this.nanoClock = nanoClock;
+  }
+
+  /**
+   * Reports the configuration's {@code wait-backup-ack} before each import, and {@code UNKNOWN} if
+   * the configuration cannot be read. Call it before the first poll.
+   */
+  public void onBackupAck(Consumer<BackupAck> listener) {
+    backupAckListener = listener;
   }
 
   /** Forces an import on the next poll, even if the configuration is unchanged. Thread-safe. */
@@ -103,21 +112,12 @@ public final class KeaLinkSync {
         changeToken = currentToken; // set before reading, so that a concurrent change is noticed
         bytes = provider.read();
       }
-    } catch (KeaRefusedException e) {
-      logConfigRefused(String.valueOf(e.getMessage()));
-      return true;
     } catch (ConnectException e) {
       LOG.debug("cannot fetch links from Kea yet: {}", e.getMessage());
       changeToken = "";
       return false;
-    } catch (NoSuchFileException e) {
-      recordFailure(provider.name() + ": no such file (expected Kea's configuration file)", "");
-      return true;
-    } catch (FileSystemException e) {
-      recordFailure(e.toString(), "");
-      return true;
     } catch (KeaFormatException | IOException e) {
-      recordFailure(String.valueOf(e.getMessage()), "");
+      onUnreadable(e);
       return true;
     }
     String contentHash = hash(bytes);
@@ -126,6 +126,7 @@ public final class KeaLinkSync {
     }
     try {
       KeaConfigLinks parsed = KeaConfigReader.read(bytes, provider.name(), source);
+      backupAckListener.accept(parsed.backupAck());
       LinkImporter.Result result = importer.apply(parsed.links(), source);
       logProblems(parsed);
       boolean isSameRefusals = logRefusedLinks(result.refused());
@@ -139,6 +140,7 @@ public final class KeaLinkSync {
       isRefusalLogged = false;
       return true;
     } catch (KeaFormatException e) {
+      backupAckListener.accept(BackupAck.UNKNOWN);
       recordFailure(String.valueOf(e.getMessage()), contentHash);
       return true;
     } catch (ApiException e) {
@@ -155,6 +157,19 @@ public final class KeaLinkSync {
       pendingConfig = bytes; // avoids querying Kea again
       return false;
     }
+  }
+
+  private void onUnreadable(Exception e) {
+    if (e instanceof KeaRefusedException) {
+      appliedHash = "";
+      logConfigRefused(String.valueOf(e.getMessage()));
+    } else if (e instanceof NoSuchFileException) {
+      recordFailure(provider.name() + ": no such file (expected Kea's configuration file)", "");
+    } else {
+      recordFailure(
+          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()), "");
+    }
+    backupAckListener.accept(BackupAck.UNKNOWN);
   }
 
   // Not an error: the links may be managed elsewhere, so log the remedy only once.
@@ -221,7 +236,6 @@ public final class KeaLinkSync {
   }
 
   private static String hash(byte[] bytes) {
-
     MessageDigest digest = Sha256.newDigest();
     return HexFormat.of().formatHex(digest.digest(bytes));
   }

@@ -55,6 +55,8 @@ import java.util.function.Function;
  * resyncs. Tests can delay acknowledgements, simulate a restore or fence the feeder.
  */
 public final class FakeCluster implements AutoCloseable {
+  @GuardedBy("this") private long highestLagMillis = -1;
+
   @GuardedBy("this") private final FakeLeaseStore leases = new FakeLeaseStore();
 
   @GuardedBy("this") private final List<Item> items = new ArrayList<>();
@@ -288,10 +290,16 @@ public final class FakeCluster implements AutoCloseable {
             .build());
   }
 
+  /** Returns the highest lag that a batch has reported; -1 if none has. */
+  public synchronized long highestLagMillis() {
+    return highestLagMillis;
+  }
+
   private synchronized void applyBatch(Batch batch, StreamObserver<FeedResponse> responses) {
     Ack.Builder ack =
         Ack.newBuilder().setThroughSequence(batch.getFirstSequence() + batch.getItemsCount() - 1);
     sourceClockMillis = batch.getSourceClockMillis();
+    highestLagMillis = Math.max(highestLagMillis, batch.hasLagMillis() ? batch.getLagMillis() : -1);
     if (batch.hasSyncPermille()) {
       syncPermilles.add(batch.getSyncPermille());
     }

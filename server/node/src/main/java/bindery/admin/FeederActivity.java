@@ -8,10 +8,11 @@ import bindery.v1.SyncProgress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Shows which sources are disconnected and how far their resyncs have come, across the whole
- * cluster. It is an immutable view of the last result of this node's {@link FeederTracker}.
+ * Shows which sources are disconnected or behind, and how far their resyncs have come, across the
+ * whole cluster. It is an immutable view of the last result of this node's {@link FeederTracker}.
  */
 public final class FeederActivity {
   private final Map<Integer, SourceReport> reports = new HashMap<>();
@@ -26,6 +27,12 @@ public final class FeederActivity {
 
   public boolean isDisconnected(Source source) {
     return reportOf(source).getDisconnected();
+  }
+
+  /** Returns the lag of the source's slowest feeder; empty if no connected feeder reports one. */
+  public OptionalLong lagMillis(Source source) {
+    SourceReport report = reportOf(source);
+    return report.hasLagMillis() ? OptionalLong.of(report.getLagMillis()) : OptionalLong.empty();
   }
 
   /** Returns the progress of the source's resync; empty if none is open or nothing is known yet. */

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which sources are disconnected and tracks their resyncs, from this node's feeder sessions
- * and the other members' reports. It keeps its state in memory. Times are by {@link
+ * Decides which sources are disconnected and tracks their lag and resyncs, from this node's feeder
+ * sessions and the other members' reports. It keeps its state in memory. Times are by {@link
  * System#nanoTime}. Not thread-safe.
  *
  * <p>A source is disconnected if it has had a long-running feeder, and no node has had contact with
@@ -33,6 +33,8 @@ final class FeederTracker {
 
   /** An election takes less time, so it does not count as an outage. */
   static final Duration OUTAGE_MIN = Duration.ofSeconds(5);
+
+  private static final long NO_LAG = -1; // below every reported lag
 
   private final Map<Integer, TrackedSource> tracked = new HashMap<>();
   private long updatedNanos;
@@ -53,6 +55,8 @@ final class FeederTracker {
     long longRunningSinceNanos;
     boolean isDisconnected;
     boolean isDisconnectedElsewhere;
+    long localLagMillis = NO_LAG;
+    long remoteLagMillis = NO_LAG;
 
     TrackedSource(Source source) {
       this.source = source;
@@ -121,6 +125,8 @@ final class FeederTracker {
       entry.source = source;
       entry.markLongRunningIf(source.getFollows() || source.getLongRunning(), nowNanos);
       entry.isDisconnectedElsewhere = false;
+      entry.localLagMillis = NO_LAG;
+      entry.remoteLagMillis = NO_LAG;
       byName.put(source.getName(), entry);
     }
     tracked.values().removeIf(entry -> !entry.equals(byName.get(entry.source.getName())));
@@ -138,6 +144,9 @@ final class FeederTracker {
       entry.contact.addMember(member.member().name(), report, receivedNanos);
       entry.isDisconnectedElsewhere |=
           report.getDisconnected() && ReplicaHealthChecks.isRecentlySeen(member);
+      if (report.hasLocalLagMillis() && ReplicaHealthChecks.isRecentlySeen(member)) {
+        entry.remoteLagMillis = Math.max(entry.remoteLagMillis, report.getLocalLagMillis());
+      }
       if (report.hasSync()) {
         entry.sync.add(entry.source, report.getSync(), nowNanos);
       }
@@ -158,6 +167,7 @@ final class FeederTracker {
     // A fenced stream can stay open for as long as its feeder sends nothing.
     if (session.mode() != Open.Mode.ONE_TIME && !isFenced) {
       entry.contact.addLocal(session.endNanos(), nowNanos);
+      entry.localLagMillis = Math.max(entry.localLagMillis, session.lagMillis().orElse(NO_LAG));
     }
   }
 
@@ -177,6 +187,13 @@ final class FeederTracker {
             .setId(entry.source.getId())
             .setLongRunning(entry.isLongRunning)
             .setDisconnected(entry.isDisconnected);
+    if (entry.localLagMillis != NO_LAG) {
+      report.setLocalLagMillis(entry.localLagMillis);
+    }
+    long lagMillis = Math.max(entry.localLagMillis, entry.remoteLagMillis);
+    if (lagMillis != NO_LAG) {
+      report.setLagMillis(lagMillis);
+    }
     entry.contact.describe(report, nowNanos);
     entry.sync.report(entry.source, nowNanos).ifPresent(report::setSync);
     return report.build();

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 /** Derives the warnings about sources from the store's state and this node's observations. */
 final class SourceDiagnostics {
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
+  private static final long LAG_MILLIS_MAX = 10_000;
   private static final int EXAMPLES_MAX = 3;
   private static final String UNREPORTED_MESSAGE =
       "has a DHCP server that grants leases without sending updates to its feeder, so new leases"
@@ -39,8 +40,8 @@ final class SourceDiagnostics {
   }
 
   /**
-   * Returns the disconnected sources first, because a health check shows only a few warnings. The
-   * other per-source warnings, the conflicts and the held sweeps follow.
+   * Returns the sources that are disconnected or behind first, because a health check shows only a
+   * few warnings. The other per-source warnings, the conflicts and the held sweeps follow.
    */
   static List<SourceWarning> warningsFor(StoreView view, FeederActivity activity) {
     SourceDiagnostics diagnostics = new SourceDiagnostics(view, activity);
@@ -85,6 +86,20 @@ final class SourceDiagnostics {
               + " the DHCP server is retired, remove the source and its leases: bindery source"
               + " remove "
               + source.getName());
+    }
+    long lagMillis = activity.lagMillis(source).orElse(0);
+    // Until its first resync has ended, a source is known to be incomplete.
+    if (lagMillis > LAG_MILLIS_MAX && (source.getFed() || source.getPartlyFed())) {
+      add(
+          SourceWarning.Kind.BEHIND,
+          source.getName(),
+          "is behind: its feeder is committing updates that are "
+              + lagMillis / 1_000
+              + "s old (expected at most "
+              + LAG_MILLIS_MAX / 1_000
+              + "s), so newer leases are missing from answers. Check the load of the nodes and of"
+              + " the feeder's host. A kea-ha feeder is also slow while it waits for each commit"
+              + " (event=kea_commit_wait in its log)");
     }
   }
 

@@ -30,6 +30,8 @@ record SourceWarning(Kind kind, List<String> sources, String text) {
     SILENT("silent"),
     /** None of the source's long-running feeders is connected to a node. */
     DISCONNECTED("disconnected"),
+    /** A feeder commits updates long after the server made them. */
+    BEHIND("behind"),
     /** A resync would remove so many leases that it needs an operator's approval. */
     SWEEP_HELD("sweep-held");
 

@@ -178,6 +178,7 @@ public final class StatusPageJson {
               .put("silent", view.isSilent(source))
               .put("fed", source.getFed())
               .put("disconnected", activity.isDisconnected(source));
+      activity.lagMillis(source).ifPresent(millis -> json.put("lag_millis", millis));
       activity.sync(source).ifPresent(sync -> putSync(json.putObject("sync"), sync));
       ArrayNode labels = json.putArray("warnings");
       warnings.stream()

@@ -129,6 +129,7 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
             .setSilent(isSilent)
             .setDisconnected(activity.isDisconnected(source));
     activity.sync(source).ifPresent(status::setSync);
+    activity.lagMillis(source).ifPresent(status::setLagMillis);
     warnings.stream()
         .filter(warning -> warning.sources().contains(source.getName()))
         .forEach(warning -> status.addWarnings(warning.kind().label()));

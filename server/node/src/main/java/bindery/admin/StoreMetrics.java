@@ -83,6 +83,7 @@ public final class StoreMetrics {
             + " client, since this node opened its store.",
         SourceObservation::takeovers);
     metrics.registerDisconnected();
+    metrics.registerLag();
     metrics.registerWarnings();
     metrics.registerJobs();
   }
@@ -143,6 +144,13 @@ public final class StoreMetrics {
             }
           }
         });
+  }
+
+  private void registerLag() {
+    gaugeBySource(
+        "source_lag_seconds",
+        "Age of the updates that the source's slowest feeder is committing; 0 if none reports it.",
+        (view, source) -> activity.get().lagMillis(source).orElse(0) / 1e3);
   }
 
   private void registerWarnings() {

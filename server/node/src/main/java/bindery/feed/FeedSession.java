@@ -395,7 +395,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         pendingBytes -= oldest.bytes();
         released = oldest.bytes();
         oldest.recordMetrics(metrics);
-        activity.acknowledge();
+        activity.acknowledge(System.nanoTime());
         feeder.onNext(FeedResponse.newBuilder().setAck(oldest.toAck()).build());
         completeIfDone();
       }

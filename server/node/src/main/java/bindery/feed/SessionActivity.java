@@ -5,6 +5,7 @@ import bindery.v1.Item;
 import bindery.v1.Open;
 import bindery.v1.SyncProgress;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -12,12 +13,26 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records when one feeder session ended and how far its resync has come. Times are by {@link
- * System#nanoTime}. Thread-safe.
+ * Records when one feeder session ended, its lag, and how far its resync has come. Times are by
+ * {@link System#nanoTime}. Thread-safe.
  */
 final class SessionActivity {
   private static final int WHOLE_PERMILLE = 1_000;
   private static final int UNKNOWN = -1;
+  // A feeder that has had nothing to send for this long has caught up.
+  private static final Duration LAG_LIFETIME = Duration.ofSeconds(5);
+
+  /**
+   * A batch that this node has received.
+   *
+   * @param leasesAfter the value of {@code receivedLeases} after it
+   * @param lagMillis the lag that the feeder reported with it
+   */
+  private record Received(long leasesAfter, long lagMillis, long receivedNanos) {
+    long lagMillisAt(long nowNanos) {
+      return lagMillis + TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - receivedNanos));
+    }
+  }
 
   private final Open open;
   private final long session;
@@ -39,8 +54,14 @@ final class SessionActivity {
   // Only acknowledged leases are shown, because the feeder sends the others again after a failover.
   @GuardedBy("this") private long acknowledgedLeases;
 
-  // The value of receivedLeases after each unacknowledged batch, oldest first.
-  @GuardedBy("this") private final Deque<Long> unacknowledged = new ArrayDeque<>();
+  // Oldest first.
+  @GuardedBy("this") private final Deque<Received> unacknowledged = new ArrayDeque<>();
+
+  @GuardedBy("this") private boolean reportsLag;
+
+  @GuardedBy("this") private long acknowledgedLagMillis;
+
+  @GuardedBy("this") private long acknowledgedNanos;
 
   @GuardedBy("this") private int startPermille = UNKNOWN;
 
@@ -66,7 +87,9 @@ final class SessionActivity {
         case KIND_NOT_SET -> {}
       }
     }
-    unacknowledged.add(receivedLeases);
+    reportsLag |= batch.hasLagMillis();
+    unacknowledged.add(
+        new Received(receivedLeases, Integer.toUnsignedLong(batch.getLagMillis()), nowNanos));
     if (batch.hasSyncPermille()) {
       permille = (int) Math.min(WHOLE_PERMILLE, Integer.toUnsignedLong(batch.getSyncPermille()));
       if (startPermille == UNKNOWN) {
@@ -85,8 +108,22 @@ final class SessionActivity {
   }
 
   /** Records the acknowledgement of the oldest batch. */
-  synchronized void acknowledge() {
-    acknowledgedLeases = unacknowledged.remove();
+  synchronized void acknowledge(long nowNanos) {
+    Received batch = unacknowledged.remove();
+    acknowledgedLeases = batch.leasesAfter();
+    acknowledgedLagMillis = batch.lagMillisAt(nowNanos);
+    acknowledgedNanos = nowNanos;
+  }
+
+  @GuardedBy("this") private OptionalLong lagMillis(long nowNanos) {
+    if (!reportsLag || endNanos.isPresent()) {
+      return OptionalLong.empty();
+    }
+    if (!unacknowledged.isEmpty()) {
+      return OptionalLong.of(unacknowledged.element().lagMillisAt(nowNanos));
+    }
+    boolean isRecent = nowNanos - acknowledgedNanos < LAG_LIFETIME.toNanos();
+    return OptionalLong.of(isRecent ? acknowledgedLagMillis : 0);
   }
 
   synchronized void end(long lastContactNanos) {
@@ -110,7 +147,8 @@ final class SessionActivity {
         open.getMode(),
         endNanos,
         isSyncOpen ? Optional.of(progress(nowNanos)) : Optional.empty(),
-        isSyncResumed);
+        isSyncResumed,
+        lagMillis(nowNanos));
   }
 
   @GuardedBy("this") private SyncProgress progress(long nowNanos) {

@@ -12,6 +12,8 @@ import java.util.OptionalLong;
  *     while the session is open
  * @param sync this session's part of the resync in progress, if there is one
  * @param isSyncResumed whether that resync began in an earlier session
+ * @param lagMillis the age of the updates that are being committed; empty if the feeder reports
+ *     none or the session has ended
  */
 public record SessionSnapshot(
     String source,
@@ -20,4 +22,5 @@ public record SessionSnapshot(
     Open.Mode mode,
     OptionalLong endNanos,
     Optional<SyncProgress> sync,
-    boolean isSyncResumed) {}
+    boolean isSyncResumed,
+    OptionalLong lagMillis) {}

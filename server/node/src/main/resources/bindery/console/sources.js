@@ -1,4 +1,4 @@
-// Shows each source's state, and the progress of its resync.
+// Shows each source's state and lag, and the progress of its resync.
 
 import { badge, byId, detail, element, note, table, update } from "./dom.js";
 import { ago, duration, number, plural } from "./format.js";
@@ -9,6 +9,7 @@ export const isSourceOk = (source) => source.fed && source.warnings.length === 0
 function mainState(source) {
   if (source.disconnected) return ["bad", "disconnected"];
   if (source.silent) return ["bad", "silent"];
+  if (source.warnings.includes("behind")) return ["bad", "behind"];
   if (source.sync) return ["accent", source.fed ? "resync" : "first sync"];
   return source.fed ? ["good", "fed"] : ["warn", "not fully fed"];
 }
@@ -38,6 +39,7 @@ function state(source) {
 const COLUMNS = [
   { title: "Source", cell: (source) => source.name },
   { title: "State", cell: state },
+  { title: "Lag", isNumeric: true, cell: (source) => (source.lag_millis === undefined ? "-" : duration(source.lag_millis)) },
   { title: "Last seen", isNumeric: true, cell: (source) => ago(source.quiet_millis) },
 ];
 

@@ -19,13 +19,14 @@ function showVerdict(tone, verdict, reason) {
   document.title = [verdict, lastStatus?.node, "Bindery"].filter(Boolean).join(" - ");
 }
 
-// A healthy cluster still misses new leases if a source is down, so the banner must not be green.
+// A healthy cluster still misses new leases if a source is down or behind, so the banner must not be green.
 function headline(status) {
   const state = STATES[status.cluster_state];
   const down = status.sources.filter((source) => source.disconnected || source.silent).length;
-  return state === STATES.healthy && down > 0
-    ? { tone: "warn", verdict: `${state.verdict}, but no updates from ${plural(down, "source")}` }
-    : state;
+  const behind = status.sources.filter((source) => source.warnings.includes("behind")).length;
+  if (state !== STATES.healthy || down + behind === 0) return state;
+  const problem = down > 0 ? `no updates from ${plural(down, "source")}` : `late updates from ${plural(behind, "source")}`;
+  return { tone: "warn", verdict: `${state.verdict}, but ${problem}` };
 }
 
 const total = (label, value, tone) =>

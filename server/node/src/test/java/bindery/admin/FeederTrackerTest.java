@@ -11,6 +11,7 @@ import bindery.grpc.ApiServer;
 import bindery.v1.SyncProgress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class FeederTrackerTest {
@@ -262,5 +263,19 @@ final class FeederTrackerTest {
 
     assertThat(syncAt(n3))
         .contains(SyncProgress.newBuilder().setLeases(1_000).setPermille(250).build());
+  }
+
+  @Test
+  void lag_ofTheSlowestFeeder_isKnownAtEveryNodeUntilItsNodeIsGone() {
+    connected().lagMillis = OptionalLong.of(12_000);
+    n2.open("b", LONG_RUNNING).lagMillis = OptionalLong.of(100);
+    cluster.run(3);
+    for (SimulatedNode node : List.of(n1, n2, n3)) {
+      assertThat(node.activity().lagMillis(cluster.source.build())).hasValue(12_000);
+    }
+
+    n1.isRunning = false;
+    cluster.run(LIMIT_SECONDS);
+    assertThat(n3.activity().lagMillis(cluster.source.build())).hasValue(100);
   }
 }

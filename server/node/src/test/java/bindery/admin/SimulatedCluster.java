@@ -111,6 +111,7 @@ final class SimulatedCluster {
     private OptionalLong endNanos = OptionalLong.empty();
     @Nullable SyncProgress sync;
     boolean isSyncResumed;
+    OptionalLong lagMillis = OptionalLong.empty();
 
     private Session(String feeder, long id, Open.Mode mode) {
       this.feeder = feeder;
@@ -128,7 +129,7 @@ final class SimulatedCluster {
 
     private SessionSnapshot snapshot() {
       return new SessionSnapshot(
-          "kea", feeder, id, mode, endNanos, Optional.ofNullable(sync), isSyncResumed);
+          "kea", feeder, id, mode, endNanos, Optional.ofNullable(sync), isSyncResumed, lagMillis);
     }
   }
 

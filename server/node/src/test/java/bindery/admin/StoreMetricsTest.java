@@ -76,6 +76,21 @@ final class StoreMetricsTest {
   }
 
   @Test
+  void scrape_lagAboveTenSeconds_isAWarning() throws IOException {
+    store.feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 60, 60))).heartbeat();
+    for (long millis : new long[] {10_000, 10_500}) {
+      report =
+          NodeReport.newBuilder()
+              .addSources(SourceReport.newBuilder().setId(1).setLagMillis(millis))
+              .build();
+
+      assertThat(scrape())
+          .contains("bindery_source_lag_seconds{source=\"kea\"} " + millis / 1e3)
+          .contains("warning=\"behind\"} " + (millis > 10_000 ? 1.0 : 0.0));
+    }
+  }
+
+  @Test
   void scrape_unfinishedJob_isCounted() throws IOException {
     List<Exchange.Builder> exchanges = new ArrayList<>();
     for (int i = 1; i <= 6_000; i++) {

@@ -40,9 +40,9 @@ final class SessionActivityTest {
         batch(10).addItems(BEGIN).addAllItems(items(1, 100)).setSyncPermille(250).build(),
         10,
         seconds(50));
-    activity.acknowledge();
+    activity.acknowledge(0);
     assertThat(activity.snapshot(seconds(51)).sync().orElseThrow().getLeases()).isZero();
-    activity.acknowledge();
+    activity.acknowledge(0);
     assertThat(activity.snapshot(seconds(60)).sync())
         .contains(
             SyncProgress.newBuilder()
@@ -65,7 +65,7 @@ final class SessionActivityTest {
     activity.observe(batch(5_020).addAllItems(items(1, 30)).setSyncPermille(600).build(), 5_020, 0);
 
     for (int batch = 0; batch < 3; batch++) {
-      activity.acknowledge();
+      activity.acknowledge(0);
     }
 
     SessionSnapshot snapshot = activity.snapshot(seconds(10));
@@ -83,5 +83,21 @@ final class SessionActivityTest {
 
     activity.observe(batch(2).addAllItems(items(1, 1)).setSyncPermille(-1).build(), 2, 0);
     assertThat(activity.snapshot(0).sync().orElseThrow().getPermille()).isEqualTo(1_000);
+  }
+
+  @Test
+  void lag_growsUntilTheAcknowledgementAndEndsWhenTheFeederIsIdle() {
+    SessionActivity activity = opened(false);
+    assertThat(activity.snapshot(0).lagMillis()).isEmpty();
+
+    activity.observe(batch(1).addItems(BEGIN).setLagMillis(8_000).build(), 1, seconds(10));
+    assertThat(activity.snapshot(seconds(13)).lagMillis()).hasValue(11_000);
+
+    activity.acknowledge(seconds(14));
+    assertThat(activity.snapshot(seconds(18)).lagMillis()).hasValue(12_000);
+    assertThat(activity.snapshot(seconds(20)).lagMillis()).hasValue(0);
+
+    activity.end(seconds(21));
+    assertThat(activity.snapshot(seconds(22)).lagMillis()).isEmpty();
   }
 }

@@ -28,8 +28,8 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists the sources. Shows each source's feeders (NAME@last sequence number), last contact,"
-          + " clock offset, warnings (explained by bindery status) and resync state. A"
-          + " disconnected source, and the progress of a resync, are also reported on standard"
+          + " clock offset, warnings (explained by bindery status) and resync state. Its"
+          + " lag, a disconnected source, and the progress of a resync are reported on standard"
           + " error."
     },
     footer = {"", "Example: bindery source list --server n1"},
@@ -78,6 +78,15 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
                 + source.getName()
                 + " is disconnected, so its new leases are missing; start its feeder");
       }
+      if (source.hasLagMillis()) {
+        boolean isBehind = source.getWarningsList().contains("behind");
+        notes.add(
+            (isBehind ? "Warning: source " : "source ")
+                + source.getName()
+                + ": "
+                + lag(source)
+                + (isBehind ? ", so its newest leases are missing" : ""));
+      }
       if (source.hasSync()) {
         notes.add(
             "source "
@@ -102,6 +111,10 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
       text.append(", about ").append(Durations.format(sync.getSecondsLeft())).append(" left");
     }
     return text.toString();
+  }
+
+  static String lag(SourceStatus source) {
+    return "lag " + Durations.format(source.getLagMillis() / 1_000);
   }
 
   static String lastSeen(SourceStatus source, long clusterTimeMillis) {

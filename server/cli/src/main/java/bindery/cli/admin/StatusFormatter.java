@@ -183,6 +183,7 @@ final class StatusFormatter {
     return SourceListCommand.state(status, source)
         + ", last contact "
         + SourceListCommand.lastSeen(source, status.getClusterTimeMillis())
+        + (source.hasLagMillis() ? ", " + SourceListCommand.lag(source) : "")
         + (source.getDisconnected() ? ", disconnected" : "");
   }
 
@@ -290,6 +291,9 @@ final class StatusFormatter {
     object.put("ahead", source.getAhead());
     if (source.hasSkewMillis()) {
       object.put("skew_millis", source.getSkewMillis());
+    }
+    if (source.hasLagMillis()) {
+      object.put("lag_millis", source.getLagMillis());
     }
     source.getWarningsList().forEach(object.putArray("warnings")::add);
     ArrayNode feeders = object.putArray("feeders");

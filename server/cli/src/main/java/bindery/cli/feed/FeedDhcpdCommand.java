@@ -77,7 +77,7 @@ public final class FeedDhcpdCommand implements Callable<Integer> {
                       alive -> List.of()),
               arguments.api(),
               command.getErr())
-          .run()
+          .run(invocation.environment())
           .number();
     }
     try (DhcpdLeaseFileReader leases = DhcpdLeaseFileReader.open(file)) {

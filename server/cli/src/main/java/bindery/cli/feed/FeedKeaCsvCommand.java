@@ -97,7 +97,7 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
                       reporter),
               arguments.api(),
               command.getErr())
-          .run()
+          .run(invocation.environment())
           .number();
     }
     try (KeaLeaseFileReader rows = KeaLeaseFileReader.open(file)) {

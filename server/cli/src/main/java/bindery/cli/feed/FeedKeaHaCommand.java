@@ -8,7 +8,9 @@ import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
 import bindery.command.LongRunningCommand;
+import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeederId;
+import bindery.kea.ha.CommitWait;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.HaSecurity;
@@ -30,6 +32,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +52,8 @@ import picocli.CommandLine.Spec;
       "Runs as a Kea HA backup server, and continuously feeds Kea's lease updates into the"
           + " cluster. Run it on Kea's host, and add it to Kea's configuration as a peer with"
           + " role backup (see docs/kea.md). Runs until stopped.",
-      "Each update is acknowledged to Kea once it is committed, or after --ack-within at the"
-          + " latest. Missed updates are repaired by reconciliation with Kea: at startup, after"
+      "Each update is acknowledged to Kea once it is queued, or once it is committed (see"
+          + " --wait-for-commit). Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
           + " listener shows the last result."
     },
@@ -60,6 +64,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class FeedKeaHaCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(FeedKeaHaCommand.class);
+
   /** The shutdown timeout; longer than the connector waits for in-flight updates. */
   private static final Duration STOP_TIMEOUT = HaConnector.CLOSE_TIMEOUT.plusSeconds(2);
 
@@ -136,6 +142,11 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     HaOptions options = options();
     Optional<InetSocketAddress> httpAddress = Optional.ofNullable(http).map(this::httpAddress);
+    if (!options.listen().getAddress().isLoopbackAddress()) {
+      LOG.warn(
+          "event=kea_listener_remote --listen is not a loopback address; {}",
+          HaOptions.REMOTE_RISK);
+    }
     PrintWriter err = spec.commandLine().getErr();
     CompletableFuture<Optional<ApiException>> termination = new CompletableFuture<>();
     return LongRunningCommand.run(
@@ -160,8 +171,10 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
                 options,
                 servers,
                 auxiliaryServers,
-                reason -> termination.complete(Optional.of(reason)))) {
+                reason -> termination.complete(Optional.of(reason)));
+        SystemdWatchdog watchdog = new SystemdWatchdog(connector::isResponding)) {
       runningConnector = connector;
+      watchdog.start(invocation.environment());
       Closeable pages = httpAddress.isEmpty() ? () -> {} : servePages(connector, httpAddress.get());
       err.println(
           "listening for Kea on "
@@ -239,6 +252,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
               address,
               access,
               urls,
+              get(KeaHaOption.WAIT_FOR_COMMIT, CommitWait.class),
               get(KeaHaOption.ACK_WITHIN, Duration.class),
               get(KeaHaOption.RECONCILE_EVERY, Duration.class),
               get(KeaHaOption.PAGE, Integer.class),

@@ -7,10 +7,12 @@ import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.LongRunningCommand;
+import bindery.command.SystemdWatchdog;
 import bindery.feeder.LeaseFileTailer;
 import bindery.feeder.TailerOptions;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Tails a lease file and feeds it into the cluster until SIGTERM or SIGINT. SIGHUP resyncs. */
@@ -46,13 +48,16 @@ final class FileTailRunner {
    * @throws CommandException if it cannot start, or is fenced or refused
    * @throws java.io.IOException if a file that exists at startup cannot be read
    */
-  ExitCode run() throws Exception {
+  ExitCode run(Map<String, String> environment) throws Exception {
     try (ServerList servers = api.servers();
         ServerList auxiliaryServers = api.servers()) {
       LeaseFileTailer tailer = factory.create(options, servers, auxiliaryServers, this::report);
       return LongRunningCommand.run(
           () -> {
-            tailer.run();
+            try (SystemdWatchdog watchdog = new SystemdWatchdog(tailer::isResponding)) {
+              watchdog.start(environment);
+              tailer.run();
+            }
             return ExitCode.OK;
           },
           tailer::stop,

@@ -30,6 +30,10 @@ record BulkApplyRequest(
     invalidLeases = List.copyOf(invalidLeases);
   }
 
+  int validLeaseCount() {
+    return leaseCount - invalidLeases.size();
+  }
+
   /**
    * A lease that could not be parsed.
    *

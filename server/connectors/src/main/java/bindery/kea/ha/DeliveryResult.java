@@ -32,7 +32,7 @@ record DeliveryResult(
   enum State {
     /** Committed, except for the rejected items. */
     COMMITTED,
-    /** Queued but not yet committed. */
+    /** Queued, but not known to be committed. */
     LATE,
     /** Some or all items could not be queued. */
     NOT_TAKEN

@@ -89,12 +89,17 @@ final class GapTracker implements AutoCloseable {
     open("the Kea HA connector has just started and may have missed earlier lease updates");
   }
 
-  synchronized void open(String reason) {
+  void open(String reason) {
+    open(reason, Instant.now());
+  }
+
+  /** Opens a gap that starts at an earlier time, unless one is open. */
+  synchronized void open(String reason, Instant since) {
     causeCount++;
     if (current != null) {
       return;
     }
-    current = new Gap(Instant.now(), VisibleText.of(reason)); // must fit on one line of the file
+    current = new Gap(since, VisibleText.of(reason)); // must fit on one line of the file
     metrics.countGap();
     LOG.warn(
         "event=kea_gap_opened {}; leases may be missing or out of date until the next"

@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.base.Plural;
+import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedStream;
 import bindery.kea.MalformedLeaseException;
 import bindery.kea.ha.DeliveryResult.State;
@@ -31,8 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes Kea's HA commands as a backup server would, submitting lease updates to the cluster. An
- * update that is not committed in time is acknowledged anyway, because Kea would not resend it and
- * might drop its client's query. A later reconciliation repairs the gap. Thread-safe.
+ * update is acknowledged once it is queued or committed; see {@link CommitWaitPolicy}. It is
+ * acknowledged even if that fails, because Kea would not resend it and might drop its client's
+ * query. A later reconciliation repairs the gap. Thread-safe.
  */
 final class HaCommandHandler {
   private static final Logger LOG = LoggerFactory.getLogger(HaCommandHandler.class);
@@ -48,11 +50,14 @@ final class HaCommandHandler {
           "list-commands",
           "status-get");
 
+  private static final String REJECTED = "rejected";
   private static final int OK = 0;
   private static final int ERROR = 1;
   private static final int UNSUPPORTED = 2;
 
   private final HaFeed feed;
+  private final CommitWaitPolicy commitWait;
+  private final ArrivalDelay arrivalDelay;
   private final ReorderDetector reorderDetector;
   private final LeaseRollbackDetector rollbackDetector;
   private final UnreportedLeaseDetector unreported;
@@ -66,12 +71,16 @@ final class HaCommandHandler {
 
   HaCommandHandler(
       HaFeed feed,
+      CommitWaitPolicy commitWait,
+      ArrivalDelay arrivalDelay,
       LeaseTrackers trackers,
       GapTracker gaps,
       HaMetrics metrics,
       String peerName,
       InstantSource clock) {
     this.feed = feed;
+    this.commitWait = commitWait;
+    this.arrivalDelay = arrivalDelay;
     reorderDetector = trackers.reorderDetector();
     rollbackDetector = trackers.rollbackDetector();
     unreported = trackers.unreported();
@@ -86,9 +95,9 @@ final class HaCommandHandler {
    * Executes a command; completes within the feed's commit timeout.
    *
    * @param connectionId identifies the connection within the endpoint
-   * @return one element of the response array
+   * @return one element of the response array, as JSON text
    */
-  CompletableFuture<JsonNode> handle(JsonNode request, long connectionId) {
+  CompletableFuture<String> handle(JsonNode request, long connectionId) {
     String command = request.path("command").asText("");
     boolean isKnown = COMMANDS.contains(command);
     metrics.countRequest(isKnown ? command : "other");
@@ -104,7 +113,7 @@ final class HaCommandHandler {
     };
   }
 
-  private CompletableFuture<JsonNode> bulkApply(JsonNode arguments, long connectionId) {
+  private CompletableFuture<String> bulkApply(JsonNode arguments, long connectionId) {
     BulkApplyRequest update;
     try {
       update = BulkApplyRequest.parse(arguments);
@@ -118,6 +127,7 @@ final class HaCommandHandler {
     }
     unreported.recordReport();
     update.invalidLeases().forEach(problem -> logRefusedLease(problem.address(), problem.reason()));
+    update.exchanges().forEach(arrivalDelay::record);
     List<Item> items =
         update.exchanges().stream()
             .map(rollbackDetector::recordUpdate)
@@ -139,7 +149,51 @@ final class HaCommandHandler {
     update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
     CompletableFuture<DeliveryResult> delivery = feed.submit(items);
     update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
-    return delivery.thenApply(result -> toResponse(update, result));
+    metrics.countLeases(REJECTED, update.invalidLeases().size());
+    CompletableFuture<DeliveryResult> handled =
+        delivery.thenApply(result -> onDelivered(items, result));
+    if (!commitWait.waitsForCommit()) {
+      int validLeases = update.validLeaseCount();
+      var unused = handled.thenAccept(result -> countAccepted(validLeases, items, result));
+      return CompletableFuture.completedFuture(toResponse(update, Map.of()));
+    }
+    metrics.countCommitWait();
+    return feed.limitWait(handled)
+        .thenApply(
+            result -> {
+              countAccepted(update.validLeaseCount(), items, result);
+              return toResponse(update, result.rejects());
+            });
+  }
+
+  // Kea may have had its response long before.
+  private DeliveryResult onDelivered(List<Item> items, DeliveryResult result) {
+    if (result.state() != State.NOT_TAKEN) {
+      items.forEach(item -> rollbackDetector.save(item.getExchange()));
+    }
+    result
+        .rejects()
+        .forEach(
+            (index, reason) -> {
+              for (LeaseUpdate lease : items.get(index).getExchange().getLeasesList()) {
+                logRefusedLease(address(lease), reason);
+                metrics.countLeases(REJECTED, 1);
+              }
+            });
+    result.stale().forEach(index -> onStale(items.get(index).getExchange()));
+    return result;
+  }
+
+  private void countAccepted(int validLeases, List<Item> items, DeliveryResult result) {
+    int rejected =
+        result.rejects().keySet().stream()
+            .mapToInt(index -> items.get(index).getExchange().getLeasesCount())
+            .sum();
+    metrics.countLeases(result.state().name().toLowerCase(Locale.ROOT), validLeases - rejected);
+  }
+
+  private static String address(LeaseUpdate lease) {
+    return Ipv6Address.of(lease.getAddress().toByteArray()).toString();
   }
 
   private void logRefusedLease(String address, String reason) {
@@ -153,28 +207,25 @@ final class HaCommandHandler {
     }
   }
 
-  private JsonNode toResponse(BulkApplyRequest update, DeliveryResult delivery) {
+  private static String toResponse(BulkApplyRequest update, Map<Integer, String> rejects) {
+    if (rejects.isEmpty() && update.invalidLeases().isEmpty()) {
+      // Nearly every response is this one, and Jackson would take a tenth of the request's time.
+      return "{\"result\":" + OK + ",\"text\":\"" + summary(update.leaseCount()) + "\"}";
+    }
     ArrayNode failedDeleted = MAPPER.createArrayNode();
     ArrayNode failed = MAPPER.createArrayNode();
     for (BulkApplyRequest.InvalidLease invalid : update.invalidLeases()) {
       (invalid.isDeleted() ? failedDeleted : failed)
           .add(failure(invalid.type(), invalid.address(), invalid.reason()));
     }
-    for (Map.Entry<Integer, String> reject : delivery.rejects().entrySet()) {
+    for (Map.Entry<Integer, String> reject : rejects.entrySet()) {
       Exchange exchange = update.exchanges().get(reject.getKey());
       for (LeaseUpdate lease : exchange.getLeasesList()) {
-        String address = Ipv6Address.of(lease.getAddress().toByteArray()).toString();
-        logRefusedLease(address, reject.getValue());
         String type = lease.getKind() == LeaseKind.PREFIX ? "IA_PD" : "IA_NA";
-        failed.add(failure(type, address, reject.getValue()));
+        failed.add(failure(type, address(lease), reject.getValue()));
       }
     }
-    for (int stale : delivery.stale()) {
-      onStale(update.exchanges().get(stale));
-    }
     int refused = failedDeleted.size() + failed.size();
-    metrics.countLeases("rejected", refused);
-    metrics.countLeases(metricLabel(delivery.state()), update.leaseCount() - refused);
     ObjectNode arguments = MAPPER.createObjectNode();
     if (!failedDeleted.isEmpty()) {
       arguments.set("failed-deleted-leases", failedDeleted);
@@ -182,10 +233,11 @@ final class HaCommandHandler {
     if (!failed.isEmpty()) {
       arguments.set("failed-leases", failed);
     }
-    return result(
-        OK,
-        "Bulk apply of " + (update.leaseCount() - refused) + " IPv6 leases completed.",
-        arguments.isEmpty() ? null : arguments);
+    return result(OK, summary(update.leaseCount() - refused), arguments);
+  }
+
+  private static String summary(int leases) {
+    return "Bulk apply of " + leases + " IPv6 leases completed.";
   }
 
   // A stale grant means that a newer one is stored. A stale end may leave a lease that no client
@@ -198,10 +250,6 @@ final class HaCommandHandler {
           "too many leases are waiting for a recheck with Kea after the cluster ignored their"
               + " removal as stale");
     }
-  }
-
-  private static String metricLabel(State state) {
-    return state.name().toLowerCase(Locale.ROOT);
   }
 
   private static ObjectNode failure(String type, String address, String reason) {
@@ -244,16 +292,16 @@ final class HaCommandHandler {
     return status;
   }
 
-  private static CompletableFuture<JsonNode> completedResult(
+  private static CompletableFuture<String> completedResult(
       int result, String text, @Nullable JsonNode arguments) {
     return CompletableFuture.completedFuture(result(result, text, arguments));
   }
 
-  private static JsonNode result(int result, String text, @Nullable JsonNode arguments) {
+  private static String result(int result, String text, @Nullable JsonNode arguments) {
     ObjectNode response = MAPPER.createObjectNode().put("result", result).put("text", text);
     if (arguments != null) {
       response.set("arguments", arguments);
     }
-    return response;
+    return response.toString();
   }
 }

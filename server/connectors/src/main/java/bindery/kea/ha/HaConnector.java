@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.HeartbeatInterval;
 import bindery.feeder.SweepCount;
@@ -57,6 +58,7 @@ public final class HaConnector implements AutoCloseable {
   private static final Duration SWEEP_COUNT_TIMEOUT = Duration.ofMinutes(30);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
+  private static final int QUEUED_BYTES_MAX = 24 << 20;
 
   private final HaFeed feed;
   private final HaMaintenanceLoop maintenanceLoop;
@@ -90,7 +92,7 @@ public final class HaConnector implements AutoCloseable {
 
   /**
    * Starts the connector. Waits up to {@code ackWithin} for a feed session before it listens,
-   * because Kea treats a response as a commit.
+   * because it cannot queue an update without one.
    *
    * @param servers the nodes to feed; the caller closes them
    * @param adminServers the same nodes, for other calls; the caller closes them
@@ -118,22 +120,40 @@ public final class HaConnector implements AutoCloseable {
     GapTracker gaps = new GapTracker(options.stateDirectory(), metrics);
     List<KeaHaClient> keaClients =
         options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
-    LinkSyncThread linkSync =
-        new LinkSyncThread(
-            createLinkSync(options, configProvider(options, keaClients), adminServers));
+    CommitWaitPolicy commitWait = new CommitWaitPolicy(options.commitWait());
+    KeaLinkSync links = createLinkSync(options, configProvider(options, keaClients), adminServers);
+    links.onBackupAck(commitWait::update);
+    LinkSyncThread linkSync = new LinkSyncThread(links);
     KeaClock clock = new KeaClock(InstantSource.system());
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
             .asService()
             .withSourceClock(clock::millis)
+            .withWindow(limits.queued(), QUEUED_BYTES_MAX)
             .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
+    ArrivalDelay arrivalDelay = new ArrivalDelay(clock, System::nanoTime);
     HaFeed feed =
         new HaFeed(
-            servers, options, feedOptions, gaps, metrics, linkSync::requestReimport, onFatalError);
+            servers,
+            options,
+            feedOptions,
+            gaps,
+            arrivalDelay,
+            commitWait,
+            linkSync::requestReimport,
+            onFatalError);
+    metrics.registerLag(feed::lagMillis);
     LeaseTrackers trackers = LeaseTrackers.open(options, limits, gaps, metrics, System::nanoTime);
     HaCommandHandler commands =
         new HaCommandHandler(
-            feed, trackers, gaps, metrics, options.feeder(), InstantSource.system());
+            feed,
+            commitWait,
+            arrivalDelay,
+            trackers,
+            gaps,
+            metrics,
+            options.feeder(),
+            InstantSource.system());
     AdminClient admin = new AdminClient(adminServers, CALL_TIMEOUT);
     ReconciliationReporter reporter =
         new ReconciliationReporter(
@@ -154,7 +174,7 @@ public final class HaConnector implements AutoCloseable {
     feed.start();
     HaEndpoint endpoint;
     try {
-      feed.awaitOpen(); // Kea treats a response as a commit
+      feed.awaitOpen();
       endpoint =
           listen(options, commands, new HaPages(registry, maintenanceLoop, reporter, gaps), gaps);
     } catch (IOException | RuntimeException e) {
@@ -252,6 +272,15 @@ public final class HaConnector implements AutoCloseable {
             request -> pages.find(request.path()).orElse(PageResponse.NOT_FOUND),
             PageServer.REQUEST_TIMEOUT);
     return server::close;
+  }
+
+  /**
+   * Returns whether Kea's requests would get a response. Blocks for a few seconds if the listener
+   * is stuck, and indefinitely if the feed is.
+   */
+  public boolean isResponding() {
+    var unused = feed.revision(); // each update needs the feed's lock
+    return endpoint.isResponding();
   }
 
   public MetricSnapshots metrics() {

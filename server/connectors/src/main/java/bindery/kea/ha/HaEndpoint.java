@@ -9,7 +9,11 @@ import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -27,6 +31,7 @@ final class HaEndpoint implements AutoCloseable {
   // Enough for 2,000 leases with two relay hops each.
   private static final int BODY_BYTES_MAX = 4 << 20;
   private static final int IDLE_SECONDS_MAX = 3_600;
+  private static final int PROBE_TIMEOUT_MILLIS = 5_000;
 
   private final HttpListener listener;
 
@@ -100,6 +105,27 @@ final class HaEndpoint implements AutoCloseable {
         throws Exception {
       gaps.open("refused a request larger than " + BODY_BYTES_MAX + " bytes");
       super.handleOversizedMessage(context, oversized);
+    }
+  }
+
+  /**
+   * Opens a connection, sends its end, and returns whether the listener closes it in time. This
+   * needs no credentials and no certificate, but the same thread and steps as a request.
+   */
+  boolean isResponding() {
+    InetSocketAddress address = address();
+    InetAddress host =
+        address.getAddress().isAnyLocalAddress()
+            ? InetAddress.getLoopbackAddress()
+            : address.getAddress();
+    try (Socket probe = new Socket(Proxy.NO_PROXY)) {
+      probe.connect(new InetSocketAddress(host, address.getPort()), PROBE_TIMEOUT_MILLIS);
+      probe.setSoTimeout(PROBE_TIMEOUT_MILLIS);
+      probe.shutdownOutput();
+      probe.getInputStream().transferTo(OutputStream.nullOutputStream()); // at most a TLS alert
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 

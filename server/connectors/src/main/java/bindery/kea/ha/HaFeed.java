@@ -3,6 +3,7 @@ package bindery.kea.ha;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.feeder.AckListener.Committed;
+import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
@@ -11,14 +12,15 @@ import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,10 @@ final class HaFeed implements AutoCloseable {
 
   static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
 
+  // Longer than an election or the failover from a frozen node. The queued updates are not lost
+  // then, but they would be if this process ended.
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
   // Never give up on the cluster, because Kea keeps serving.
   private static final Duration NO_DEADLINE = Duration.ofDays(3_650);
 
@@ -52,12 +58,13 @@ final class HaFeed implements AutoCloseable {
   private final HaOptions options;
   private final FeedOptions feedOptions;
   private final GapTracker gaps;
-  private final HaMetrics metrics;
+  private final ArrivalDelay arrivalDelay;
+  private final CommitWaitPolicy commitWait;
   private final Runnable onRestored;
   private final Consumer<ApiException> onFatalError;
   private final Thread streamThread;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("kea-ha-timer"));
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(1, new DaemonThreads("kea-ha-timer"));
 
   @GuardedBy("this") private @Nullable FeedStream stream;
 
@@ -85,7 +92,7 @@ final class HaFeed implements AutoCloseable {
   /**
    * Creates the feed without starting it.
    *
-   * @param metrics counts leases rejected after their caller got a result
+   * @param arrivalDelay the part of the lag that lies before this feed
    * @param onRestored called when the cluster has lost its data
    * @param onFatalError called once if this feeder is fenced or refused
    */
@@ -94,18 +101,21 @@ final class HaFeed implements AutoCloseable {
       HaOptions options,
       FeedOptions feedOptions,
       GapTracker gaps,
-      HaMetrics metrics,
+      ArrivalDelay arrivalDelay,
+      CommitWaitPolicy commitWait,
       Runnable onRestored,
       Consumer<ApiException> onFatalError) {
     this.servers = servers;
     this.options = options;
     this.feedOptions = feedOptions.withGiveUpAfter(NO_DEADLINE);
     this.gaps = gaps;
-    this.metrics = metrics;
+    this.arrivalDelay = arrivalDelay;
+    this.commitWait = commitWait;
     this.onRestored = onRestored;
     this.onFatalError = onFatalError;
     streamThread = new Thread(this::runStreams, "kea-ha-feed");
     streamThread.setDaemon(true);
+    timer.setRemoveOnCancelPolicy(true);
   }
 
   void start() {
@@ -131,46 +141,66 @@ final class HaFeed implements AutoCloseable {
     return offer(List.of(item), false) != null;
   }
 
-  /** Queues items in order. The result completes within {@code ackWithin}. */
-  CompletableFuture<DeliveryResult> submit(List<Item> items) {
-    PendingItems entry;
-    boolean wasLagging;
-    synchronized (this) {
-      wasLagging = isLagging;
-      entry = offer(items, false);
-      if (entry == null) {
-        markLagging(
-            "cannot queue a lease update because the feed to the cluster is disconnected or full");
-        return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
-      }
-      if (wasLagging) {
-        entry.delivery.complete(
-            DeliveryResult.of(DeliveryResult.State.LATE)); // later rejects are only logged
-      } else {
-        var unused =
-            timer.schedule(
-                () -> expire(entry), options.ackWithin().toMillis(), TimeUnit.MILLISECONDS);
-      }
+  /**
+   * Queues items in order. The result completes when they are committed, or when they cannot be,
+   * however long that takes.
+   */
+  synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
+    PendingItems entry = offer(items, false);
+    if (entry == null) {
+      markLagging(
+          "cannot queue a lease update because the feed to the cluster is disconnected or full");
+      return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
     }
     return entry.delivery;
   }
 
-  private void expire(PendingItems entry) {
+  /**
+   * Returns the result of a submission, or {@code LATE} after {@code ackWithin}. While the cluster
+   * is known to be late, it does not wait at all.
+   */
+  synchronized CompletableFuture<DeliveryResult> limitWait(
+      CompletableFuture<DeliveryResult> delivery) {
+    CompletableFuture<DeliveryResult> limited = delivery.copy();
+    if (isLagging()) {
+      limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
+    } else {
+      Future<?> timeout =
+          timer.schedule(
+              () -> expire(limited), options.ackWithin().toMillis(), TimeUnit.MILLISECONDS);
+      var unused = limited.thenRun(() -> timeout.cancel(false));
+    }
+    return limited;
+  }
+
+  private void expire(CompletableFuture<DeliveryResult> limited) {
     synchronized (this) {
-      if (pending.contains(entry)) {
-        markLagging(
-            "the cluster did not acknowledge a lease update within "
-                + options.ackWithin().toMillis()
-                + " ms");
+      if (!limited.isDone()) {
+        markUnacknowledged(options.ackWithin());
       }
     }
-    entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.LATE));
+    limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
+  }
+
+  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
+    markLagging(
+        "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
   @GuardedBy("this") private void markLagging(String reason) {
-    isLagging = true;
+    // Nothing would end the lag if the acknowledgement has just arrived.
+    isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
-    gaps.open(reason);
+    gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
+  }
+
+  @GuardedBy("this") private long queueAgeMillis() {
+    return stream == null ? 0 : stream.oldestAgeMillis();
+  }
+
+  /** Returns the age of the updates that are being committed, counted from Kea's grant. */
+  synchronized long lagMillis() {
+    return arrivalDelay.millis() + queueAgeMillis();
   }
 
   // Returns null unless all items were queued.
@@ -304,28 +334,11 @@ final class HaFeed implements AutoCloseable {
       }
       notifyAll();
     }
-    done.forEach(this::complete);
+    done.forEach(PendingItems::completeAsCommitted);
     synchronized (this) {
       // Only after the callbacks: a waiting caller then counts the rejects.
       syncItemsInFlight -= streamGeneration == generation ? doneSyncItems : 0;
       notifyAll();
-    }
-  }
-
-  private void complete(PendingItems entry) {
-    if (!entry.delivery.complete(
-        new DeliveryResult(
-            DeliveryResult.State.COMMITTED, entry.rejects, entry.stale, entry.overLimit))) {
-      metrics.countLeases("rejected", entry.rejectedLeaseCount());
-      entry
-          .rejects
-          .values()
-          .forEach(
-              reason ->
-                  LOG.warn(
-                      "event=kea_lease_refused {}; the cluster rejected this lease update from Kea"
-                          + " and did not store it",
-                      reason));
     }
   }
 
@@ -363,6 +376,8 @@ final class HaFeed implements AutoCloseable {
         FeedStream.open(servers, id, feedOptions, items -> onCommitted(streamGeneration, items))) {
       LOG.info(
           "event=kea_feed_opened opened a feed session as {} on {}", id, servers.currentAddress());
+      opened.reportLag(arrivalDelay::millis);
+      opened.paceBatches(commitWait::waitsForCommit);
       synchronized (this) {
         stream = opened;
         isLagging = false;
@@ -371,6 +386,9 @@ final class HaFeed implements AutoCloseable {
         notifyAll();
         while (!closed) {
           opened.throwIfFailed();
+          if (!isLagging && queueAgeMillis() > STALL_TIMEOUT.toMillis()) {
+            markUnacknowledged(STALL_TIMEOUT);
+          }
           wait(POLL_MILLIS);
         }
       }
@@ -386,8 +404,8 @@ final class HaFeed implements AutoCloseable {
   private void abandon() {
     List<PendingItems> abandoned;
     synchronized (this) {
-      if (stream != null && !closed) {
-        gaps.open("the feed stream to the cluster was closed");
+      if (stream != null && (!closed || !pending.isEmpty())) {
+        markLagging("the feed stream to the cluster was closed");
       }
       stream = null;
       generation++; // ignore late acknowledgements

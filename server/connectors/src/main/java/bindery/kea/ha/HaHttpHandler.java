@@ -84,7 +84,6 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return;
     }
     waiting.add(prepare(request));
-    context.channel().config().setAutoRead(false); // resume reading after the response
     processNext(context);
   }
 
@@ -119,26 +118,35 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void processNext(ChannelHandlerContext context) {
-    Supplier<CompletableFuture<FullHttpResponse>> task = isBusy ? null : waiting.poll();
-    if (task == null) {
-      return;
+    while (!isBusy && !waiting.isEmpty()) {
+      CompletableFuture<FullHttpResponse> response = waiting.remove().get();
+      if (response.isDone()) {
+        context.writeAndFlush(response.join());
+      } else {
+        isBusy = true;
+        response.thenAcceptAsync(completed -> onResponse(context, completed), context.executor());
+      }
     }
-    isBusy = true;
-    task.get()
-        .whenComplete(
-            (response, failure) -> context.executor().execute(() -> onResponse(context, response)));
+    updateReading(context);
+  }
+
+  // Each change costs a system call, so reading pauses only if it must.
+  private void updateReading(ChannelHandlerContext context) {
+    context.channel().config().setAutoRead(!isBusy && context.channel().isWritable());
   }
 
   private void onResponse(ChannelHandlerContext context, FullHttpResponse response) {
     isBusy = false;
     context.writeAndFlush(response);
     processNext(context);
-    if (!isBusy) {
-      context.channel().config().setAutoRead(true);
-    }
   }
 
-  private CompletableFuture<JsonNode> handleCommand(byte[] body) {
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    updateReading(context);
+  }
+
+  private CompletableFuture<String> handleCommand(byte[] body) {
     try {
       JsonNode request = MAPPER.readTree(JsonText.decodeUtf8(body));
       return commands.handle(request == null ? MAPPER.createObjectNode() : request, connectionId);
@@ -156,7 +164,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  private CompletableFuture<JsonNode> refuse(String text) {
+  private CompletableFuture<String> refuse(String text) {
     gaps.open("cannot process a request from Kea: " + text);
     if (refusalLogLimit.admits()) {
       LOG.warn(
@@ -169,15 +177,16 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   // Kea requires a JSON array and a Content-Length header.
-  private static String toJsonBody(@Nullable JsonNode reply, @Nullable Throwable failure) {
-    JsonNode element =
+  private static String toJsonBody(@Nullable String reply, @Nullable Throwable failure) {
+    String element =
         reply != null
             ? reply
             : MAPPER
                 .createObjectNode()
                 .put("result", 1)
-                .put("text", failure == null ? "" : String.valueOf(failure.getMessage()));
-    return MAPPER.createArrayNode().add(element).toString();
+                .put("text", failure == null ? "" : String.valueOf(failure.getMessage()))
+                .toString();
+    return "[" + element + "]";
   }
 
   private static FullHttpResponse response(HttpResponseStatus status, String type, String body) {

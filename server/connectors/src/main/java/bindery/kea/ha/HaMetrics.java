@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Registers and updates the Prometheus metrics of the Kea HA connector. Thread-safe. */
@@ -18,6 +19,7 @@ final class HaMetrics {
   private final PrometheusRegistry registry;
   private final Counter requests;
   private final Counter leases;
+  private final Counter commitWaits;
   private final Counter gaps;
   private final Counter reconciliations;
   private final Counter rechecks;
@@ -37,10 +39,14 @@ final class HaMetrics {
     leases =
         counter(
             "bindery_kea_leases",
-            "Leases reported by Kea, by outcome: committed (before the response to Kea), late (not"
-                + " yet committed when Kea got its response), not_taken (the feed was full or"
+            "Leases reported by Kea, by outcome: committed, late (not committed when a waiting"
+                + " response timed out, or when the feed session ended), not_taken (the feed was full or"
                 + " disconnected), rejected.",
             "outcome");
+    commitWaits =
+        counter(
+            "bindery_kea_commit_waits",
+            "Updates from Kea whose response was set to wait for the commit.");
     gaps =
         counter(
             "bindery_kea_gaps",
@@ -113,6 +119,18 @@ final class HaMetrics {
                     .get()
                     .map(open -> (System.currentTimeMillis() - open.toEpochMilli()) / 1e3)
                     .orElse(0.0));
+  }
+
+  void registerLag(LongSupplier lagMillis) {
+    new CallbackMetrics(registry, "bindery_kea_")
+        .gauge(
+            "lag_seconds",
+            "Age of the lease updates that are being committed, including their time in Kea's queue.",
+            () -> lagMillis.getAsLong() / 1e3);
+  }
+
+  void countCommitWait() {
+    commitWaits.inc();
   }
 
   void countRequest(String command) {

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param feeder the feeder name within the source; Kea's configuration may use another peer name
  * @param listen the address that Kea sends updates to
  * @param keaUrls the URLs of Kea's HA listeners, both for a pair; the first active server is used
+ * @param commitWait when a response to Kea waits for the commit
  * @param ackWithin how long a response to Kea waits for the commit; below Kea's own 10 s timeout
  * @param reconcileEvery the time from one reconciliation to the next scheduled one
  * @param pageLeases leases per page requested from Kea, 1..10,000
@@ -29,6 +30,7 @@ public record HaOptions(
     InetSocketAddress listen,
     HaSecurity security,
     List<URI> keaUrls,
+    CommitWait commitWait,
     Duration ackWithin,
     Duration reconcileEvery,
     int pageLeases,
@@ -39,6 +41,12 @@ public record HaOptions(
   public static final Duration ACK_WITHIN_MAX = Duration.ofSeconds(8);
 
   public static final int PAGE_LEASES_MAX = 10_000;
+
+  /** Explains to the operator why the listener should be on Kea's own host. */
+  public static final String REMOTE_RISK =
+      "if Kea cannot reach this host, it waits 10s for each lease update and queues the rest in"
+          + " memory without limit, and DHCP clients get no reply if Kea waits for its backup"
+          + " servers; in production, run the service bindery-kea-ha on Kea's host";
 
   public HaOptions {
     keaUrls = List.copyOf(keaUrls);

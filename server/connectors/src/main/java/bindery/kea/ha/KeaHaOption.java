@@ -47,13 +47,23 @@ public enum KeaHaOption {
       "Kea control socket from which to fetch Kea's configuration. If not set, config-get is sent"
           + " to the URL in {KEA}, where Kea may refuse it."),
 
+  WAIT_FOR_COMMIT(
+      "--wait-for-commit",
+      "wait-for-commit",
+      CommitWait.class,
+      "WHEN",
+      "auto",
+      "When the response to Kea waits until the cluster has committed the lease update: always,"
+          + " never, or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be"
+          + " read. Waiting limits the update rate."),
+
   ACK_WITHIN(
       "--ack-within",
       "ack-within",
       Duration.class,
       "DURATION",
       "2s",
-      "Maximum time to wait for the cluster to commit a lease update before responding to Kea."
+      "Maximum time that a response to Kea waits for the commit (see {WAIT_FOR_COMMIT})."
           + " After this time Kea gets a success response anyway, and a reconciliation with Kea"
           + " repairs any missed update."),
 

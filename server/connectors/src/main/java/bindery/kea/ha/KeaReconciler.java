@@ -219,6 +219,7 @@ final class KeaReconciler {
     }
     if (outcome == Outcome.WHOLE) {
       reorderDetector.onReconciled();
+      rollbackDetector.onReconciled();
       staleProbe.end(pollResult.toRead());
       unsyncedServers.setLongestLifetime(longestLifetimeSeconds);
       recentGrants.end();
@@ -415,6 +416,9 @@ final class KeaReconciler {
       longestLifetimeSeconds = Math.max(longestLifetimeSeconds, parsed.valid());
       rollbackDetector.recordFound(parsed.key(), parsed.cltt());
       Exchange held = parsed.toExchange();
+      if (rollbackDetector.isFromEndOfEarlierRun(parsed.cltt())) {
+        reorderDetector.requeue(held);
+      }
       long now = keaClock.instant().getEpochSecond();
       boolean isResentAsUpdate =
           recentGrants.recordRead(parsed.key(), parsed.cltt(), now)

@@ -109,8 +109,7 @@ final class LeaseRechecker {
       if (newest == null || !newest.isActive(0)) {
         Exchange.Builder anyClientEnd = end.toBuilder().setCltt(cltt).clearClient();
         anyClientEnd.getLeasesBuilder(0).setEndReason(EndReason.DECLINED);
-        Exchange adjusted = rollbackDetector.recordUpdate(anyClientEnd.build());
-        var unused = feed.submit(List.of(Item.newBuilder().setExchange(adjusted).build()));
+        submitEnd(anyClientEnd.build());
       }
     } catch (MalformedLeaseException e) {
       // the reconciliation removes it
@@ -152,9 +151,14 @@ final class LeaseRechecker {
       Exchange.Builder end =
           newest.toRemoval().toBuilder().setCltt(report.cltt() + 1).clearClient();
       end.getLeasesBuilder(0).setEndReason(EndReason.DECLINED); // ends it for any client
-      Exchange adjusted = rollbackDetector.recordUpdate(end.build());
-      var unused = feed.submit(List.of(Item.newBuilder().setExchange(adjusted).build()));
+      submitEnd(end.build());
     }
+  }
+
+  private void submitEnd(Exchange end) {
+    Exchange adjusted = rollbackDetector.recordUpdate(end);
+    rollbackDetector.save(adjusted);
+    var unused = feed.submit(List.of(Item.newBuilder().setExchange(adjusted).build()));
   }
 
   private void markUnresolved(Exchange update, String reason) {

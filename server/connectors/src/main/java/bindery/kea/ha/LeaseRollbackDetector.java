@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -74,6 +75,9 @@ final class LeaseRollbackDetector implements AutoCloseable {
 
   @GuardedBy("this") private long fileLines;
 
+  // The CLT of the last grant in the file of an earlier run, until a reconciliation is complete.
+  @GuardedBy("this") private OptionalLong lastSavedCltt = OptionalLong.empty();
+
   /**
    * The last report of a lease.
    *
@@ -126,7 +130,10 @@ final class LeaseRollbackDetector implements AutoCloseable {
               ? LeaseKey.ofPrefix(Ipv6Prefix.parse(words[0]))
               : LeaseKey.ofAddress(Ipv6Address.parse(words[0]));
       if (words.length == 3) {
-        put(key, Long.parseLong(words[1]), words[2].equals(ENDED), nanoClock.getAsLong());
+        long cltt = Long.parseLong(words[1]);
+        boolean isEnd = words[2].equals(ENDED);
+        putUnlessOlder(key, cltt, isEnd, nanoClock.getAsLong());
+        lastSavedCltt = isEnd ? lastSavedCltt : OptionalLong.of(cltt);
       }
     } catch (IllegalArgumentException e) {
       LOG.debug(
@@ -139,6 +146,13 @@ final class LeaseRollbackDetector implements AutoCloseable {
     lastReports.remove(key); // reinserted as the newest entry
     lastReports.put(key, new Report(cltt, isEnd, Report.NONE, dueNanos));
     rolledBack.remove(key);
+  }
+
+  @GuardedBy("this") private void putUnlessOlder(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+    Report previous = lastReports.get(key);
+    if (previous == null || cltt >= previous.cltt()) {
+      put(key, cltt, isEnd, dueNanos);
+    }
   }
 
   private long propagationDeadline() {
@@ -159,15 +173,17 @@ final class LeaseRollbackDetector implements AutoCloseable {
       }
     }
     for (LeaseUpdate lease : exchange.getLeasesList()) {
-      LeaseKey key = keyOf(lease);
-      Report previous = lastReports.get(key);
-      boolean isEnd = lease.getOperation() == Operation.END;
-      if (previous == null || cltt >= previous.cltt()) {
-        put(key, cltt, isEnd, propagationDeadline());
-        queueLine(key, cltt, isEnd);
-      }
+      putUnlessOlder(
+          keyOf(lease), cltt, lease.getOperation() == Operation.END, propagationDeadline());
     }
     return cltt == exchange.getCltt() ? exchange : exchange.toBuilder().setCltt(cltt).build();
+  }
+
+  /** Stores an exchange that {@link #recordUpdate} returned, once the cluster may have it. */
+  synchronized void save(Exchange exchange) {
+    for (LeaseUpdate lease : exchange.getLeasesList()) {
+      queueLine(keyOf(lease), exchange.getCltt(), lease.getOperation() == Operation.END);
+    }
   }
 
   /**
@@ -181,6 +197,19 @@ final class LeaseRollbackDetector implements AutoCloseable {
       put(key, end.getCltt(), true, propagationDeadline());
       queueLine(key, end.getCltt(), true);
     }
+  }
+
+  /**
+   * Returns whether a lease dates from the moment at which the earlier run ended. That run may have
+   * committed one update of the lease and lost another of the same second, which a copy cannot
+   * repair.
+   */
+  synchronized boolean isFromEndOfEarlierRun(long cltt) {
+    return lastSavedCltt.isPresent() && Math.abs(cltt - lastSavedCltt.getAsLong()) <= 1;
+  }
+
+  synchronized void onReconciled() {
+    lastSavedCltt = OptionalLong.empty();
   }
 
   synchronized void begin() {

@@ -25,9 +25,9 @@ final class PendingItems {
   final boolean isSyncItem;
   final List<Item> items;
   final CompletableFuture<DeliveryResult> delivery = new CompletableFuture<>();
-  final Map<Integer, String> rejects = new HashMap<>();
-  final Set<Integer> stale = new HashSet<>();
-  final Set<Integer> overLimit = new HashSet<>();
+  private final Map<Integer, String> rejects = new HashMap<>();
+  private final Set<Integer> stale = new HashSet<>();
+  private final Set<Integer> overLimit = new HashSet<>();
   private boolean isSeenBefore;
 
   PendingItems(List<Item> items, long firstSequence, long lastSequence, boolean isSyncItem) {
@@ -67,11 +67,9 @@ final class PendingItems {
     }
   }
 
-  /** Returns the number of leases in the rejected items. */
-  int rejectedLeaseCount() {
-    return rejects.keySet().stream()
-        .mapToInt(index -> items.get(index).getExchange().getLeasesCount())
-        .sum();
+  void completeAsCommitted() {
+    delivery.complete(
+        new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit));
   }
 
   /**

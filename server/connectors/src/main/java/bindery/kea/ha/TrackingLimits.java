@@ -11,6 +11,7 @@ package bindery.kea.ha;
  * @param staleLeases leases that the cluster considers stale ({@link StaleLeaseProbe})
  * @param updated recently updated leases ({@link ReorderDetector})
  * @param rechecks leases waiting for a recheck ({@link ReorderDetector})
+ * @param queued updates that are not yet committed, about 1.5 KiB each ({@link HaFeed})
  */
 record TrackingLimits(
     int reported,
@@ -19,7 +20,8 @@ record TrackingLimits(
     int recentGrants,
     int staleLeases,
     int updated,
-    int rechecks) {
+    int rechecks,
+    int queued) {
   static final TrackingLimits DEFAULT =
-      new TrackingLimits(50_000, 10_000, 200_000, 50_000, 20_000, 50_000, 10_000);
+      new TrackingLimits(50_000, 10_000, 200_000, 50_000, 20_000, 50_000, 10_000, 65_536);
 }

@@ -18,6 +18,8 @@
  *     <td>{@code LeaseRollbackDetector}</td><td>a lookup</td></tr>
  * <tr><td>the same, before the connector restarted</td>
  *     <td>{@code StaleLeaseProbe}</td><td>a lookup</td></tr>
+ * <tr><td>a crash lost an update of the same second as a committed one</td>
+ *     <td>{@code LeaseRollbackDetector}</td><td>a lookup</td></tr>
  * <tr><td>one server ended a lease that its partner still holds</td>
  *     <td>{@code EndedLeaseBuffer}</td><td>the reconciliation that finds it</td></tr>
  * <tr><td>a lease changed in the second in which it was read</td>

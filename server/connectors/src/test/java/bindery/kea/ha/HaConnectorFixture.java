@@ -71,6 +71,11 @@ final class HaConnectorFixture implements AutoCloseable {
     connect(options(directory, keaUrls, LONG_INTERVAL, Optional.empty()), limits);
   }
 
+  void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits) throws IOException {
+    connect(
+        options(directory, List.of(keaUrl), LONG_INTERVAL, Optional.empty(), commitWait), limits);
+  }
+
   private void connect(HaOptions options, TrackingLimits limits) throws IOException {
     disconnect();
     started = HaConnector.start(options, limits, servers, adminServers, fatalError::complete);
@@ -81,12 +86,22 @@ final class HaConnectorFixture implements AutoCloseable {
       List<URI> keaUrls,
       Duration reconcileEvery,
       Optional<BasicAuthCredentials> credentials) {
+    return options(directory, keaUrls, reconcileEvery, credentials, CommitWait.AUTO);
+  }
+
+  private static HaOptions options(
+      Path directory,
+      List<URI> keaUrls,
+      Duration reconcileEvery,
+      Optional<BasicAuthCredentials> credentials,
+      CommitWait commitWait) {
     return new HaOptions(
         "kea1",
         "kea-ha",
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         new HaSecurity(null, credentials, null, Optional.empty()),
         keaUrls,
+        commitWait,
         Duration.ofMillis(300),
         reconcileEvery,
         2,
@@ -114,10 +129,20 @@ final class HaConnectorFixture implements AutoCloseable {
 
   // The gap file lags slightly behind the metric.
   private boolean hasGap() {
+    return metric("bindery_kea_gap_seconds") > 0;
+  }
+
+  /** Returns the sum of a gauge or counter; a counter's name has no {@code _total}. */
+  double metric(String name) {
     return connector().metrics().stream()
-        .filter(metric -> metric.getMetadata().getName().equals("bindery_kea_gap_seconds"))
-        .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream())
-        .anyMatch(gap -> gap.getValue() > 0);
+        .filter(metric -> metric.getMetadata().getName().equals(name))
+        .flatMap(metric -> metric.getDataPoints().stream())
+        .mapToDouble(
+            point ->
+                point instanceof GaugeSnapshot.GaugeDataPointSnapshot gauge
+                    ? gauge.getValue()
+                    : ((CounterSnapshot.CounterDataPointSnapshot) point).getValue())
+        .sum();
   }
 
   /** Returns the lease counter for an outcome. */

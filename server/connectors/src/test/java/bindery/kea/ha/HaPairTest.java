@@ -214,7 +214,8 @@ class HaPairTest extends HaPairTestBase {
     addLease(first, lease(6, 100).put("state", 3).put("valid-lft", 0));
     addLease(second, lease(6, 50));
     fixture.connect(
-        List.of(first.uri(), second.uri()), new TrackingLimits(10, 10, ended, 10, 10, 10, 10));
+        List.of(first.uri(), second.uri()),
+        new TrackingLimits(10, 10, ended, 10, 10, 10, 10, 1_000));
     fixture.awaitNoGap();
     assertThat(cluster.activeLeases()).containsExactly(6);
   }

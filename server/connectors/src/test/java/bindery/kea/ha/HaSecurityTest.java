@@ -102,6 +102,7 @@ final class HaSecurityTest {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     security,
                     List.of(kea),
+                    CommitWait.AUTO,
                     Duration.ofSeconds(5),
                     Duration.ofHours(1),
                     10,

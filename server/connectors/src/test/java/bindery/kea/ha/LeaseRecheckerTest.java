@@ -3,6 +3,7 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.apiclient.ServerList;
+import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.kea.FakeCluster;
 import bindery.model.Ipv6Address;
@@ -59,7 +60,8 @@ class LeaseRecheckerTest {
                 options(kea),
                 FeedOptions.DEFAULT,
                 gaps,
-                metrics,
+                new ArrivalDelay(InstantSource.system(), nanos::get),
+                new CommitWaitPolicy(CommitWait.AUTO),
                 () -> {},
                 failure -> {})) {
       LeaseRollbackDetector rollbackDetector = trackers.rollbackDetector();

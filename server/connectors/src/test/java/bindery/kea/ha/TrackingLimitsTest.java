@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the HA connector's trackers behave when their memory limits are exceeded. */
 class TrackingLimitsTest {
-  private static final TrackingLimits TWO = new TrackingLimits(2, 2, 2, 2, 2, 2, 2);
+  private static final TrackingLimits TWO = new TrackingLimits(2, 2, 2, 2, 2, 2, 2, 2);
   private static final long CLTT = 1_800_000_000;
   private static final KeaHaClient KEA =
       new KeaHaClient(
@@ -45,7 +45,7 @@ class TrackingLimitsTest {
   void rollbackDetector_overLimit_evictsOldestFromMemoryAndFile() throws Exception {
     try (LeaseRollbackDetector detector = new LeaseRollbackDetector(directory, TWO, nanos::get)) {
       for (int number = 1; number <= 9; number++) {
-        detector.recordUpdate(exchange(number, Operation.PUT));
+        detector.save(detector.recordUpdate(exchange(number, Operation.PUT)));
       }
       assertThatOnlyLastAreKnown(detector);
     }

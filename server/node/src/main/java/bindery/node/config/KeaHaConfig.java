@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.kea.ha.CommitWait;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.HaSecurity;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ public record KeaHaConfig(
     String source,
     Optional<Path> config,
     Optional<Path> controlSocket,
+    CommitWait commitWait,
     Duration ackWithin,
     Duration reconcileEvery,
     int pageLeases,
@@ -39,6 +41,7 @@ public record KeaHaConfig(
                     values.get(KeaHaSettings.SOURCE),
                     Optional.ofNullable(values.find(KeaHaSettings.CONFIG)),
                     Optional.ofNullable(values.find(KeaHaSettings.CONTROL_SOCKET)),
+                    values.get(KeaHaSettings.WAIT_FOR_COMMIT),
                     values.get(KeaHaSettings.ACK_WITHIN),
                     values.get(KeaHaSettings.RECONCILE_EVERY),
                     values.get(KeaHaSettings.PAGE),
@@ -95,10 +98,12 @@ public record KeaHaConfig(
                           + " has no effect because kea-ha.listen is not set; this node does not"
                           + " listen for Kea"));
     } else if (!listen.getAddress().isLoopbackAddress()) {
+      warnings.add("kea-ha.listen is not a loopback address; " + HaOptions.REMOTE_RISK);
+    } else {
       warnings.add(
-          "kea-ha.listen is not a loopback address; if this host becomes unreachable, Kea waits up"
-              + " to 10s for each lease update, and DHCP clients get no reply if Kea is configured"
-              + " to wait for its backup servers");
+          "kea-ha.listen makes Kea depend on this node; while the node is frozen, Kea queues every"
+              + " lease update in memory without limit, and no watchdog restarts a node; in"
+              + " production, run the service bindery-kea-ha on Kea's host");
     }
     return warnings;
   }
@@ -116,6 +121,7 @@ public record KeaHaConfig(
         listen,
         access.load(name -> SECTION + name, problems),
         urls,
+        commitWait,
         ackWithin,
         reconcileEvery,
         pageLeases,

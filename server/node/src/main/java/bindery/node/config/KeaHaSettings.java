@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.kea.ha.CommitWait;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.KeaHaOption;
 import java.net.InetSocketAddress;
@@ -33,8 +34,8 @@ final class KeaHaSettings {
           SettingType.LISTEN_ADDRESS,
           KeaHaOption.LISTEN.defaultValue().orElseThrow(),
           "Address on which this node receives lease updates as a Kea HA backup server, like"
-              + " bindery feed kea-ha. Use it on Kea's own host: Kea waits 10s per request for an"
-              + " unreachable host, but not for a stopped node. Disabled if unset.");
+              + " bindery feed kea-ha. Not for production: while the node is frozen or unreachable, Kea"
+              + " queues its updates in memory without limit. Disabled if unset.");
 
   static final Setting<List<URI>> KEA_URLS =
       Setting.withoutDefault(
@@ -56,6 +57,9 @@ final class KeaHaSettings {
 
   static final Setting<Path> CONTROL_SOCKET =
       setting(KeaHaOption.CONTROL_SOCKET, FILE, "/run/kea/kea6-ctrl-socket");
+
+  static final Setting<CommitWait> WAIT_FOR_COMMIT =
+      setting(KeaHaOption.WAIT_FOR_COMMIT, SettingType.choice(CommitWait.class));
 
   static final Setting<Duration> ACK_WITHIN =
       setting(
@@ -96,6 +100,7 @@ final class KeaHaSettings {
           SOURCE,
           CONFIG,
           CONTROL_SOCKET,
+          WAIT_FOR_COMMIT,
           ACK_WITHIN,
           RECONCILE_EVERY,
           PAGE,

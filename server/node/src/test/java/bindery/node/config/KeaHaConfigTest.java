@@ -3,6 +3,7 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import bindery.kea.ha.CommitWait;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ final class KeaHaConfigTest {
 
     assertThat(endpoint.urls()).containsExactly(URI.create("http://127.0.0.1:8005/"));
     assertThat(endpoint.source()).isEqualTo("kea");
+    assertThat(endpoint.commitWait()).isEqualTo(CommitWait.AUTO);
     assertThat(endpoint.ackWithin()).isEqualTo(Duration.ofSeconds(2));
     assertThat(endpoint.reconcileEvery()).isEqualTo(Duration.ofHours(1));
     assertThat(endpoint.pageLeases()).isEqualTo(1_000);
@@ -80,6 +82,15 @@ final class KeaHaConfigTest {
         .anySatisfy(
             w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
     assertThat(load(nonLoopback + ", certificate: /c, key: /k }").keaHa()).isPresent();
+  }
+
+  @Test
+  void load_loopbackListen_warnsThatKeaDependsOnTheNode() throws Exception {
+    assertThat(
+            load("kea-ha: { listen: \"[::1]:8765\", urls: [ \"http://[::1]:8005/\" ] }").warnings())
+        .singleElement()
+        .asString()
+        .contains("while the node is frozen", "bindery-kea-ha");
   }
 
   @Test

@@ -1,0 +1,47 @@
+package bindery.feeder;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Holds back a batch that is not full for a moment after an acknowledgement, because a commit costs
+ * the cluster as much CPU time as dozens of updates. An update after a quiet time is never held.
+ * Times are by {@link System#nanoTime}. Guarded by its stream's lock.
+ */
+final class BatchPacer {
+  /** The pause if nobody waits for the commit. */
+  static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** The longest wait for the next updates of the writers that an acknowledgement has released. */
+  static final Duration WRITERS_PAUSE = Duration.ofMillis(3);
+
+  private final BooleanSupplier isCommitAwaited;
+  private long acknowledgedNanos;
+  private int writers;
+
+  BatchPacer(BooleanSupplier isCommitAwaited, long nowNanos) {
+    this.isCommitAwaited = isCommitAwaited;
+    acknowledgedNanos = nowNanos - PAUSE.toNanos();
+  }
+
+  /**
+   * Records an acknowledgement.
+   *
+   * @param items the number of unacknowledged items just before it
+   */
+  void recordAck(int items, long nowNanos) {
+    writers = items;
+    acknowledgedNanos = nowNanos;
+  }
+
+  /** Returns how much longer to hold a batch of this many items; 0 to send it now. */
+  long holdNanos(int items, long nowNanos) {
+    boolean isAwaited = isCommitAwaited.getAsBoolean();
+    // Otherwise the first writer would get a commit to itself, and the others would wait for it.
+    if (isAwaited && items >= writers) {
+      return 0;
+    }
+    long pauseNanos = (isAwaited ? WRITERS_PAUSE : PAUSE).toNanos();
+    return Math.max(0, pauseNanos - (nowNanos - acknowledgedNanos));
+  }
+}

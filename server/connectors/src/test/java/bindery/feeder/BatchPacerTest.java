@@ -1,0 +1,28 @@
+package bindery.feeder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class BatchPacerTest {
+  @Test
+  void commitNotAwaited_holdsOnlyWithinThePauseAfterAnAck() {
+    BatchPacer pacer = new BatchPacer(() -> false, 0);
+    assertThat(pacer.holdNanos(1, 0)).isZero();
+
+    pacer.recordAck(1, 10);
+    assertThat(pacer.holdNanos(50, 11)).isEqualTo(BatchPacer.PAUSE.toNanos() - 1);
+    assertThat(pacer.holdNanos(1, 10 + BatchPacer.PAUSE.toNanos())).isZero();
+  }
+
+  @Test
+  void commitAwaited_holdsBrieflyUntilAllWritersAreBack() {
+    BatchPacer pacer = new BatchPacer(() -> true, 0);
+    pacer.recordAck(4, 0);
+    assertThat(pacer.holdNanos(3, 0)).isEqualTo(BatchPacer.WRITERS_PAUSE.toNanos());
+    assertThat(pacer.holdNanos(4, 0)).isZero();
+
+    pacer.recordAck(1, 0);
+    assertThat(pacer.holdNanos(1, 0)).as("a single writer").isZero();
+  }
+}

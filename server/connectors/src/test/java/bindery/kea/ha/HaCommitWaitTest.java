@@ -1,0 +1,172 @@
+package bindery.kea.ha;
+
+import static bindery.kea.ha.FakeKeaHaServer.lease;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.kea.FakeCluster;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when the HA connector responds before the commit, and what it does afterwards. */
+final class HaCommitWaitTest {
+  private static final String COMMIT_WAITS = "bindery_kea_commit_waits";
+  private static final int WINDOW = 20;
+
+  @TempDir private Path directory = Path.of("");
+  private FakeKeaHaServer kea;
+  private HaConnectorFixture fixture;
+  private FakeCluster cluster;
+
+  @BeforeEach
+  void start() throws IOException {
+    kea = new FakeKeaHaServer();
+    fixture = new HaConnectorFixture(directory);
+    cluster = fixture.cluster();
+  }
+
+  @AfterEach
+  void stop() {
+    fixture.close();
+    kea.close();
+  }
+
+  // The first reconciliation follows the first reading of the configuration.
+  private void connect(CommitWait option) throws IOException {
+    fixture.connect(kea.uri(), option, new TrackingLimits(99, 99, 99, 99, 99, 99, 99, WINDOW));
+    fixture.awaitNoGap();
+  }
+
+  private void grant(ObjectNode lease) throws IOException {
+    kea.leases.put(lease.get("ip-address").asText(), lease);
+    fixture.sendUpdate(List.of(), List.of(lease));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          AUTO   | [ { "mode": "passive-backup" } ]          | 0
+          AUTO   | [ { "wait-backup-ack": false } ]          | 0
+          AUTO   | [ { }, { "wait-backup-ack": true } ]      | 1
+          AUTO   | [ ]                                       | 1
+          AUTO   | refused                                   | 1
+          ALWAYS | [ { "wait-backup-ack": false } ]          | 1
+          NEVER  | refused                                   | 0
+          """)
+  void update_waitsForCommit_onlyIfKeaMayNeedIt(CommitWait option, String relationships, int waits)
+      throws IOException {
+    if (!relationships.equals("refused")) {
+      kea.configure(
+          "{ \"hooks-libraries\": [ { }, { \"parameters\": { \"high-availability\": %s } } ] }"
+              .formatted(relationships));
+    }
+    connect(option);
+    cluster.pauseAcks();
+
+    grant(lease(1));
+
+    assertThat(fixture.metric(COMMIT_WAITS)).isEqualTo(waits);
+    // A response that waits for a commit that does not come is late, and opens a gap.
+    assertThat(fixture.leaseCount("late")).isEqualTo(waits);
+    assertThat(fixture.metric("bindery_kea_gaps")).isEqualTo(1 + waits);
+    cluster.resumeAcks();
+  }
+
+  @Test
+  void earlyResponse_outcomesAreCountedAfterTheCommit() throws IOException {
+    connect(CommitWait.NEVER);
+    cluster.pauseAcks();
+    grant(lease(1));
+    fixture.sendUpdate(List.of(), List.of(lease(0xbad)));
+    assertThat(fixture.leaseCount("committed")).isZero();
+    await().until(() -> fixture.metric("bindery_kea_lag_seconds") > 0);
+
+    cluster.resumeAcks();
+
+    await().until(() -> fixture.leaseCount("rejected") == 1);
+    assertThat(fixture.leaseCount("committed")).isEqualTo(1);
+    assertThat(fixture.metric("bindery_kea_gaps")).as("only the gap of the start").isEqualTo(1);
+  }
+
+  @Test
+  void windowOverflow_isRepairedWhileUpdatesContinue() throws IOException {
+    connect(CommitWait.NEVER);
+    cluster.pauseAcks();
+    AtomicInteger granted = new AtomicInteger();
+    while (granted.get() < 2 * WINDOW) {
+      grant(lease(granted.incrementAndGet()));
+    }
+    assertThat(fixture.leaseCount("not_taken")).isGreaterThanOrEqualTo(WINDOW);
+    assertThat(fixture.metric("bindery_kea_gaps")).isEqualTo(2);
+
+    cluster.resumeAcks();
+    await()
+        .until(
+            () -> {
+              grant(lease(granted.incrementAndGet()));
+              return fixture.metric("bindery_kea_gap_seconds") == 0;
+            });
+
+    await().untilAsserted(() -> assertThat(cluster.activeLeases()).hasSize(granted.get()));
+  }
+
+  @Test
+  void restart_updateLostInTheSecondOfACommittedOne_isSentAsAnUpdate() throws IOException {
+    connect(CommitWait.NEVER);
+    ObjectNode lease = lease(1);
+    grant(lease);
+    await().until(() -> fixture.leaseCount("committed") == 1);
+    fixture.disconnect();
+    // Kea changes the lease within the same second, and the feeder is gone before the commit.
+    kea.leases.put(FakeKeaHaServer.address(1), lease.deepCopy().put("hostname", "changed"));
+
+    connect(CommitWait.NEVER);
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(cluster.items())
+                    .filteredOn(item -> item.hasExchange() && !item.getExchange().getCopy())
+                    .anyMatch(
+                        item -> item.getExchange().getLeases(0).getHostname().equals("changed")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 60", "-60, 0"})
+  void lag_isTheAgeOfGrantsByKeasClock(int keaAheadSeconds, int lagSeconds) throws IOException {
+    kea.setClockAhead(keaAheadSeconds);
+    connect(CommitWait.NEVER);
+    long start = Instant.now().getEpochSecond();
+
+    grant(lease(1).put("cltt", start - 60));
+
+    await().until(() -> fixture.leaseCount("committed") == 1);
+    long elapsed = Instant.now().getEpochSecond() - start;
+    assertThat(cluster.highestLagMillis() / 1_000)
+        .isBetween(lagSeconds - 1L, lagSeconds + elapsed + 30);
+  }
+
+  @Test
+  void isResponding_isTrueOnlyWhileTheListenerRuns() throws IOException {
+    connect(CommitWait.NEVER);
+    HaConnector connector = fixture.connector();
+    assertThat(connector.isResponding()).isTrue();
+    assertThat(fixture.metric("bindery_kea_gaps")).isEqualTo(1);
+
+    fixture.disconnect();
+
+    assertThat(connector.isResponding()).isFalse();
+  }
+}
