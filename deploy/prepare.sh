@@ -119,6 +119,8 @@ need_kea() {
 need_kea_databases() {
   need_program kea-admin kea-admin
   compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || need_package postgresql
+  need_program mariadbd mariadb-server-core
+  need_program mariadb mariadb-client-core
 }
 
 # need_dhcpd: unpacks Debian's ISC dhcpd for the tests. It is not installed, because the package would start a service.

@@ -319,6 +319,7 @@ final class InstallRun {
     kea.addLease("3fff:0:a00::");
     await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:a00::/56"));
     kea.checkSystemdServices();
+    kea.checkWatchdog();
     kea.checkUpgrade(NEXT);
     backups.checkTimerIsActive();
     kea.addLease("3fff:0:b00::");

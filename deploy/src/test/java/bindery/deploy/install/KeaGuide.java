@@ -68,6 +68,22 @@ final class KeaGuide {
             .untilAsserted(() -> step.assertOutput(machine.runChecked(step.commands())));
       }
     }
+    checkFeederRunsAsKea();
+  }
+
+  // The last step of the page changes the feeder's user.
+  private void checkFeederRunsAsKea() {
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                kea.run("curl -s http://127.0.0.1:8765/status")
+                    .output()
+                    .contains("last reconciliation: complete"));
+    assertThat(
+            kea.runChecked(
+                "ps -o user= -p $(systemctl show --value -p MainPID bindery-kea-ha@kea1)"))
+        .contains("_kea");
   }
 
   private void addToKeaConfig(Path page) throws IOException {

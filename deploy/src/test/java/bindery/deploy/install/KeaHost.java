@@ -135,6 +135,31 @@ final class KeaHost {
         .isEqualTo("700 bindery");
   }
 
+  /** Checks that systemd restarts frozen feeders, and leaves working ones alone. */
+  void checkWatchdog() {
+    for (String feeder : FEEDERS) {
+      String before = property(feeder, "WatchdogTimestampMonotonic");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !property(feeder, "WatchdogTimestampMonotonic").equals(before));
+      assertThat(machine.runChecked("journalctl -o cat -u " + feeder))
+          .doesNotContain("Watchdog timeout");
+      machine.runChecked("kill -STOP " + property(feeder, "MainPID"));
+    }
+    for (String feeder : FEEDERS) {
+      await()
+          .atMost(TIMEOUT.multipliedBy(2))
+          .untilAsserted(
+              () -> {
+                assertThat(machine.runChecked("journalctl -o cat -u " + feeder))
+                    .contains("Watchdog timeout");
+                assertThat(property(feeder, "SubState")).isEqualTo("running");
+                assertThat(machine.run("ps -o stat= -p " + property(feeder, "MainPID")).output())
+                    .startsWith("S");
+              });
+    }
+  }
+
   /** Upgrades the package and checks that each feeder was restarted. */
   void checkUpgrade(String next) {
     List<String> before = FEEDERS.stream().map(feeder -> property(feeder, "MainPID")).toList();

@@ -1,5 +1,6 @@
 package bindery.deploy.kea;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -18,7 +19,13 @@ enum KeaHaMode {
    * The second server is the standby of the first and of a third, which serves the campus. It holds
    * the leases of both relationships.
    */
-  HUB_AND_SPOKE("hub-and-spoke", 3);
+  HUB_AND_SPOKE("hub-and-spoke", 3),
+
+  /**
+   * Three servers share a lease database and are not each other's peers. Each uses the HA hook only
+   * to send its updates to its own connector.
+   */
+  INDEPENDENT("independent", 3);
 
   // The number of the campus relay. Each relay has every fourth client.
   private static final int CAMPUS_RELAY = 2;
@@ -61,6 +68,7 @@ enum KeaHaMode {
     return switch (this) {
       case HOT_STANDBY, LOAD_BALANCING -> List.of(name, name);
       case PASSIVE_BACKUP -> List.of(name, "backup");
+      case INDEPENDENT -> Collections.nCopies(serverCount, PASSIVE_BACKUP.name);
       case HUB_AND_SPOKE ->
           List.of(HOT_STANDBY.name, HOT_STANDBY.name + "+" + HOT_STANDBY.name, HOT_STANDBY.name);
     };
@@ -68,7 +76,7 @@ enum KeaHaMode {
 
   /** Returns the addresses of the servers that a relay forwards to. */
   List<String> serversForRelay(int relay) {
-    int first = this == HUB_AND_SPOKE && relay == CAMPUS_RELAY ? 2 : 1;
+    int first = serverCount > 2 && relay == CAMPUS_RELAY ? 2 : 1;
     return IntStream.of(first, first + 1).mapToObj(KeaHostNamespaces::ipv6Address).toList();
   }
 
@@ -77,7 +85,7 @@ enum KeaHaMode {
    */
   List<Integer> otherServers(int host) {
     return IntStream.rangeClosed(1, authoritativeCount())
-        .filter(other -> other != host)
+        .filter(other -> other != host && this != INDEPENDENT)
         .boxed()
         .toList();
   }

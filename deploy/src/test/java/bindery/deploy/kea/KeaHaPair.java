@@ -57,9 +57,12 @@ final class KeaHaPair {
       return;
     }
     List<String> names = Stream.of(1, 2).map(backend::databaseName).distinct().toList();
-    PostgresLeaseDatabase database =
-        PostgresLeaseDatabase.start(
-            directory.resolve("postgres.log"), version.schemaScript(), names);
+    Path log = directory.resolve("database.log");
+    Path schema = version.schemaScript(backend.driver());
+    AutoCloseable database =
+        backend == KeaLeaseBackend.MARIADB
+            ? MariaDbLeaseDatabase.start(log, schema)
+            : PostgresLeaseDatabase.start(log, schema, names);
     try {
       runWithBackend(directory, version, mode, backend, scenario);
     } finally {

@@ -45,7 +45,9 @@ final class KeaHaPairConfig {
         """
             .formatted(
                 backend != KeaLeaseBackend.FILE && version.hasDatabaseHook()
-                    ? "{ \"library\": \"" + hooks.resolve(KeaVersion.DATABASE_HOOK) + "\" },"
+                    ? "{ \"library\": \""
+                        + hooks.resolve("libdhcp_" + backend.driver() + ".so")
+                        + "\" },"
                     : "",
                 hooks.resolve("libdhcp_lease_cmds.so"),
                 hooks.resolve("libdhcp_ha.so"),
@@ -57,7 +59,7 @@ final class KeaHaPairConfig {
             backend.keaSettings(host),
             lines);
     return switch (mode) {
-      case HOT_STANDBY, PASSIVE_BACKUP -> all;
+      case HOT_STANDBY, PASSIVE_BACKUP, INDEPENDENT -> all;
       case LOAD_BALANCING -> withSplitPools(all);
       case HUB_AND_SPOKE -> withHubAndSpokeLinks(host, all);
     };
@@ -68,6 +70,7 @@ final class KeaHaPairConfig {
       case HOT_STANDBY -> relationship(host, "primary", "standby", 1);
       case LOAD_BALANCING -> relationship(host, "primary", "secondary", 1);
       case PASSIVE_BACKUP -> relationship(host, "primary", "backup", 1);
+      case INDEPENDENT -> withoutPartner(host);
       case HUB_AND_SPOKE ->
           switch (host) {
             case 1 -> relationship(1, "primary", "standby", 1);
@@ -78,6 +81,20 @@ final class KeaHaPairConfig {
             default -> relationship(3, "primary", "standby", 3);
           };
     };
+  }
+
+  private static String withoutPartner(int host) {
+    return """
+    {
+      "this-server-name": "kea", "mode": "passive-backup",
+      "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true },
+      "peers": [
+        { "name": "kea", "url": "http://%s:8005/", "role": "primary" },
+        { "name": "bindery", "url": "http://127.0.0.1:8765/", "role": "backup" }
+      ]
+    }
+    """
+        .formatted(KeaHostNamespaces.ipv4Address(host));
   }
 
   // Returns this host's view of the relationship between a partner and server 2. No two

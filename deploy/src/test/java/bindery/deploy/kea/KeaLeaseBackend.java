@@ -9,13 +9,23 @@ enum KeaLeaseBackend {
   DATABASE,
 
   /** Both servers share one database and send no lease updates, as Kea's manual advises. */
-  SHARED;
+  SHARED,
+
+  /** All servers share one MariaDB database, and send lease updates to their backups. */
+  MARIADB;
 
   /** Returns the content of a server's {@code lease-database} setting. */
   String keaSettings(int host) {
-    return this == FILE
-        ? KeaTestConfig.MEMFILE
-        : PostgresLeaseDatabase.keaSettings(databaseName(host));
+    return switch (this) {
+      case FILE -> KeaTestConfig.MEMFILE;
+      case DATABASE, SHARED -> PostgresLeaseDatabase.keaSettings(databaseName(host));
+      case MARIADB -> MariaDbLeaseDatabase.KEA_SETTINGS;
+    };
+  }
+
+  /** Returns Kea's name for the database system. It has no meaning for {@link #FILE}. */
+  String driver() {
+    return this == MARIADB ? "mysql" : "pgsql";
   }
 
   /** Returns the name of a server's database. It has no meaning for {@link #FILE}. */

@@ -69,6 +69,19 @@ enum KeaPairFault {
     }
   },
 
+  /** The first server is killed, in a mode where it has no partner. */
+  LONE_DEATH(false) {
+    @Override
+    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
+      pair.kea(1).process().kill();
+    }
+
+    @Override
+    void repair(KeaHaPair pair) throws IOException {
+      DEATH.repair(pair);
+    }
+  },
+
   /** All servers are killed, and no client is served until they restart. */
   OUTAGE(false) {
     @Override

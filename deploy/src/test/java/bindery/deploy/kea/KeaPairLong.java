@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests HA pairs of every supported Kea version, in every HA mode and under each kind of fault.
  * {@code deploy/kea} runs it.
  */
+@Execution(ExecutionMode.CONCURRENT) // each run has its own namespaces, and mostly waits
 final class KeaPairLong {
   private static final long TIMEOUT_MINUTES = 30;
 
@@ -71,6 +74,12 @@ final class KeaPairLong {
       throws Exception {
     List<String> pair = List.of(KeaVersion.installed().toString(), "hot-standby", "SHARED");
     run(directory, pair, "death/node", "cut/connectors-anew");
+  }
+
+  @Test
+  void independentServers_sharedMariaDb_nodesMatchKea(@TempDir Path directory) throws Exception {
+    List<String> servers = List.of(KeaVersion.installed().toString(), "independent", "MARIADB");
+    run(directory, servers, "lone-death/node", "parting/connector", "outage/calm");
   }
 
   private static void run(Path directory, String version, String mode, String... faults)

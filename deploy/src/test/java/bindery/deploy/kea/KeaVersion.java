@@ -24,7 +24,7 @@ enum KeaVersion {
    * The PostgreSQL hook library. Kea needs it since 2.7; earlier versions have the backend built
    * in.
    */
-  static final String DATABASE_HOOK = "libdhcp_pgsql.so";
+  private static final String DATABASE_HOOK = "libdhcp_pgsql.so";
 
   private static final Path ROOTS =
       Path.of(System.getenv().getOrDefault("KEA_ROOTS", "/var/cache/bindery/kea"));
@@ -72,11 +72,12 @@ enum KeaVersion {
   }
 
   /**
-   * Returns the script that creates the PostgreSQL lease tables, from the {@code kea-admin}
-   * package.
+   * Returns the script that creates the lease tables, from the {@code kea-admin} package.
+   *
+   * @param driver pgsql or mysql
    */
-  Path schemaScript() throws IOException {
-    Path script = root().resolve("usr/share/kea/scripts/pgsql/dhcpdb_create.pgsql");
+  Path schemaScript(String driver) throws IOException {
+    Path script = root().resolve("usr/share/kea/scripts/" + driver + "/dhcpdb_create." + driver);
     if (!Files.exists(script)) {
       throw new IOException(
           "no " + script + " (expected: the package kea-admin of Debian " + this + ")");
@@ -84,7 +85,7 @@ enum KeaVersion {
     return script;
   }
 
-  /** Returns true if this version has {@link #DATABASE_HOOK}. */
+  /** Returns true if this version needs a hook library for a database. */
   boolean hasDatabaseHook() throws IOException {
     return Files.exists(
         root().resolve(hooksDirectory().toString().substring(1)).resolve(DATABASE_HOOK));

@@ -87,8 +87,14 @@ public final class RestartableProcess implements AutoCloseable {
 
   /** Sends SIGHUP to the running process, as {@code systemctl reload} does. */
   void reload() {
+    signal("HUP");
+  }
+
+  /** Sends a signal, such as STOP, to the running process. */
+  void signal(String signal) {
     requireAlive();
-    SystemCommands.run(List.of("sh", "-c", "kill -HUP " + Objects.requireNonNull(process).pid()));
+    long pid = Objects.requireNonNull(process).pid();
+    SystemCommands.run(List.of("sh", "-c", "kill -" + signal + " " + pid));
   }
 
   /** Kills the process with SIGKILL. */
