@@ -13,13 +13,17 @@ NUMBER_AT = 26
 RESEND_SECONDS, GRANT_SECONDS_MAX = 1, 300
 
 
-def solicit(client):
+def solicit(client, relay=0):
     """A Solicit with rapid commit, so that one message is answered by a grant, inside what its relay makes of it."""
     iaid = struct.pack("!III", 1, 0, 0)
     message = (struct.pack("!I", SOLICIT << 24 | client & 0xFFFFFF) + option(CLIENT_ID, clients.client_id(client)) + option(ELAPSED_TIME, bytes(2))
                + option(RAPID_COMMIT, b"") + option(IA_NA, iaid) + option(IA_PD, iaid))
-    return (bytes([RELAY_FORW, 0]) + clients.link(0).packed + clients.peer(client).packed + clients.relay_options(0, client)
+    return (bytes([RELAY_FORW, 0]) + clients.link(relay).packed + clients.peer(client).packed + clients.relay_options(relay, client)
             + option(RELAY_MESSAGE, message))
+
+
+def client_of(reply):
+    return struct.unpack_from("!Q", reply, NUMBER_AT)[0] - 1
 
 
 def grants_per_second(server_port, own_port, first, count, in_flight):
@@ -49,7 +53,7 @@ def grants_per_second(server_port, own_port, first, count, in_flight):
                 for client in waiting:
                     relay.send(messages[client])
                 continue
-            client = struct.unpack_from("!Q", reply, NUMBER_AT)[0] - 1
+            client = client_of(reply)
             if waiting.pop(client, False):
                 del messages[client]
         return count / (time.monotonic() - begun), again

@@ -73,6 +73,7 @@ class Kea:
     def __init__(self, home, config, port=SERVER_PORT, leases=None):
         """`port` is the one of DHCPv6; `leases` a lease file to begin with."""
         self.home = home
+        self.lines = self.counted_bytes = 0
         mounts = []
         for place in ("etc", "var/lib", "run"):
             own = os.path.join(home, place.replace("/", "-"))
@@ -107,6 +108,17 @@ class Kea:
 
     def lease_file(self):
         return os.path.join(self.home, "var-lib", "kea-leases6.csv")
+
+    def rows(self):
+        """Returns the number of rows in its lease file. Reads only what was appended since the last call."""
+        with open(self.lease_file(), "rb") as file:
+            file.seek(self.counted_bytes)
+            self.lines += file.read().count(b"\n")
+            self.counted_bytes = file.tell()
+        return self.lines - 1
+
+    def ha_state(self):
+        return self.command("status-get")["arguments"]["high-availability"][0]["ha-servers"]["local"]["state"]
 
     def await_serving(self):
         until = time.monotonic() + START_SECONDS_MAX
@@ -174,16 +186,11 @@ class Pair:
 
     def is_whole(self):
         """Whether both say that they work as a pair."""
-        told = [server.command("status-get")["arguments"]["high-availability"][0]["ha-servers"]["local"]["state"] for server in self.servers]
-        return told == ["hot-standby"] * 2
+        return all(server.ha_state() == "hot-standby" for server in self.servers)
 
     def leases(self):
         """How many rows each has written to its lease file."""
-        counts = []
-        for server in self.servers:
-            with open(server.lease_file(), "rb") as file:
-                counts.append(sum(1 for _ in file) - 1)
-        return counts
+        return [server.rows() for server in self.servers]
 
     def stop(self):
         for server in self.servers:

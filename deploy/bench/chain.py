@@ -1,0 +1,258 @@
+"""Runs the outage drill through the whole chain: clients, a real Kea, its feeder, three nodes and relays.
+
+Each part starts new processes with default settings, so all JVMs are cold. Needs root.
+"""
+import contextlib
+import functools
+import os
+import signal
+import sys
+import tempfile
+import threading
+import time
+import urllib.request
+
+import bindery
+import clients
+import etcd
+import exchanges
+import kea
+import nodes
+import storm
+
+CLIENTS_PER_SECOND = 1_000
+FIRST_CLIENTS = 4
+THREADS = 4
+FEEDER_PORT = 16_560
+FLOOD_CLIENTS, FLOOD_IN_FLIGHT = 40_000, 64
+WAITING_CLIENTS = 10_000
+# More than the feeder can queue.
+OVERFLOW_CLIENTS = 70_000
+WAIT_SECONDS_MAX = 300
+# The clients of a flood are all behind relay 0, and have higher numbers than those of a storm.
+FLOOD_FIRST = 1_000_000
+
+
+def seconds_until(holds, what):
+    begun = time.monotonic()
+    while not holds():
+        if time.monotonic() > begun + WAIT_SECONDS_MAX:
+            sys.exit(f"Error: waited {WAIT_SECONDS_MAX} s for {what}")
+        time.sleep(0.1)
+    return round(time.monotonic() - begun, 1)
+
+
+def peer(name, port, role):
+    return {"name": name, "url": f"http://127.0.0.1:{port}/", "role": role, **({"auto-failover": False} if role == "backup" else {})}
+
+
+class Site:
+    """One Kea server or a pair, set up as docs/kea.md says, and optionally Bindery. Stops everything with the `with` block."""
+
+    def __init__(self, folder, program, per_second):
+        self.folder, self.program, self.per_second = tempfile.mkdtemp(dir=folder), program, per_second
+        self.servers, self.cluster, self.stack = [], None, contextlib.ExitStack()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *error):
+        self.stack.close()
+
+    def add_kea(self, peers=None, **ha):
+        """Starts the next server. Without peers it has no HA hook."""
+        number = len(self.servers)
+        leases = os.path.join(self.folder, "leases.csv")
+        kea.write_leases(leases, [range(FIRST_CLIENTS)])
+        hooks = [kea.hook("lease_cmds")]
+        if peers:
+            hooks.append(kea.hook("ha", **{"high-availability": [{
+                "this-server-name": peers[number]["name"], "mode": "passive-backup", "peers": peers,
+                "multi-threading": {"enable-multi-threading": True, "http-dedicated-listener": True}, **ha}]}))
+        server = kea.Kea(os.path.join(self.folder, f"kea{number}"), {
+            "interfaces-config": {"interfaces": ["lo/::1"]}, "subnet6": [kea.subnet(relay) for relay in range(storm.RELAYS + 1)], "hooks-libraries": hooks,
+            "multi-threading": {"enable-multi-threading": True, "thread-pool-size": THREADS}}, kea.SERVER_PORT + 10 * number, leases)
+        self.stack.callback(server.stop)
+        self.servers.append(server)
+
+    def add_single(self, backup_port=None, **ha):
+        self.add_kea(backup_port and [peer("primary", kea.PARTNER_PORT, "primary"), peer("backup", backup_port, "backup")], **ha)
+
+    def add_pair(self, with_feeders):
+        pair = [peer(role, kea.PARTNER_PORT + number, role) for number, role in enumerate(("primary", "standby"))]
+        for number in range(2):
+            self.add_kea(pair + [peer("bindery", FEEDER_PORT + number, "backup")] * with_feeders, mode="hot-standby")
+        seconds_until(lambda: all(server.ha_state() == "hot-standby" for server in self.servers), "the Kea pair")
+
+    def add_bindery(self, feeder="kea-ha", *options):
+        """Starts the nodes and a feeder for each server, and waits until they have Kea's leases."""
+        self.cluster = bindery.Cluster(self.folder, self.program)
+        self.stack.callback(self.cluster.stop)
+        for number, server in enumerate(self.servers):
+            urls = ",".join(f"http://127.0.0.1:{kea.PARTNER_PORT + other}/" for other in range(len(self.servers)))
+            own = ([server.lease_file(), "--follow"] if feeder == "kea-csv" else
+                   ["--kea", urls, "--listen", f"127.0.0.1:{FEEDER_PORT + number}", "--state", os.path.join(server.home, "feeder")])
+            log = os.path.join(server.home, "feeder.log")
+            process, _ = bindery.start_until(
+                [self.program, "feed", feeder, *own, "--source", "kea", "--feeder", f"kea{number}", "--kea-config", server.config,
+                 *options, *self.cluster.servers()], log, functools.partial(has_resynced, log))
+            self.stack.callback(process.wait, 60)
+            self.stack.callback(process.terminate)
+
+    def feeder_metric(self, name):
+        with urllib.request.urlopen(f"http://127.0.0.1:{FEEDER_PORT}/metrics", timeout=30) as page:
+            return sum(float(line.rsplit(None, 1)[1]) for line in page.read().decode().splitlines() if line.startswith(name))
+
+    def committed_clients(self):
+        return self.feeder_metric('bindery_kea_leases_total{outcome="committed"}') / clients.LEASES_PER_CLIENT
+
+    def kea_mib(self):
+        return nodes.peak_mib(self.servers[0].process.pid)
+
+    def storm(self, queried=()):
+        """Sends the storm. Relays query the given nodes."""
+        load = storm.Storm(self.per_second)
+        relays = storm.Relays(load, queried)
+        load.send(relays.start)
+        times = load.granted.values()
+        return {"grants_per_second": round(len(times) / (max(times) - min(times))), "never_granted": storm.RELAYS * load.per_relay - len(times),
+                **(relays.figures() if queried else {}), "kea_mib": self.kea_mib()}
+
+    def flood(self, count):
+        """Sends clients as fast as Kea grants their leases, and returns that rate."""
+        return round(exchanges.grants_per_second(kea.SERVER_PORT, kea.RELAY_PORT, FLOOD_FIRST, count, FLOOD_IN_FLIGHT)[0])
+
+    def signal_nodes(self, number):
+        for node in bindery.NODES:
+            os.kill(self.cluster.pid(node), number)
+
+
+def has_resynced(log):
+    with open(log) as file:
+        return any("event=kea_gap_closed" in line or line.startswith("resynced") for line in file)
+
+
+class Drill:
+    """Runs the parts of the drill. Each returns its figures."""
+
+    def __init__(self, folder, program, per_second):
+        self.folder = folder
+        self.site = functools.partial(Site, folder, program, per_second)
+
+    @functools.cache
+    def mib_without_bindery(self, is_pair):
+        with self.site() as site:
+            site.add_pair(False) if is_pair else site.add_single()
+            return site.storm()["kea_mib"]
+
+    def storm(self, is_pair=False, is_leader_killed=False, feeder="kea-ha"):
+        alone = self.mib_without_bindery(is_pair)
+        with self.site() as site:
+            site.add_pair(True) if is_pair else site.add_single(FEEDER_PORT if feeder == "kea-ha" else None)
+            site.add_bindery(feeder)
+            killed = bindery.leader(site.cluster) if is_leader_killed else None
+            if killed:
+                threading.Timer(storm.SECONDS / 2, site.cluster.end, (killed, signal.SIGKILL)).start()
+            figures = site.storm([node for node in bindery.NODES if node != killed])
+            if feeder == "kea-ha":
+                figures["new_gaps"] = round(site.feeder_metric("bindery_kea_gaps_total")) - 1  # each start opens one
+        return figures | {"kea_mib_without_bindery": alone, "kea_memory_ratio": round(figures["kea_mib"] / alone, 2)}
+
+    def highest_rate(self):
+        """Compares the time from the first client until the backup has stored the last one."""
+        with self.site() as site:
+            site.add_single(FEEDER_PORT)
+            site.add_bindery()
+            ours = flood_backup(site, site.committed_clients)
+        with self.site() as site:
+            site.add_single(kea.PARTNER_PORT + 1)
+            site.add_single(kea.PARTNER_PORT + 1)
+            backup = site.servers[1]
+            before = backup.rows()
+            theirs = flood_backup(site, lambda: (backup.rows() - before) / clients.LEASES_PER_CLIENT)
+        return ours | {f"kea_backup_{name}": value for name, value in theirs.items()} | {
+            "ratio": round(ours["stored_per_second"] / theirs["stored_per_second"], 2)}
+
+    def waiting(self):
+        if etcd.missing():
+            sys.exit(f"Error: the part wait needs {etcd.missing()}")
+        with self.site() as site:
+            site.add_single(FEEDER_PORT, **{"wait-backup-ack": True})
+            site.add_bindery()
+            ours = site.flood(WAITING_CLIENTS)
+            late = site.feeder_metric('bindery_kea_leases_total{outcome="late"}')
+        other = etcd.Etcd(os.path.join(self.folder, "etcd"))
+        try:
+            theirs = round(other.keys_per_second(WAITING_CLIENTS, THREADS))
+        finally:
+            other.stop()
+        return {"grants_per_second": ours, "late": round(late), "etcd_puts_per_second": theirs, "ratio": round(ours / theirs, 2)}
+
+    def overflow(self):
+        """Freezes the nodes until the feeder's queue has overflowed, and then sends the storm."""
+        with self.site() as site:
+            site.add_single(FEEDER_PORT)
+            site.add_bindery()
+            site.signal_nodes(signal.SIGSTOP)
+            try:
+                site.flood(OVERFLOW_CLIENTS)
+                seconds_until(lambda: site.feeder_metric('bindery_kea_leases_total{outcome="not_taken"}'), "the overflow")
+            finally:
+                site.signal_nodes(signal.SIGCONT)
+            seconds = during_storm(site, lambda: site.feeder_metric("bindery_kea_gap_seconds") == 0, "the reconciliation")
+            missing = max(OVERFLOW_CLIENTS + FIRST_CLIENTS - len(storm.clients_at(node, 0) or ()) for node in bindery.NODES)
+        return {"gap_closed_after_seconds": seconds, "missing": missing}
+
+    def behind(self):
+        """Makes the feeder wait for commits that Kea's clients do not wait for, so that the backlog is inside Kea."""
+        with self.site() as site:
+            site.add_single(FEEDER_PORT)
+            site.add_bindery("kea-ha", "--wait-for-commit", "always")
+            warning = 'bindery_source_warning{source="kea",warning="behind"}'
+            figures = {}
+
+            def is_reported():
+                figures["lag_seconds"] = round(site.cluster.metrics(1, "bindery_source_lag_seconds"))
+                # The clients are committed in about the order in which they were sent.
+                figures["true_lag_seconds"] = round(time.monotonic() - begun - site.committed_clients() / site.per_second)
+                return all(site.cluster.metrics(node, warning) for node in bindery.NODES) or time.sleep(1)
+
+            begun = time.monotonic()
+            during_storm(site, is_reported, "the warning")
+        return figures
+
+
+def during_storm(site, holds, what):
+    """Returns the seconds from the start of a storm until the condition holds."""
+    thread = threading.Thread(target=site.storm)
+    thread.start()
+    try:
+        return seconds_until(holds, what)
+    finally:
+        thread.join()
+
+
+def flood_backup(site, stored_clients):
+    rate = site.flood(FLOOD_CLIENTS)
+    behind = seconds_until(lambda: stored_clients() >= FLOOD_CLIENTS, "the backup to store all leases")
+    return {"grants_per_second": rate, "seconds_behind": behind, "stored_per_second": round(FLOOD_CLIENTS / (FLOOD_CLIENTS / rate + behind)),
+            "kea_mib": site.kea_mib()}
+
+
+ALWAYS = {"never_granted": ("at most", 0), "refused": ("at most", 0), "never_answered": ("at most", 0),
+          "new_gaps": ("at most", 0), "kea_memory_ratio": ("at most", 1.2)}
+ALL_NODES = ALWAYS | {"share_within_1_second": ("at least", 0.99)}
+KILLED = ALWAYS | {"delay_max_seconds": ("at most", 5)}
+# The title, goals and function of each part.
+PARTS = {
+    "one": ("one server", ALL_NODES, Drill.storm),
+    "one-kill": ("one server, the leader killed", KILLED, lambda drill: drill.storm(is_leader_killed=True)),
+    "pair": ("a hot-standby pair", ALL_NODES, lambda drill: drill.storm(is_pair=True)),
+    "pair-kill": ("a hot-standby pair, the leader killed", KILLED, lambda drill: drill.storm(is_pair=True, is_leader_killed=True)),
+    "file": ("one server, fed from its lease file", ALL_NODES, lambda drill: drill.storm(feeder="kea-csv")),
+    "highest": ("Kea's highest rate, beside a second Kea as backup", {"ratio": ("at least", 1)}, Drill.highest_rate),
+    "wait": ("wait-backup-ack, beside etcd", {"late": ("at most", 0), "ratio": ("at least", 1)}, Drill.waiting),
+    "overflow": ("a storm after the feeder's queue overflowed",
+                 {"gap_closed_after_seconds": ("at most", storm.SECONDS), "missing": ("at most", 0)}, Drill.overflow),
+    "behind": ("a backlog in Kea, when all nodes warn", {"true_lag_seconds": ("at most", 40)}, Drill.behind),
+}

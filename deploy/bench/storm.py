@@ -1,0 +1,122 @@
+"""Sends new clients to a real Kea, and measures when relays find each grant at each node."""
+import collections
+import re
+import select
+import socket
+import struct
+import threading
+import time
+
+import bindery
+import clients
+import exchanges
+import kea
+import relay
+
+# The relays come up one after another. Relay 0 has the leases that Kea starts with.
+RELAYS, SECONDS = 100, 40
+# When a relay queries, counted from its last grant. Faster retries would take the CPU from a cluster that is behind.
+QUERY_SECONDS = (0.4, 2, 4, 10, 30, 60)
+GRANT_SECONDS_MAX = 30
+CLIENT_NUMBER = re.compile(re.escape(relay.option(relay.CLIENT_ID, clients.client_id(0))[:-4]) + b"(....)", re.DOTALL)
+
+
+class Storm:
+    """New clients that arrive at a fixed rate, whatever Kea does. A client without a reply repeats its Solicit."""
+
+    def __init__(self, per_second):
+        self.per_second, self.per_relay = per_second, per_second * SECONDS // RELAYS
+        self.granted = {}  # the time of each client's reply
+
+    def clients_of(self, number):
+        return range(number * self.per_relay, (number + 1) * self.per_relay)
+
+    def send(self, on_relay_done):
+        """Sends all clients. Calls `on_relay_done` with a relay's number when all its clients have their reply."""
+        numbers = range(self.per_relay, (RELAYS + 1) * self.per_relay)
+        messages = {client: exchanges.solicit(client, client // self.per_relay) for client in numbers}
+        waiting, replies, started = collections.deque(), collections.Counter(), 0
+        with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as port:
+            port.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 << 20)
+            port.bind(("::1", kea.RELAY_PORT))
+            port.connect(("::1", kea.SERVER_PORT))
+            begun = now = time.monotonic()
+            while messages and now < begun + SECONDS + GRANT_SECONDS_MAX:
+                due = list(numbers[started:int((now - begun) * self.per_second) + 1])
+                started += len(due)
+                while waiting and waiting[0][0] < now:
+                    due.append(waiting.popleft()[1])
+                for client in due:
+                    if client in messages:
+                        port.send(messages[client])
+                        waiting.append((now + exchanges.RESEND_SECONDS, client))
+                is_readable = select.select([port], [], [], 0.002)[0]
+                now = time.monotonic()
+                if is_readable and messages.pop(client := exchanges.client_of(port.recv(2048)), None):
+                    self.granted[client] = now
+                    replies[client // self.per_relay] += 1
+                    if replies[client // self.per_relay] == self.per_relay:
+                        on_relay_done(client // self.per_relay)
+
+
+def clients_at(node, number):
+    """Returns the clients of a relay for which a node has both leases, or None if the node does not answer."""
+    source = (f"127.1.{number // 250}.{1 + number % 250}", 0)
+    found = set()
+    try:
+        with socket.create_connection(("127.0.0.1", bindery.port(node, 1)), relay.ANSWER_SECONDS_MAX, source) as connection:
+            connection.sendall(relay.by_relay(clients.relay_id(number)))
+            connection.shutdown(socket.SHUT_WR)
+            with connection.makefile("rb") as stream:
+                data = stream.read()
+    except OSError:
+        return None
+    at, message = 0, b""
+    while at + 2 <= len(data):
+        message = data[at + 2:at + 2 + struct.unpack_from("!H", data, at)[0]]
+        at += 2 + len(message)
+        if relay.has_error(message):
+            return None
+        if len(relay.leases_in([message])) == clients.LEASES_PER_CLIENT:
+            found.add(int.from_bytes(CLIENT_NUMBER.search(message)[1], "big"))
+    return found if message and (not found or message[0] == relay.DONE) else None
+
+
+class Relays:
+    """Has each relay query every node once its clients have their leases, and again until the answer has them all.
+
+    A grant's delay ends with the first answer that has it, so it includes the wait for the query and the query itself.
+    """
+
+    def __init__(self, storm, nodes):
+        self.storm, self.nodes = storm, nodes
+        self.found = {node: {} for node in nodes}  # when each client was first in an answer
+        self.answers, self.refusals, self.threads = [], [], []
+
+    def start(self, number):
+        for node in self.nodes:
+            self.threads.append(threading.Thread(target=self.recover, args=(node, number), daemon=True))
+            self.threads[-1].start()
+
+    def recover(self, node, number):
+        begun, missing = time.monotonic(), set(self.storm.clients_of(number))
+        for seconds in QUERY_SECONDS:
+            time.sleep(max(0, begun + seconds - time.monotonic()))
+            answer = clients_at(node, number)
+            (self.refusals if answer is None else self.answers).append(number)
+            now = time.monotonic()
+            for client in missing & (answer or set()):
+                self.found[node][client] = now
+            missing -= answer or set()
+            if not missing:
+                return
+
+    def figures(self):
+        for thread in self.threads:
+            thread.join()
+        never = float("inf")
+        delays = sorted(max(self.found[node].get(client, never) for node in self.nodes) - at for client, at in self.storm.granted.items())
+        known = [delay for delay in delays if delay < never] or [float("nan")]
+        return {"queries": len(self.answers) + len(self.refusals), "refused": len(self.refusals), "never_answered": delays.count(never),
+                "share_within_1_second": round(sum(delay <= 1 for delay in delays) / len(delays), 4),
+                "delay_median_seconds": round(known[len(known) // 2], 2), "delay_max_seconds": round(known[-1], 2)}
