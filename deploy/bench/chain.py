@@ -69,7 +69,9 @@ class Site:
             hooks.append(kea.hook("ha", **{"high-availability": [{
                 "this-server-name": peers[number]["name"], "mode": "passive-backup", "peers": peers,
                 "multi-threading": {"enable-multi-threading": True, "http-dedicated-listener": True}, **ha}]}))
+        clients_wait = ha.get("wait-backup-ack") or "mode" in ha
         server = kea.Kea(os.path.join(self.folder, f"kea{number}"), {
+            **({"cache-threshold": 0.0} if clients_wait else {}),
             "interfaces-config": {"interfaces": ["lo/::1"]}, "subnet6": [kea.subnet(relay) for relay in range(storm.RELAYS + 1)], "hooks-libraries": hooks,
             "multi-threading": {"enable-multi-threading": True, "thread-pool-size": THREADS}}, kea.SERVER_PORT + 10 * number, leases)
         self.stack.callback(server.stop)

@@ -112,6 +112,7 @@ final class TailerSession {
    */
   void run(Optional<SavedPosition> from) throws ApiException, InterruptedException, IOException {
     stream.reportLag(delay::millis);
+    stream.paceBatches(() -> false); // the server never waits for a tailer
     try {
       if (from.isPresent()) {
         resumeFrom(from.get());

@@ -2,7 +2,7 @@ package bindery.kea;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Tells whether a Kea configuration makes clients wait for the backup servers. */
+/** States whether a Kea configuration makes clients wait for the backup servers. */
 public enum BackupAck {
   /** An HA relationship has {@code "wait-backup-ack": true}. */
   AWAITED,

@@ -37,7 +37,7 @@ final class CommitWaitPolicy {
     backupAck = next;
     if (option == CommitWait.AUTO && next == BackupAck.UNKNOWN) {
       LOG.warn(
-          "event=kea_commit_wait waits=true cannot tell whether Kea uses wait-backup-ack, because"
+          "event=kea_commit_wait waits=true cannot determine if Kea uses wait-backup-ack, because"
               + " its configuration cannot be read or has no HA hook yet; each response waits for"
               + " the commit, which limits the feed to one update per commit for each of Kea's"
               + " threads, and Kea queues the rest in memory; set --kea-config to Kea's file, or"
