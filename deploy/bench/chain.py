@@ -28,7 +28,7 @@ FLOOD_CLIENTS, FLOOD_IN_FLIGHT = 40_000, 64
 WAITING_CLIENTS = 10_000
 # More than the feeder can queue.
 OVERFLOW_CLIENTS = 70_000
-WAIT_SECONDS_MAX = 300
+LONG_STORM_SECONDS, WAIT_SECONDS_MAX = 180, 300
 # The clients of a flood are all behind relay 0, and have higher numbers than those of a storm.
 FLOOD_FIRST = 1_000_000
 
@@ -220,17 +220,20 @@ class Drill:
                 return all(site.cluster.metrics(node, warning) for node in bindery.NODES) or time.sleep(1)
 
             begun = time.monotonic()
+            site.per_second = max(site.per_second, CLIENTS_PER_SECOND)  # a slower storm might cause no backlog
             during_storm(site, is_reported, "the warning")
         return figures
 
 
 def during_storm(site, holds, what):
-    """Returns the seconds from the start of a storm until the condition holds."""
-    thread = threading.Thread(target=site.storm)
+    """Returns the seconds from the start of a long storm until the condition holds."""
+    load = storm.Storm(site.per_second, LONG_STORM_SECONDS)
+    thread = threading.Thread(target=load.send)
     thread.start()
     try:
         return seconds_until(holds, what)
     finally:
+        load.is_stopped = True
         thread.join()
 
 
@@ -255,6 +258,6 @@ PARTS = {
     "highest": ("Kea's highest rate, beside a second Kea as backup", {"ratio": ("at least", 1)}, Drill.highest_rate),
     "wait": ("wait-backup-ack, beside etcd", {"late": ("at most", 0), "ratio": ("at least", 1)}, Drill.waiting),
     "overflow": ("a storm after the feeder's queue overflowed",
-                 {"gap_closed_after_seconds": ("at most", storm.SECONDS), "missing": ("at most", 0)}, Drill.overflow),
+                 {"gap_closed_after_seconds": ("at most", LONG_STORM_SECONDS), "missing": ("at most", 0)}, Drill.overflow),
     "behind": ("a backlog in Kea, when all nodes warn", {"true_lag_seconds": ("at most", 40)}, Drill.behind),
 }

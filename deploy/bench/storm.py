@@ -24,14 +24,15 @@ CLIENT_NUMBER = re.compile(re.escape(relay.option(relay.CLIENT_ID, clients.clien
 class Storm:
     """New clients that arrive at a fixed rate, whatever Kea does. A client without a reply repeats its Solicit."""
 
-    def __init__(self, per_second):
-        self.per_second, self.per_relay = per_second, per_second * SECONDS // RELAYS
+    def __init__(self, per_second, seconds=SECONDS):
+        self.per_second, self.seconds, self.per_relay = per_second, seconds, per_second * seconds // RELAYS
+        self.is_stopped = False
         self.granted = {}  # the time of each client's reply
 
     def clients_of(self, number):
         return range(number * self.per_relay, (number + 1) * self.per_relay)
 
-    def send(self, on_relay_done):
+    def send(self, on_relay_done=lambda number: None):
         """Sends all clients. Calls `on_relay_done` with a relay's number when all its clients have their reply."""
         numbers = range(self.per_relay, (RELAYS + 1) * self.per_relay)
         messages = {client: exchanges.solicit(client, client // self.per_relay) for client in numbers}
@@ -41,7 +42,7 @@ class Storm:
             port.bind(("::1", kea.RELAY_PORT))
             port.connect(("::1", kea.SERVER_PORT))
             begun = now = time.monotonic()
-            while messages and now < begun + SECONDS + GRANT_SECONDS_MAX:
+            while messages and not self.is_stopped and now < begun + self.seconds + GRANT_SECONDS_MAX:
                 due = list(numbers[started:int((now - begun) * self.per_second) + 1])
                 started += len(due)
                 while waiting and waiting[0][0] < now:
