@@ -118,7 +118,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void processNext(ChannelHandlerContext context) {
-    while (!isBusy && !waiting.isEmpty()) {
+    while (isReady(context) && !waiting.isEmpty()) {
       CompletableFuture<FullHttpResponse> response = waiting.remove().get();
       if (response.isDone()) {
         context.writeAndFlush(response.join());
@@ -127,12 +127,12 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         response.thenAcceptAsync(completed -> onResponse(context, completed), context.executor());
       }
     }
-    updateReading(context);
+    // Each change costs a system call, so reading pauses only if it must.
+    context.channel().config().setAutoRead(isReady(context));
   }
 
-  // Each change costs a system call, so reading pauses only if it must.
-  private void updateReading(ChannelHandlerContext context) {
-    context.channel().config().setAutoRead(!isBusy && context.channel().isWritable());
+  private boolean isReady(ChannelHandlerContext context) {
+    return !isBusy && context.channel().isWritable();
   }
 
   private void onResponse(ChannelHandlerContext context, FullHttpResponse response) {
@@ -143,7 +143,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    updateReading(context);
+    context.executor().execute(() -> processNext(context)); // this may be inside a write
   }
 
   private CompletableFuture<String> handleCommand(byte[] body) {

@@ -82,8 +82,17 @@ class HaEndpointTest {
   void requests_tooManyPipelined_closeConnection() throws Exception {
     int requests = 50;
     String request = "GET /metrics HTTP/1.1\r\nHost: ::1\r\n\r\n";
-    assertThat(sendRaw(request.repeat(requests)).split("HTTP/1.1 200", -1))
+    // The requests queue behind an update whose response waits for the commit.
+    fixture.cluster().pauseAcks();
+    String update = HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)));
+    String first =
+        "POST / HTTP/1.1\r\nHost: ::1\r\nContent-Type: application/json\r\nContent-Length: "
+            + update.length()
+            + "\r\n\r\n"
+            + update;
+    assertThat(sendRaw(first + request.repeat(requests)).split("HTTP/1.1 200", -1))
         .hasSizeLessThan(requests + 1);
+    fixture.cluster().resumeAcks();
     awaitReconciliation();
   }
 
