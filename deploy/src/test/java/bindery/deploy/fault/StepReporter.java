@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -43,8 +44,8 @@ final class StepReporter {
     } catch (TimeoutException e) {
       System.out.println(FAILED_STEP + currentStep() + ": timed out after " + timeout);
     } catch (ExecutionException e) {
-      Throwable cause =
-          e.getCause() instanceof InvocationTargetException call ? call.getCause() : e.getCause();
+      Throwable wrapper = e.getCause() instanceof InvocationTargetException call ? call : e;
+      Throwable cause = Objects.requireNonNullElse(wrapper.getCause(), wrapper);
       cause.printStackTrace(System.out);
       String summary = cause.toString().strip().replaceAll("\\s+", " ");
       System.out.println(FAILED_STEP + step(cause.getStackTrace()) + ": " + summary);

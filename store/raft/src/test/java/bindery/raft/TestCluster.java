@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -248,11 +249,16 @@ public final class TestCluster implements AutoCloseable {
     if (!leader().equals(successor)) {
       await()
           .atMost(TIMEOUT)
-          .ignoreException(
-              MemberChangeRefusedException.class) // a new leader has no replies from the others yet
+          // A new leader has no replies from the others yet, and a transfer can time out on a busy
+          // machine.
+          .ignoreExceptionsMatching(
+              e -> e instanceof MemberChangeRefusedException || e instanceof ExecutionException)
           .until(
               () -> {
-                get(leader()).parts().leadershipTransfer.transferTo(successor);
+                String current = leader();
+                if (!current.equals(successor)) { // it may have won after the timeout
+                  get(current).parts().leadershipTransfer.transferTo(successor);
+                }
                 return true;
               });
       await().atMost(TIMEOUT).until(() -> agreedLeader().equals(successor));
