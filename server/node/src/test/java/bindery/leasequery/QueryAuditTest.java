@@ -117,9 +117,9 @@ final class QueryAuditTest {
     try (RawRequestor requestor = fixture.connect()) {
       requestor.send(byLink(1) + byLink(1));
       awaitLine("000001", "discarded");
-      assertThat(fixture.stats().queries().count(4, QueryOutcome.DISCARDED)).isEqualTo(1);
       releaseBarriers();
       assertThat(requestor.readAll()).hasSize(3);
+      assertThat(fixture.stats().queries().count(4, QueryOutcome.DISCARDED)).isEqualTo(1);
     }
     await().until(() -> lines.size() == 2);
   }
