@@ -11,12 +11,23 @@ import java.util.List;
  * @param isUp whether it is administratively up; its routes survive a loss of carrier
  * @param table the routing table of its VRF, else the main table
  * @param addresses its IPv6 addresses, except link-local ones
+ * @param parent the interface whose link a macvlan or ipvlan shares; otherwise empty
  */
 record HostInterface(
-    String name, int index, Kind kind, boolean isUp, long table, List<Address> addresses) {
+    String name,
+    int index,
+    Kind kind,
+    boolean isUp,
+    long table,
+    List<Address> addresses,
+    String parent) {
   enum Kind {
     /** The loopback interface or a VRF device: it has addresses, but no clients. */
     LOOPBACK,
+    /** A dummy interface, which lends its addresses to the ports. */
+    DUMMY,
+    /** A member of a bridge or bond, which does the routing for it. */
+    MEMBER,
     /** A PPP session. The next session may get the same name. */
     PPP,
     PORT
@@ -34,6 +45,11 @@ record HostInterface(
 
   /** Returns whether routes to clients can use this interface now. */
   boolean canRoute() {
-    return isUp && kind != Kind.LOOPBACK;
+    return isUp && (kind == Kind.PORT || kind == Kind.PPP);
+  }
+
+  /** Returns whether the address is in one of this interface's networks. */
+  boolean isOnLink(Ipv6Address address) {
+    return addresses.stream().anyMatch(own -> own.network().contains(address));
   }
 }

@@ -79,10 +79,26 @@ final class InterfaceSnapshot {
     return createdAfter.getOrDefault(device.index(), Long.MIN_VALUE);
   }
 
-  /** Returns the interfaces that have this address, else those on the smallest network with it. */
+  /**
+   * Returns the interfaces that have this address, else those on the smallest network with it. If
+   * they all share one link, as a port and its macvlans do, returns only the port.
+   */
   List<HostInterface> onLink(Ipv6Address address) {
     List<HostInterface> own = owners.get(address);
-    return own == null ? networks.find(address) : own;
+    List<HostInterface> found = own == null ? networks.find(address) : own;
+    if (found.size() < 2) {
+      return found;
+    }
+    HostInterface port = portOf(found.get(0));
+    return found.stream().allMatch(device -> portOf(device).index() == port.index())
+        ? List.of(port)
+        : found;
+  }
+
+  private HostInterface portOf(HostInterface device) {
+    return findByName(device.parent())
+        .filter(parent -> parent.canRoute() && parent.table() == device.table())
+        .orElse(device);
   }
 
   /** Returns the smallest connected network that contains the address. */
@@ -124,7 +140,8 @@ final class InterfaceSnapshot {
   List<Ipv6Address> links(Optional<String> only) {
     Set<Ipv6Prefix> seen = new HashSet<>();
     return devices.stream()
-        .filter(device -> device.canRoute() && only.map(device.name()::equals).orElse(true))
+        .filter(device -> device.isUp() && device.kind() != HostInterface.Kind.LOOPBACK)
+        .filter(device -> only.map(device.name()::equals).orElse(true))
         .flatMap(device -> device.addresses().stream())
         .filter(address -> seen.add(address.network()))
         .map(HostInterface.Address::address)

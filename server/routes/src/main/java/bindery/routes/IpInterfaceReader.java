@@ -25,15 +25,11 @@ final class IpInterfaceReader {
 
   static List<HostInterface> read(IpCommand ip) throws IOException {
     List<Link> links = new ArrayList<>();
-    ip.list("interfaces", in -> parse(in, links), "-j", "address", "show");
+    ip.list("interfaces", in -> parse(in, links), "-j", "-d", "address", "show");
     Map<String, Long> vrfs = new HashMap<>();
-    if (links.stream().anyMatch(link -> !link.master.isEmpty())) {
-      List<Link> details = new ArrayList<>();
-      ip.list("VRFs", in -> parse(in, details), "-j", "-d", "link", "show", "type", "vrf");
-      details.stream()
-          .filter(link -> link.table > 0)
-          .forEach(link -> vrfs.put(link.name, link.table));
-    }
+    links.stream()
+        .filter(link -> link.kind.equals("vrf"))
+        .forEach(link -> vrfs.put(link.name, link.table));
     return links.stream()
         .filter(link -> USABLE_NAME.matcher(link.name).matches())
         .map(link -> link.device(vrfs))
@@ -59,6 +55,9 @@ final class IpInterfaceReader {
     private String name = "";
     private String master = "";
     private String type = "";
+    private String kind = "";
+    private String masterKind = "";
+    private String lower = "";
     private int index;
     private long table;
     private boolean isUp;
@@ -72,8 +71,8 @@ final class IpInterfaceReader {
           case "ifname" -> name = json.getText();
           case "master" -> master = json.getText();
           case "link_type" -> type = json.getText();
-          case "table" -> table = json.getValueAsLong();
-          case "linkinfo", "info_data" -> read(json);
+          case "link" -> lower = json.getText();
+          case "linkinfo" -> readDetails(json);
           case "flags" -> {
             while (json.nextToken() == JsonToken.VALUE_STRING) {
               isUp |= json.getText().equals("UP");
@@ -84,6 +83,20 @@ final class IpInterfaceReader {
               readAddress(json);
             }
           }
+          default -> json.skipChildren();
+        }
+      }
+    }
+
+    private void readDetails(JsonParser json) throws IOException {
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String field = json.currentName();
+        json.nextToken();
+        switch (field) {
+          case "info_kind" -> kind = json.getText();
+          case "info_slave_kind" -> masterKind = json.getText();
+          case "table" -> table = json.getValueAsLong();
+          case "info_data" -> readDetails(json);
           default -> json.skipChildren();
         }
       }
@@ -114,16 +127,27 @@ final class IpInterfaceReader {
     }
 
     HostInterface device(Map<String, Long> vrfs) {
-      boolean isVrf = vrfs.containsKey(name);
-      HostInterface.Kind kind =
-          type.equals("ppp") ? HostInterface.Kind.PPP : HostInterface.Kind.PORT;
       return new HostInterface(
           name,
           index,
-          isVrf || type.equals("loopback") ? HostInterface.Kind.LOOPBACK : kind,
+          hostKind(),
           isUp,
-          vrfs.getOrDefault(isVrf ? name : master, Route.MAIN_TABLE),
-          addresses);
+          vrfs.getOrDefault(kind.equals("vrf") ? name : master, Route.MAIN_TABLE),
+          addresses,
+          kind.equals("macvlan") || kind.equals("ipvlan") ? lower : "");
+    }
+
+    private HostInterface.Kind hostKind() {
+      if (kind.equals("vrf") || type.equals("loopback")) {
+        return HostInterface.Kind.LOOPBACK;
+      }
+      if (kind.equals("dummy")) {
+        return HostInterface.Kind.DUMMY;
+      }
+      if (addresses.isEmpty() && (masterKind.equals("bridge") || masterKind.equals("bond"))) {
+        return HostInterface.Kind.MEMBER;
+      }
+      return type.equals("ppp") ? HostInterface.Kind.PPP : HostInterface.Kind.PORT;
     }
   }
 }

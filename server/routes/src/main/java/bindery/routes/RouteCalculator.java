@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -9,6 +8,7 @@ import bindery.routes.ClientLocation.Hop;
 import bindery.routes.ClientLocation.LeasedAddress;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
+import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.io.IOException;
 import java.util.List;
@@ -16,23 +16,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the route of a delegated prefix, or the reason why it has none. Thread-safe.
  *
  * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
- * an address leased to the same client. The interface is the one on the link-address; if that is
- * ambiguous or absent, the Interface-ID decides. If the interface is not certain, there is no
- * route.
+ * an address leased to the same client. {@link InterfaceChooser} chooses the interface.
  */
 public final class RouteCalculator {
-  // Allows for a DHCPv6 server whose clock is behind that of the leasequery server.
-  private static final long CLOCK_SLACK_SECONDS = 30;
-
   private final RouteRules rules;
   private final Optional<String> device;
   private final OptionalLong table;
   private final Supplier<InterfaceSnapshot> interfaces;
+  private final @Nullable List<Ipv6Address> queriedLinks;
 
   public interface Receiver {
     /**
@@ -71,10 +68,29 @@ public final class RouteCalculator {
       Optional<String> device,
       OptionalLong table,
       Supplier<InterfaceSnapshot> interfaces) {
+    this(rules, device, table, interfaces, null);
+  }
+
+  private RouteCalculator(
+      RouteRules rules,
+      Optional<String> device,
+      OptionalLong table,
+      Supplier<InterfaceSnapshot> interfaces,
+      @Nullable List<Ipv6Address> queriedLinks) {
+    this.queriedLinks = queriedLinks;
     this.rules = rules;
     this.device = device;
     this.table = table;
     this.interfaces = interfaces;
+  }
+
+  /**
+   * Returns a calculator for the answers to queries by link, which include other relays' clients.
+   *
+   * @param links the link-addresses that the operator gave; may be empty
+   */
+  RouteCalculator forLinks(List<Ipv6Address> links) {
+    return new RouteCalculator(rules, device, table, interfaces, links);
   }
 
   /** Returns a calculator for clients behind this interface. Reads this host's interfaces once. */
@@ -92,14 +108,21 @@ public final class RouteCalculator {
   }
 
   /** Computes the routes of all live prefixes of a binding that a query found. */
-  public void compute(QueryKey queryKey, ClientData data, Receiver receiver) {
+  public void compute(LeaseQuery query, ClientData data, Receiver receiver) {
+    QueryKey queryKey = query.key();
+    // The interfaces of this host say nothing about routes that are meant for another.
+    boolean isOwnLink =
+        queryKey instanceof QueryKey.ByLink
+            && device.flatMap(interfaces.get()::findByName).isPresent();
+    RouteCalculator calculator = isOwnLink ? forLinks(List.of(query.linkAddress())) : this;
     List<Duid> relayIds =
         queryKey instanceof QueryKey.ByRelayId by ? List.of(by.relay()) : List.of();
     ClientLocation location = ClientLocation.of(data, relayIds, 0);
     for (LeaseOption lease : data.leases()) {
       if (lease.key().kind() == LeaseKey.Kind.PREFIX && lease.validLifetime() > 0) {
         Result result =
-            compute(lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
+            calculator.compute(
+                lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
         if (result instanceof Routed routed) {
           receiver.route(routed.route(), Expiry.lifetime(routed.expiry(), 0));
         } else if (result instanceof Skipped skipped) {
@@ -193,71 +216,21 @@ public final class RouteCalculator {
       if (!RouteRules.isNextHop(hop.peer())) {
         return new Skipped("the client's peer-address " + hop.peer() + " is not a valid next hop");
       }
-      if (device.isPresent()) {
+      if (device.isPresent() && queriedLinks == null) {
         return routed(hop.peer(), device.get(), expiry);
       }
-      List<HostInterface> candidates =
-          hop.link().isUnspecified() ? List.of() : host.onLink(hop.link());
-      if (candidates.isEmpty() && own.isPresent() && !RouteRules.isLinkLocal(hop.peer())) {
-        candidates = host.onLink(hop.peer());
-      }
-      if (candidates.size() == 1 && isCertain(candidates.get(0), hop)) {
-        return routed(hop.peer(), candidates.get(0).name(), expiry);
-      }
-      if (own.isEmpty()) { // The Interface-ID of another relay means nothing on this host.
-        return new Skipped(
-            (candidates.isEmpty() ? "no interface" : "no single interface")
-                + " of this host is on the link of "
-                + hop.link()
-                + "; see --interface");
-      }
-      return byInterfaceId(hop, candidates);
+      InterfaceChooser chooser = new InterfaceChooser(host, hop, own.isPresent());
+      InterfaceChooser.Choice choice =
+          device.isPresent() && queriedLinks != null
+              ? chooser.confirm(device.get(), queriedLinks)
+              : chooser.choose(location.lastExchange());
+      return choice instanceof InterfaceChooser.Chosen chosen
+          ? routed(hop.peer(), chosen.name(), expiry)
+          : new Skipped(((InterfaceChooser.None) choice).reason());
     }
 
     private Optional<Hop> find(Predicate<Hop> wanted) {
       return location.hops().stream().filter(wanted).findFirst();
-    }
-
-    private Optional<HostInterface> findByInterfaceId(Bytes interfaceId) {
-      return host.findByNameId(interfaceId).or(() -> host.findByIndexId(interfaceId));
-    }
-
-    // The only interface with an address may just be the last one of several that is still up.
-    private boolean isCertain(HostInterface only, Hop hop) {
-      Bytes id = hop.interfaceId();
-      return id == null
-          || (only.kind() != HostInterface.Kind.PPP
-              && !host.isShared(hop.link())
-              && host.findByNameId(id).filter(named -> !named.isUp()).isEmpty());
-    }
-
-    private Result byInterfaceId(Hop hop, List<HostInterface> candidates) {
-      Bytes id = hop.interfaceId();
-      String problem =
-          "link-address "
-              + hop.link()
-              + (candidates.isEmpty() ? " identifies no interface" : " is ambiguous");
-      if (id == null) {
-        return new Skipped(problem + ", and the relay sent no Interface-ID");
-      }
-      HostInterface found = findByInterfaceId(id).filter(HostInterface::canRoute).orElse(null);
-      if (found == null || (!candidates.isEmpty() && !isOnLink(found, hop))) {
-        return new Skipped(
-            problem + ", and Interface-ID " + id + " matches no interface that is up on that link");
-      }
-      if (found.kind() == HostInterface.Kind.PPP
-          && host.findByNameId(id).isPresent()
-          && location.lastExchange() + CLOCK_SLACK_SECONDS < host.createdAfter(found)) {
-        return new Skipped("the lease is from an earlier PPP session on " + found.name());
-      }
-      return routed(hop.peer(), found.name(), expiry);
-    }
-
-    // Checks the interface's own addresses: the candidates may be thousands.
-    private boolean isOnLink(HostInterface found, Hop hop) {
-      return found.addresses().stream()
-          .map(HostInterface.Address::network)
-          .anyMatch(network -> network.contains(hop.link()) || network.contains(hop.peer()));
     }
   }
 }

@@ -51,6 +51,9 @@ public final class RouteService implements AutoCloseable {
     kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol());
     RouteCalculator calculator =
         new RouteCalculator(options.rules(), options.device(), options.table(), interfaces);
+    if (options.scope().relays().isEmpty()) {
+      calculator = calculator.forLinks(options.scope().links());
+    }
     plan =
         new RoutePlan(
             options.protocol(),

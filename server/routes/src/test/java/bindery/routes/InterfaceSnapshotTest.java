@@ -83,23 +83,29 @@ final class InterfaceSnapshotTest {
   void listing_readsVrfTablesAndKinds_andSkipsUnsafeNames() throws IOException {
     String script =
         """
-        case "$*" in
-        *vrf) echo '[{},{"ifindex":2,"ifname":"cust","linkinfo":{"info_kind":"vrf","info_data":{"table":10}}}]' ;;
-        *) echo '[{"ifindex":2,"ifname":"cust","flags":["MASTER","UP"],"link_type":"ether","addr_info":[]},
+        echo '[{"ifindex":2,"ifname":"cust","flags":["MASTER","UP"],"link_type":"ether",
+            "linkinfo":{"info_kind":"vrf","info_data":{"table":10}},"addr_info":[]},
           {"ifindex":3,"ifname":"ppp0","flags":["UP"],"master":"cust","link_type":"ppp","addr_info":[
             {"family":"inet","local":"192.0.2.1","prefixlen":32},
             {"family":"inet6","local":"fe80::1","prefixlen":10},
             {"family":"inet6","local":"2001:db8::1","prefixlen":64}]},
           {"ifindex":4,"ifname":"a#b","flags":["UP"],"addr_info":[]},
-          {"ifindex":5,"ifname":"eth0","flags":["UP"],"master":"br0","addr_info":[]}]' ;;
-        esac
+          {"ifindex":5,"ifname":"eth0","flags":["UP"],"master":"br0","addr_info":[]},
+          {"ifindex":6,"ifname":"eth1","flags":["UP"],"master":"br0",
+            "linkinfo":{"info_slave_kind":"bridge","info_slave_data":{"state":"forwarding"}}},
+          {"ifindex":7,"ifname":"dummy0","flags":["UP"],"linkinfo":{"info_kind":"dummy"}},
+          {"ifindex":8,"link":"eth0","ifname":"eth0.7","flags":["UP"],
+            "linkinfo":{"info_kind":"vlan","info_data":{"id":7,"flags":["REORDER_HDR"]}}}]'
         """;
 
     assertThat(IpInterfaceReader.read(new IpCommand(List.of("sh", "-c", script, "ip"))))
         .containsExactly(
             RouteSamples.device("cust", 2, HostInterface.Kind.LOOPBACK, 10),
             RouteSamples.device("ppp0", 3, HostInterface.Kind.PPP, 10, "2001:db8::1/64"),
-            port("eth0", 5));
+            port("eth0", 5),
+            RouteSamples.device("eth1", 6, HostInterface.Kind.MEMBER, Route.MAIN_TABLE),
+            RouteSamples.device("dummy0", 7, HostInterface.Kind.DUMMY, Route.MAIN_TABLE),
+            port("eth0.7", 8));
   }
 
   @Test

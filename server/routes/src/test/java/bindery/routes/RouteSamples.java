@@ -46,7 +46,8 @@ final class RouteSamples {
                 parts ->
                     new HostInterface.Address(
                         Ipv6Address.parse(parts[0]), Integer.parseInt(parts[1])))
-            .toList());
+            .toList(),
+        "");
   }
 
   static InterfaceSnapshot host(HostInterface... devices) {

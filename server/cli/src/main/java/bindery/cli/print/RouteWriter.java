@@ -39,7 +39,7 @@ public final class RouteWriter extends BindingWriter {
   @Override
   void write(Origin origin, ClientData data) {
     routeBuilder.compute(
-        origin.query().key(),
+        origin.query(),
         data,
         new RouteCalculator.Receiver() {
           @Override
