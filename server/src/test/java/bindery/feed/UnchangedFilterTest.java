@@ -9,10 +9,10 @@ import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
 import bindery.log.v1.Refusal;
 import bindery.model.LeaseKey;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
+import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class UnchangedFilterTest {
 
   UnchangedFilterTest(@TempDir Path directory) {
     this.directory = directory;
-    session = new Session(directory.resolve("filtered"), BindingStore.LEVEL_OF_MARKS);
+    session = new Session(directory.resolve("filtered"), LevelRules.LEVEL_OF_MARKS);
   }
 
   @AfterEach
@@ -149,7 +149,7 @@ final class UnchangedFilterTest {
 
   @Test
   void belowTheLevel_everyExchangeIsSent() {
-    try (Session older = new Session(directory.resolve("older"), BindingStore.LEVEL_OF_MARKS - 1)) {
+    try (Session older = new Session(directory.resolve("older"), LevelRules.LEVEL_OF_MARKS - 1)) {
       importAll(older);
       importAll(older);
     }
@@ -236,7 +236,7 @@ final class UnchangedFilterTest {
     List<Item> journal = new ArrayList<>();
     long exchanges = 0;
     long logged = 0;
-    try (Session plain = new Session(directory.resolve("plain"), BindingStore.LEVEL_OF_MARKS)) {
+    try (Session plain = new Session(directory.resolve("plain"), LevelRules.LEVEL_OF_MARKS)) {
       for (int round = 0; round < 12; round++) {
         for (int i = 0; i < 25; i++) {
           journal.add(randomExchange(random, round / 2));

@@ -26,6 +26,8 @@ public final class OptionCode {
   public static final int STATUS_CODE = 13;
 
   /** Interface-Id (RFC 8415 21.18). */
+  public static final int VENDOR_OPTS = 17;
+
   public static final int INTERFACE_ID = 18;
 
   /** IA Prefix (RFC 8415 21.22). */

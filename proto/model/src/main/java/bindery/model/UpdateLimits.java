@@ -35,5 +35,8 @@ public final class UpdateLimits {
   /** The highest subnet id; the lowest is 0. */
   public static final long SUBNET_ID_MAX = 0xffff_ffffL;
 
+  /** The maximum size of an interface-id by which a source chooses a link, in octets. */
+  public static final int LINK_INTERFACE_ID_BYTES_MAX = 255;
+
   private UpdateLimits() {}
 }

@@ -3,9 +3,7 @@ package bindery.kea;
 /** Lists the reasons why a valid Kea lease is ignored instead of being fed to the cluster. */
 public enum IgnoreReason {
   /** A temporary address (lease type 1), which Kea never grants. */
-  TEMPORARY_ADDRESS("IA_TA"),
-  /** An address that a client registered itself (state 4, RFC 9686). */
-  REGISTERED("registered");
+  TEMPORARY_ADDRESS("IA_TA");
 
   private final String label;
 

@@ -35,9 +35,7 @@ final class IncludeExpander {
 
   // Matches strings and comments too, because directives inside them do not count.
   private static final Pattern TOKEN =
-      Pattern.compile(
-          "\"(?:[^\"\\\\]|\\\\.)*+\"|(?:#|//)[^\n]*+|/\\*(?:[^*]|\\*(?!/))*+\\*/|<\\?",
-          Pattern.DOTALL);
+      Pattern.compile(KeaSyntax.STRING_OR_COMMENT + "|<\\?", Pattern.DOTALL);
 
   private final List<Path> files = new ArrayList<>();
   private final Deque<Path> includeStack = new ArrayDeque<>();

@@ -1,45 +1,36 @@
 package bindery.kea;
 
 import bindery.feeder.FileSignature;
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
  * Parses a kea-dhcp6 configuration and extracts its subnets and shared networks as links.
  *
- * <p>The input is a response to {@code config-get}, or Kea's extended JSON: it allows trailing
- * commas and the comment forms {@code //}, {@code #} and {@code /* *}{@code /}. Only {@code
- * subnet6} and {@code shared-networks} are read, with their {@code pd-pools} and {@code relay}
- * addresses (also the older {@code ip-address}), and the HA hook's {@code wait-backup-ack}. Invalid
- * entries are reported and do not block the others.
+ * <p>The input is a response to {@code config-get}, or Kea's extended JSON ({@link KeaSyntax}).
+ * Only {@code subnet6} and {@code shared-networks} are read, with their {@code pd-pools}, {@code
+ * interface-id} and {@code relay} addresses (also the older {@code ip-address}), and the HA hook's
+ * {@code wait-backup-ack}. Subnets with the same prefix form one link. Invalid entries are reported
+ * and do not block the others.
  */
 public final class KeaConfigReader {
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder()
-          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-          .enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
-          .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-          .enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
-          .enable(JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
-          .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
-
   private static final String BYTE_ORDER_MARK = "\ufeff";
 
   private static final char REPLACEMENT_CHARACTER = '\ufffd';
@@ -49,7 +40,7 @@ public final class KeaConfigReader {
   private final String source;
   private final List<String> problems = new ArrayList<>();
   private final Map<Long, String> locationsById = new HashMap<>();
-  private final Map<Ipv6Prefix, String> locationsByPrefix = new HashMap<>();
+  private final Map<KeaPrefixParser.Written, String> locationsByPrefix = new HashMap<>();
   private long nextId = 1;
 
   private KeaConfigReader(String source) {
@@ -106,7 +97,7 @@ public final class KeaConfigReader {
     String text =
         decoded.startsWith(BYTE_ORDER_MARK) ? decoded.substring(BYTE_ORDER_MARK.length()) : decoded;
     try {
-      return MAPPER.readTree(text);
+      return KeaSyntax.parse(text);
     } catch (JsonProcessingException e) {
       Optional<String> problem = FileSignature.problem(bytes);
       if (problem.isPresent()) {
@@ -136,7 +127,7 @@ public final class KeaConfigReader {
           if (name.isEmpty()) {
             problems.add(location + ": the shared network has no name (expected a \"name\" key)");
           } else if (!builder.subnetIds.isEmpty()) {
-            parseRelays(network, location, builder);
+            parseSelectors(network, location, builder);
             networks.add(builder.build(linkName(name, location, builder)));
           }
         });
@@ -153,7 +144,28 @@ public final class KeaConfigReader {
           }
         });
     links.addAll(networks);
-    return links;
+    return joinByPrefix(links);
+  }
+
+  // Kea accepts one prefix several times if the host bits differ.
+  private static List<KeaLink> joinByPrefix(List<KeaLink> links) {
+    Map<Ipv6Prefix, LinkBuilder> byPrefix = new HashMap<>();
+    Map<LinkBuilder, String> names = new LinkedHashMap<>();
+    for (KeaLink link : links) {
+      List<LinkBuilder> earlier =
+          link.prefixes().stream().map(byPrefix::get).filter(Objects::nonNull).distinct().toList();
+      LinkBuilder joined = earlier.isEmpty() ? new LinkBuilder() : earlier.get(0);
+      List<KeaLink> added = new ArrayList<>();
+      earlier.stream().skip(1).forEach(other -> added.add(other.build(link.name())));
+      earlier.stream().skip(1).forEach(names::remove);
+      added.add(link);
+      for (KeaLink each : added) {
+        joined.add(each);
+        each.prefixes().forEach(prefix -> byPrefix.put(prefix, joined));
+      }
+      names.putIfAbsent(joined, link.name());
+    }
+    return names.entrySet().stream().map(link -> link.getKey().build(link.getValue())).toList();
   }
 
   // Link names may not contain whitespace or unprintable characters.
@@ -177,11 +189,11 @@ public final class KeaConfigReader {
     String text = subnet.path("subnet").asText("");
     String location = text.isEmpty() ? jsonPath : "subnet " + text + ", " + jsonPath;
     long id = parseSubnetId(subnet.path("id"), location);
-    List<Ipv6Prefix> prefix = new ArrayList<>();
+    List<KeaPrefixParser.Written> prefix = new ArrayList<>();
     parseInto(
         subnet.path("subnet"),
         location + ".subnet",
-        subnetText -> KeaPrefixParser.parse(subnetText.replaceAll("[ \\t]", "")),
+        subnetText -> KeaPrefixParser.parseWritten(subnetText.replaceAll("[ \\t]", "")),
         prefix);
     if (id == 0 || prefix.isEmpty()) {
       return;
@@ -200,13 +212,13 @@ public final class KeaConfigReader {
       problems.add(
           location
               + ".subnet is "
-              + prefix.get(0)
+              + prefix.get(0).prefix()
               + ", the same as "
               + samePrefix
               + ".subnet (expected a unique prefix for each subnet)");
     } else {
       builder.subnetIds.add(id);
-      builder.prefixes.addAll(prefix);
+      builder.prefixes.add(prefix.get(0).prefix());
       forEachElement(
           subnet,
           location,
@@ -217,7 +229,7 @@ public final class KeaConfigReader {
                   poolPath,
                   KeaPrefixParser::parse,
                   builder.pools));
-      parseRelays(subnet, location, builder);
+      parseSelectors(subnet, location, builder);
     }
   }
 
@@ -236,18 +248,44 @@ public final class KeaConfigReader {
     return 0;
   }
 
+  private void parseSelectors(JsonNode node, String location, LinkBuilder builder) {
+    parseRelays(node, location, builder);
+    JsonNode id = node.path("interface-id");
+    String text = id.asText("");
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    if (!id.isMissingNode()
+        && (!id.isTextual() || utf8.length > UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX)) {
+      problems.add(
+          location
+              + ".interface-id is "
+              + JsonText.abbreviate(id)
+              + " (expected a string of at most "
+              + UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX
+              + " bytes)");
+    } else if (!text.isEmpty()) {
+      // Kea compares bytes. After parsing, the escape of one byte looks like a character of UTF-8.
+      builder.interfaceIds.add(Bytes.wrap(utf8));
+      if (text.chars().allMatch(c -> c <= 0xff)) {
+        builder.interfaceIds.add(Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
+      }
+    }
+  }
+
   private void parseRelays(JsonNode node, String location, LinkBuilder builder) {
     JsonNode relay = node.path("relay");
     List<Ipv6Address> relays = new ArrayList<>();
     if (relay.has("ip-address")) {
       parseInto(
-          relay.get("ip-address"), location + ".relay.ip-address", Ipv6Address::parse, relays);
+          relay.get("ip-address"),
+          location + ".relay.ip-address",
+          KeaPrefixParser::parseAddress,
+          relays);
     }
     forEachElement(
         relay,
         location + ".relay",
         "ip-addresses",
-        (address, jsonPath) -> parseInto(address, jsonPath, Ipv6Address::parse, relays));
+        (address, jsonPath) -> parseInto(address, jsonPath, KeaPrefixParser::parseAddress, relays));
     // Kea prints :: where no relay is configured.
     relays.removeIf(Ipv6Address::isUnspecified);
     builder.relays.addAll(relays);
@@ -291,9 +329,18 @@ public final class KeaConfigReader {
     private final List<Ipv6Prefix> pools = new ArrayList<>();
     private final List<Ipv6Address> relays = new ArrayList<>();
     private final List<Long> subnetIds = new ArrayList<>();
+    private final Set<Bytes> interfaceIds = new LinkedHashSet<>();
+
+    private void add(KeaLink link) {
+      prefixes.addAll(link.prefixes());
+      pools.addAll(link.pools());
+      relays.addAll(link.relays());
+      subnetIds.addAll(link.subnetIds());
+      interfaceIds.addAll(link.interfaceIds());
+    }
 
     private KeaLink build(String name) {
-      return new KeaLink(name, prefixes, pools, relays, subnetIds);
+      return new KeaLink(name, prefixes, pools, relays, subnetIds, List.copyOf(interfaceIds));
     }
   }
 }

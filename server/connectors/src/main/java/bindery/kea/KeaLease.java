@@ -17,16 +17,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds one Kea lease, parsed from CSV or JSON, and converts it to a feed exchange.
  *
- * <p>State 0 with a non-zero valid lifetime means that the lease is held; anything else ends it. A
- * declined lease, or an ended lease without a client, ends the address for any holder, because its
- * DUID does not identify a client.
+ * <p>State 0 or 4 with a non-zero valid lifetime means that the lease is held; anything else ends
+ * it. A declined lease, or an ended lease without a client, ends the address for any holder,
+ * because its DUID does not identify a client.
  *
  * @param state 0 held, 1 declined, 2 expired, 3 released, 4 registered by the client (RFC 9686)
  * @param valid seconds from {@code cltt}; {@code 0xffffffff} is infinite
@@ -87,21 +86,13 @@ public record KeaLease(
         "expire is " + expire + " (expected at least " + name + ", " + valid + ")");
   }
 
-  public Optional<IgnoreReason> ignoreReason() {
-    return ignoreReason(state);
-  }
-
-  static Optional<IgnoreReason> ignoreReason(int state) {
-    return state == STATE_REGISTERED ? Optional.of(IgnoreReason.REGISTERED) : Optional.empty();
-  }
-
   /** Returns whether a client holds the lease at {@code now}, in seconds since 1970. */
   public boolean isActive(long now) {
     return isHeld() && (valid == DhcpTime.INFINITY || cltt + valid >= now);
   }
 
   private boolean isHeld() {
-    return state == STATE_HELD && valid > 0;
+    return (state == STATE_HELD || state == STATE_REGISTERED) && valid > 0;
   }
 
   /**
@@ -161,8 +152,12 @@ public record KeaLease(
 
   private Exchange.Builder exchangeWithClient() throws MalformedLeaseException {
     // Relays first: a damaged row must fail as malformed, not as an invalid client.
+    List<RelayHop> hops = relays.read();
+    // Kea keeps its relay data after a direct exchange, and drops it when it reclaims a lease.
     return exchangeWithoutClient()
-        .addAllRelays(relays.read())
+        .addAllRelays(hops)
+        .setRelaysUnknown(hops.isEmpty())
+        .setOneLeasePerAddress(true)
         .setClient(parseDuid())
         .setHardwareAddress(parseHardwareAddress());
   }
@@ -181,6 +176,7 @@ public record KeaLease(
         .setOperation(Operation.PUT)
         .setValid((int) valid)
         .setPreferred((int) Math.min(preferred, valid)) // Kea accepts preferred > valid
+        .setRegistered(state == STATE_REGISTERED && key.kind() == Kind.ADDRESS)
         .setHostname(hostname);
   }
 

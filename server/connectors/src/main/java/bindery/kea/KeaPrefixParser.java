@@ -6,16 +6,32 @@ import java.util.regex.Pattern;
 
 /** Parses IPv6 prefixes as Kea does, ignoring any bits beyond the prefix length. */
 final class KeaPrefixParser {
-  private static final Pattern LENGTH = Pattern.compile("[0-9]{1,3}");
+  private static final Pattern LENGTH = Pattern.compile("\\+?0*[0-9]{1,3}");
 
   private KeaPrefixParser() {}
 
+  /** A prefix and its address with the host bits, by which Kea distinguishes subnets. */
+  record Written(Ipv6Prefix prefix, Ipv6Address address) {}
+
   static Ipv6Prefix parse(String text) {
+    return parseWritten(text).prefix();
+  }
+
+  static Written parseWritten(String text) {
     int slash = text.indexOf('/');
     String length = text.substring(slash + 1);
-    return slash >= 0 && LENGTH.matcher(length).matches()
-        ? of(Ipv6Address.parse(text.substring(0, slash)), Integer.parseInt(length))
-        : Ipv6Prefix.parse(text); // throws with a helpful message
+    if (slash < 0 || !LENGTH.matcher(length).matches()) {
+      Ipv6Prefix prefix = Ipv6Prefix.parse(text); // throws with a helpful message
+      return new Written(prefix, prefix.address());
+    }
+    Ipv6Address address = parseAddress(text.substring(0, slash));
+    return new Written(of(address, Integer.parseInt(length)), address);
+  }
+
+  /** Parses an address, and ignores a zone such as {@code %eth0}. */
+  static Ipv6Address parseAddress(String text) {
+    int zone = text.indexOf('%');
+    return Ipv6Address.parse(zone < 0 ? text : text.substring(0, zone));
   }
 
   static Ipv6Prefix of(Ipv6Address address, int length) {

@@ -35,9 +35,7 @@ final class LeaseRowParser {
   }
 
   Optional<IgnoreReason> ignoreReason() {
-    return type == TYPE_TEMPORARY
-        ? Optional.of(IgnoreReason.TEMPORARY_ADDRESS)
-        : KeaLease.ignoreReason(state);
+    return type == TYPE_TEMPORARY ? Optional.of(IgnoreReason.TEMPORARY_ADDRESS) : Optional.empty();
   }
 
   Exchange toExchange() throws MalformedLeaseException {

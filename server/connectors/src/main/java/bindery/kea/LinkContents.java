@@ -1,9 +1,11 @@
 package bindery.kea;
 
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
 import bindery.v1.Prefix;
+import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
@@ -13,8 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Holds the prefixes, pools, aliases and subnet ids of a link, keeping one source's subnet ids
- * separate from those of other sources. Mutable and not thread-safe.
+ * Holds the prefixes, pools, aliases, interface-ids and subnet ids of a link, keeping one source's
+ * subnet ids separate from those of other sources. Mutable and not thread-safe.
  */
 final class LinkContents {
   final Set<Ipv6Prefix> prefixes = new TreeSet<>();
@@ -22,6 +24,7 @@ final class LinkContents {
   final Set<Ipv6Address> aliases = new TreeSet<>();
   final Set<Long> subnetIds = new TreeSet<>();
   final Set<SourceSubnet> otherSourceSubnets = new HashSet<>();
+  final Set<SourceInterfaceId> interfaceIds = new HashSet<>();
 
   static LinkContents of(Link link, String source) {
     LinkContents contents = new LinkContents();
@@ -36,6 +39,7 @@ final class LinkContents {
         contents.otherSourceSubnets.add(subnet);
       }
     }
+    contents.interfaceIds.addAll(link.getInterfaceIdsList());
     return contents;
   }
 
@@ -55,9 +59,19 @@ final class LinkContents {
     prefixes.addAll(added.prefixes);
     pools.addAll(added.pools);
     aliases.addAll(added.aliases);
+    interfaceIds.addAll(added.interfaceIds);
   }
 
-  void add(KeaLink link) {
+  /** Adds a configured link. Its interface-ids replace those of the source, as they did in Kea. */
+  void add(KeaLink link, String source) {
+    removeInterfaceIds(source);
+    for (Bytes id : link.interfaceIds()) {
+      interfaceIds.add(
+          SourceInterfaceId.newBuilder()
+              .setSource(source)
+              .setInterfaceId(ByteString.copyFrom(id.toArray()))
+              .build());
+    }
     prefixes.addAll(link.prefixes());
     pools.addAll(link.pools());
     subnetIds.addAll(link.subnetIds());
@@ -65,6 +79,10 @@ final class LinkContents {
     link.relays().stream()
         .filter(relay -> prefixes.stream().noneMatch(prefix -> prefix.contains(relay)))
         .forEach(aliases::add);
+  }
+
+  void removeInterfaceIds(String source) {
+    interfaceIds.removeIf(id -> id.getSource().equals(source));
   }
 
   Link toLink(String name, String source) {
@@ -78,6 +96,13 @@ final class LinkContents {
         .forEach(link::addSubnets);
     subnetIds.forEach(
         id -> link.addSubnets(SourceSubnet.newBuilder().setSource(source).setSubnetId(id)));
+    interfaceIds.stream()
+        .sorted(
+            Comparator.comparing(SourceInterfaceId::getSource)
+                .thenComparing(
+                    SourceInterfaceId::getInterfaceId,
+                    ByteString.unsignedLexicographicalComparator()))
+        .forEach(link::addInterfaceIds);
     return link.build();
   }
 
@@ -98,12 +123,13 @@ final class LinkContents {
         && prefixes.equals(contents.prefixes)
         && pools.equals(contents.pools)
         && aliases.equals(contents.aliases)
+        && interfaceIds.equals(contents.interfaceIds)
         && subnetIds.equals(contents.subnetIds)
         && otherSourceSubnets.equals(contents.otherSourceSubnets);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(prefixes, pools, aliases, subnetIds, otherSourceSubnets);
+    return Objects.hash(prefixes, pools, aliases, subnetIds, otherSourceSubnets, interfaceIds);
   }
 }

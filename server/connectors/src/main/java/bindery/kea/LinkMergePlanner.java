@@ -185,7 +185,7 @@ public final class LinkMergePlanner {
   }
 
   private void add(KeaLink link, LinkDraft draft) {
-    draft.after.add(link);
+    draft.after.add(link, source);
     if (draft.isMatchedByAddress) {
       draft.after.subnetIds.retainAll(draft.before.subnetIds);
     }
@@ -205,6 +205,7 @@ public final class LinkMergePlanner {
       LinkDraft successor = draft.successor;
       if (successor != null) {
         draft.after.subnetIds.removeIf(LinkChangeSequencer::isPlaceholder);
+        draft.after.removeInterfaceIds(source);
         successor.after.add(draft.after);
         draft.after.subnetIds.clear();
       }

@@ -3,12 +3,15 @@ package bindery.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.model.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KeaConfigReaderTest {
   private final Path file;
@@ -118,6 +121,59 @@ final class KeaConfigReaderTest {
         .singleElement()
         .asString()
         .contains("shared-networks[0].name is not valid UTF-8", "named east/7");
+  }
+
+  // Each was checked with kea-dhcp6 -t of Kea 2.2 and 3.0.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'id':1,'subnet':'2001:db8:1::/64'}, /* , */ ,,",
+        "{'id':1,,'subnet':'2001:db8:1::/64','comment':',,',,}",
+        "{'id':+1,'subnet':'2001:db8:1::/+64','user-context':{'a':1.e1,'b':-.5,'c':1.}}",
+        "{'id':1,'subnet':'2001:db8:1::/00064','relay':{'ip-addresses':['fe80::1%lo']}}",
+        "{'id':1, /* \001 \f */ // \033\n # a\rb\n 'subnet':'2001:db8:1::%lo/64'}"
+      })
+  void read_syntaxThatKeaAccepts_isAccepted(String subnets) throws Exception {
+    KeaConfigLinks parsed = parseSubnets(subnets);
+
+    assertThat(parsed.problems()).isEmpty();
+    assertThat(prefixesAndIds(parsed)).containsExactly("east/1 [2001:db8:1::/64] [1]");
+  }
+
+  private KeaConfigLinks parseSubnets(String subnets) throws Exception {
+    return parse("{\"Dhcp6\":{\"subnet6\":[" + subnets.replace('\'', '"') + "]}}");
+  }
+
+  @Test
+  void read_deepUserContext_isAccepted() throws Exception {
+    String deep = "[".repeat(1_500) + "]".repeat(1_500);
+
+    assertThat(parseSubnets("{'subnet':'2001:db8::/64','user-context':{'a':" + deep + "}}").links())
+        .hasSize(1);
+  }
+
+  @Test
+  void read_leadingComma_isRefusedAsByKea() {
+    assertThatThrownBy(() -> parseSubnets(",{'subnet':'2001:db8::/64'}"))
+        .hasMessageContaining("not JSON");
+  }
+
+  @Test
+  void read_onePrefixWithOtherHostBits_isOneLink() throws Exception {
+    List<KeaLink> links =
+        parseLinks(
+            """
+            { "Dhcp6": {
+              "subnet6": [ { "id": 1, "subnet": "2001:db8:a::1/64", "interface-id": "v1" },
+                           { "id": 2, "subnet": "2001:db8:b::1/64" } ],
+              "shared-networks": [ { "name": "both", "interface-id": "v2", "subnet6": [
+                { "id": 3, "subnet": "2001:db8:a::2/64" },
+                { "id": 4, "subnet": "2001:db8:b::2/64", "interface-id": "" } ] } ] } }
+            """);
+
+    assertThat(links).hasSize(1);
+    assertThat(links.get(0).subnetIds()).containsExactly(1L, 2L, 3L, 4L);
+    assertThat(links.get(0).interfaceIds()).extracting(Bytes::hex).containsExactly("7631", "7632");
   }
 
   @Test

@@ -234,10 +234,16 @@ final class KeaLeaseFileReaderTest {
     assertThat(lease(address(cell("iaid", text))).getIaid()).isEqualTo(iaid);
   }
 
+  @Test
+  void row_registeredAddress_isPutAsRegistered() throws Exception {
+    assertThat(lease(address(cell("state", 4))).getRegistered()).isTrue();
+    assertThat(lease(address(cell("state", 4))).getOperation()).isEqualTo(Operation.PUT);
+    assertThat(lease(address(cell("state", 0))).getRegistered()).isFalse();
+  }
+
   @ParameterizedTest
-  @CsvSource({"1, 0, TEMPORARY_ADDRESS", "0, 4, REGISTERED", "1, 1, TEMPORARY_ADDRESS"})
-  void row_temporaryOrRegisteredAddress_isIgnored(int type, int state, IgnoreReason reason)
-      throws Exception {
+  @CsvSource({"1, 0, TEMPORARY_ADDRESS", "1, 1, TEMPORARY_ADDRESS"})
+  void row_temporaryAddress_isIgnored(int type, int state, IgnoreReason reason) throws Exception {
     List<FeedEntry> rows = read(address(cell("lease_type", type), cell("state", state)));
 
     assertThat(rows).singleElement().isInstanceOf(Ignored.class);

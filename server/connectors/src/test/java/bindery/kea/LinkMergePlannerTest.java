@@ -2,6 +2,7 @@ package bindery.kea;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
@@ -21,6 +22,36 @@ import org.junit.jupiter.api.Test;
 final class LinkMergePlannerTest {
   /** The links of a simulated cluster, which enforces the rules for a feeder's changes. */
   private final Map<String, Link> stored = new TreeMap<>();
+
+  @Test
+  void plan_interfaceIdThatMovesToAnotherSubnet_leavesItsOldLink() {
+    KeaLink one = link("s/1", "2001:db8:1::/64", "", 1L);
+    KeaLink two = link("s/2", "2001:db8:2::/64", "", 2L);
+    List<Link> before = finalLinks(List.of(withInterfaceId(one), two), List.of());
+
+    assertThat(before).extracting(Link::getInterfaceIdsCount).containsExactly(1, 0);
+    assertThat(finalLinks(List.of(one, withInterfaceId(two)), before))
+        .extracting(Link::getInterfaceIdsCount)
+        .containsExactly(0, 1);
+  }
+
+  private static KeaLink withInterfaceId(KeaLink link) {
+    return new KeaLink(
+        link.name(),
+        link.prefixes(),
+        List.of(),
+        List.of(),
+        link.subnetIds(),
+        List.of(Bytes.parse("7635")));
+  }
+
+  private static List<Link> finalLinks(List<KeaLink> configured, List<Link> existing) {
+    Map<String, Link> links = new TreeMap<>();
+    LinkMergePlanner.plan(configured, "s", existing)
+        .changes()
+        .forEach(change -> links.put(change.link().getName(), change.link()));
+    return List.copyOf(links.values());
+  }
 
   private static KeaLink link(String name, String prefixes, String relays, Long... subnetIds) {
     return new KeaLink(

@@ -7,9 +7,9 @@ import bindery.log.v1.SetCluster;
 import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.MemberChange;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.LevelRules;
 import bindery.store.model.StoreException;
 import bindery.store.tool.StoreVerifier;
 import bindery.v1.AdminGrpc;
@@ -207,12 +207,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
       SetSettingsRequest request, StreamObserver<SetSettingsResponse> response) {
     try (StoreView view = replica.store().view()) {
       // Members of an earlier level would store the setting but purge by another.
-      if (request.hasRetainHistorySeconds() && view.level() < BindingStore.LEVEL_OF_TIMELINE) {
+      if (request.hasRetainHistorySeconds() && !view.rules().storesTimeline()) {
         response.onError(
             Status.FAILED_PRECONDITION
                 .withDescription(
                     "retain-history needs cluster level "
-                        + BindingStore.LEVEL_OF_TIMELINE
+                        + LevelRules.LEVEL_OF_TIMELINE
                         + ", but the cluster has level "
                         + view.level()
                         + "; upgrade all nodes and run bindery upgrade finalize")

@@ -6,7 +6,6 @@ import bindery.log.v1.Command;
 import bindery.log.v1.DeleteLink;
 import bindery.log.v1.PutLink;
 import bindery.store.StoreView;
-import bindery.store.model.EntryLimits;
 import bindery.v1.ChangeLinksRequest;
 import bindery.v1.ChangeLinksResponse;
 import bindery.v1.DeleteLinkRequest;
@@ -70,8 +69,7 @@ final class ChangeLinksHandler {
   private Optional<Status> dryRun(List<Command> changes) {
     LinkChangeDryRun dryRun;
     try (StoreView view = links.view()) {
-      dryRun =
-          new LinkChangeDryRun(view.topology().links(), EntryLimits.STANDARD.atLevel(view.level()));
+      dryRun = new LinkChangeDryRun(view.topology().links(), view.rules());
     }
     return changes.stream().map(dryRun::refusal).flatMap(Optional::stream).findFirst();
   }

@@ -1,16 +1,18 @@
 package bindery.feed;
 
 import bindery.log.v1.Link;
+import bindery.log.v1.SourceInterfaceId;
 import bindery.log.v1.SourceSubnet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a feeder that is restricted to certain sources may put a link. It may change
- * links that no other source uses, and on shared links only its own subnets. So a connector can
- * sync its server's links, but cannot affect another source's leases.
+ * links that no other source uses, and on shared links only its own subnets and interface-ids. So a
+ * connector can sync its server's links, but cannot affect another source's leases.
  *
  * <p>It also may not add a range that overlaps another source's link, because the longest match
  * would take leases from there. Existing ranges are not checked, so an operator can allow an
@@ -66,6 +68,9 @@ final class FeederLinkPolicy {
       return Optional.of(
           "is shared with other sources and would have its prefixes, pools or aliases changed");
     }
+    if (!foreignInterfaceIds(sources, existing).equals(foreignInterfaceIds(sources, updated))) {
+      return Optional.of("would gain or lose interface-ids of other sources");
+    }
     return Set.copyOf(foreignSubnets(sources, existing))
             .equals(Set.copyOf(foreignSubnets(sources, updated)))
         ? Optional.empty()
@@ -85,6 +90,12 @@ final class FeederLinkPolicy {
 
   private static List<SourceSubnet> foreignSubnets(Set<String> sources, Link link) {
     return link.getSubnetsList().stream().filter(subnet -> !isOwn(sources, subnet)).toList();
+  }
+
+  private static Set<SourceInterfaceId> foreignInterfaceIds(Set<String> sources, Link link) {
+    return link.getInterfaceIdsList().stream()
+        .filter(id -> !sources.contains(id.getSource()))
+        .collect(Collectors.toSet());
   }
 
   private static List<Set<?>> withoutSubnets(Link link) {

@@ -110,6 +110,8 @@ public final class ItemMapper {
             .setLink(input.getLink())
             .setOptions(options(input.getOptions(), ignored))
             .setCopy(input.getCopy())
+            .setRelaysUnknown(input.getRelaysUnknown())
+            .setOneLeasePerAddress(input.getOneLeasePerAddress())
             .setSpace(input.getSpace())
             .setHardwareAddress(hardwareAddress(input.getHardwareAddress(), ignored));
     if (input.hasSubnetId()) {

@@ -124,6 +124,9 @@ final class LeaseMapper {
               + Integer.toUnsignedString(update.getValid())
               + ")");
     }
+    if (update.getRegistered() && key.kind() == Kind.PREFIX) {
+      throw malformed(key + ": a prefix cannot be registered (expected an address)");
+    }
     if (update.getOptions().size() > OPTIONS_BYTES_MAX) {
       throw new InvalidItemException(
           RejectReason.BAD_OPTIONS,
@@ -142,7 +145,8 @@ final class LeaseMapper {
         .setPreferred(update.getPreferred())
         .setValid(update.getValid())
         .setOptions(update.getOptions())
-        .setPoolId(update.getPoolId());
+        .setPoolId(update.getPoolId())
+        .setRegistered(update.getRegistered());
   }
 
   // A host name can exceed the limit because Kea writes four characters for each unprintable octet.

@@ -5,7 +5,7 @@ import bindery.log.v1.DeleteLink;
 import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.SourceSubnet;
-import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkRules;
 import bindery.store.model.LinkRules.RefusedException;
 import io.grpc.Status;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class LinkChangeDryRun {
   private final Map<String, Link> links = new HashMap<>();
   private final Map<SourceSubnet, Link> linkBySubnet = new HashMap<>();
-  private final EntryLimits limits;
+  private final LevelRules rules;
   private long parts;
 
-  LinkChangeDryRun(List<Link> links, EntryLimits limits) {
-    this.limits = limits;
+  LinkChangeDryRun(List<Link> links, LevelRules rules) {
+    this.rules = rules;
     links.forEach(link -> replace(link.getName(), link));
   }
 
@@ -58,13 +58,13 @@ final class LinkChangeDryRun {
     Link existing = links.get(link.getName());
     LinkRules.checkPut(put, existing);
     LinkRules.checkSubnets(link, subnet -> Optional.ofNullable(linkBySubnet.get(subnet)));
-    long total = parts - LinkRules.countParts(existing) + LinkRules.countParts(link);
-    if (LinkRules.exceedsLimit(link, existing, total, limits)) {
+    long total = parts - LinkRules.countParts(existing, rules) + LinkRules.countParts(link, rules);
+    if (LinkRules.exceedsLimit(link, existing, total, rules)) {
       return refusal(
           "link "
               + link.getName()
               + ": the change would exceed the limit of "
-              + limits.linkParts()
+              + rules.limits().linkParts()
               + " prefixes, pools, aliases and subnets for all links together");
     }
     replace(link.getName(), link.toBuilder().setVersion(LinkRules.version(existing) + 1).build());
@@ -79,7 +79,7 @@ final class LinkChangeDryRun {
     if (link != null) {
       link.getSubnetsList().forEach(subnet -> linkBySubnet.put(subnet, link));
     }
-    parts += LinkRules.countParts(link) - LinkRules.countParts(existing);
+    parts += LinkRules.countParts(link, rules) - LinkRules.countParts(existing, rules);
   }
 
   private static Optional<Status> refusal(String text) {

@@ -24,6 +24,7 @@ import bindery.v1.ListLinksResponse;
 import bindery.v1.Prefix;
 import bindery.v1.PutLinkRequest;
 import bindery.v1.PutLinkResponse;
+import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -37,6 +38,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -266,7 +268,9 @@ public final class LinkHandler {
       throw new IllegalArgumentException(
           "link " + link.getName() + " has no prefix, pool or alias (expected at least one)");
     }
-    if (parts > PARTS_MAX || link.getSubnetsCount() > PARTS_MAX) {
+    if (parts > PARTS_MAX
+        || link.getSubnetsCount() > PARTS_MAX
+        || link.getInterfaceIdsCount() > PARTS_MAX) {
       throw new IllegalArgumentException(
           "link "
               + link.getName()
@@ -274,7 +278,7 @@ public final class LinkHandler {
               + PARTS_MAX
               + " prefixes, pools and aliases together, and at most "
               + PARTS_MAX
-              + " subnets)");
+              + " subnets and as many interface-ids)");
     }
     bindery.log.v1.Link.Builder validated =
         bindery.log.v1.Link.newBuilder().setName(link.getName());
@@ -307,7 +311,35 @@ public final class LinkHandler {
               .setSource(subnet.getSource())
               .setSubnetId(subnet.getSubnetId()));
     }
+    Set<String> sources =
+        link.getSubnetsList().stream().map(SourceSubnet::getSource).collect(Collectors.toSet());
+    link.getInterfaceIdsList().forEach(id -> validated.addInterfaceIds(validate(id, sources)));
     return validated.build();
+  }
+
+  private static bindery.log.v1.SourceInterfaceId validate(
+      SourceInterfaceId id, Set<String> sources) {
+    if (!sources.contains(id.getSource())) {
+      throw new IllegalArgumentException(
+          "interface_ids: the link has no subnet of source \""
+              + id.getSource()
+              + "\" (expected at least one)");
+    }
+    int size = id.getInterfaceId().size();
+    if (size == 0 || size > UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "interface_ids: an interface-id of source "
+              + id.getSource()
+              + " is "
+              + Plural.of(size, "octet")
+              + " long (expected 1.."
+              + UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX
+              + ")");
+    }
+    return bindery.log.v1.SourceInterfaceId.newBuilder()
+        .setSource(id.getSource())
+        .setInterfaceId(id.getInterfaceId())
+        .build();
   }
 
   /**
@@ -367,6 +399,9 @@ public final class LinkHandler {
                     SourceSubnet.newBuilder()
                         .setSource(subnet.getSource())
                         .setSubnetId(subnet.getSubnetId())));
+    for (bindery.log.v1.SourceInterfaceId id : stored.getInterfaceIdsList()) {
+      link.addInterfaceIdsBuilder().setSource(id.getSource()).setInterfaceId(id.getInterfaceId());
+    }
     return link.build();
   }
 

@@ -7,7 +7,7 @@ import bindery.log.v1.Item;
 import bindery.log.v1.Result;
 import bindery.raft.Replica;
 import bindery.raft.model.ProposalPriority;
-import bindery.store.BindingStore;
+import bindery.store.model.LevelRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ record ProposedEntry(
       parts.add(new Part(from, segment, apply.getGroupsCount() - 1, target.getItemsCount()));
       target.addAllItems(segment.items());
       if (segment.items().stream().anyMatch(Item::hasUnchanged)) {
-        level = BindingStore.LEVEL_OF_MARKS;
+        level = LevelRules.LEVEL_OF_MARKS;
       }
       if (segment.sourceClockMillis() != 0) {
         target.setSourceClockMillis(segment.sourceClockMillis());

@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.base.OpaqueId;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -7,6 +8,7 @@ import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.store.scan.BindingDetails;
 import bindery.v1.LeaseHolder;
+import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
 import bindery.wire.MalformedMessageException;
 import bindery.wire.RelayData;
@@ -14,6 +16,7 @@ import bindery.wire.RelayHop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Extracts the identifiers of a client and its access line from the stored DUID and relay data. */
 final class ClientIdentifiers {
@@ -27,6 +30,7 @@ final class ClientIdentifiers {
 
   private final Duid client;
   private final Bytes hardwareAddress;
+  private final Optional<Bytes> modem;
   private final List<RelayHop> innermostFirst = new ArrayList<>();
 
   /**
@@ -38,7 +42,9 @@ final class ClientIdentifiers {
   ClientIdentifiers(Duid client, Bytes hardwareAddress, Bytes relayData) {
     this.client = client;
     this.hardwareAddress = hardwareAddress;
-    innermostFirst.addAll(parseHops(relayData));
+    List<RelayHop> hops = parseHops(relayData);
+    modem = CableModem.address(hops);
+    innermostFirst.addAll(hops);
     Collections.reverse(innermostFirst);
   }
 
@@ -70,7 +76,7 @@ final class ClientIdentifiers {
   }
 
   /** Returns the known hardware addresses, the most reliable first. */
-  List<Bytes> hardwareAddresses() {
+  private List<Bytes> hardwareAddresses() {
     List<Bytes> addresses = new ArrayList<>();
     addresses.add(hardwareAddress);
     for (Bytes option : relayOptions(OptionCode.CLIENT_LINKLAYER_ADDRESS)) {
@@ -85,6 +91,11 @@ final class ClientIdentifiers {
     }
     addresses.removeIf(Bytes::isEmpty);
     return addresses;
+  }
+
+  /** Returns true if this is the address of the client or of its cable modem. */
+  boolean hasHardwareAddress(Bytes address) {
+    return hardwareAddresses().contains(address) || modem.filter(address::equals).isPresent();
   }
 
   /** Formats these identifiers and the given ones. The caller adds the link and the host name. */
@@ -102,6 +113,11 @@ final class ClientIdentifiers {
     }
     relayIds.forEach(id -> holder.addRelayIds(id.toString()));
     remoteIds.forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
+    // These are too short to have an enterprise number, so the store has not indexed them.
+    relayOptions(OptionCode.REMOTE_ID).stream()
+        .filter(id -> id.size() < RemoteId.SIZE_MIN && OpaqueId.isText(id.toArray()))
+        .forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
+    modem.map(IdentifierText::formatHardwareAddress).ifPresent(holder::setModemAddress);
     relayOptions(OptionCode.INTERFACE_ID)
         .forEach(id -> holder.addInterfaceIds(IdentifierText.format(id)));
     relayOptions(OptionCode.SUBSCRIBER_ID)

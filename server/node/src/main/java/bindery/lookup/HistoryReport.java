@@ -4,10 +4,10 @@ import bindery.log.v1.LeasePeriod;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import bindery.store.BindingStore;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.store.model.LevelRules;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
@@ -227,12 +227,12 @@ final class HistoryReport {
             .summary()
             .setResults(timeline.periods().size())
             .setTruncated(timeline.isTruncated());
-    if (snapshot.view().level() < BindingStore.LEVEL_OF_TIMELINE) {
+    if (!snapshot.view().rules().storesTimeline()) {
       summary.addWarnings(
           "the cluster is at level "
               + snapshot.view().level()
               + " and keeps complete history only from level "
-              + BindingStore.LEVEL_OF_TIMELINE
+              + LevelRules.LEVEL_OF_TIMELINE
               + " on; run bindery upgrade finalize");
     }
     if (target.length() < 128 && timeline.periods().isEmpty()) {

@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.base.OpaqueId;
 import bindery.model.Bytes;
 import bindery.model.RemoteId;
 import java.nio.charset.StandardCharsets;
@@ -24,17 +25,14 @@ final class IdentifierText {
 
   /** Formats an interface-id or subscriber-id. */
   static String format(Bytes id) {
-    String text = new String(id.toArray(), StandardCharsets.ISO_8859_1);
-    boolean isPrintable =
-        !text.isEmpty()
-            && text.chars().allMatch(c -> c >= ' ' && c <= '~')
-            && text.equals(text.strip())
-            && !hasHexPrefix(text);
-    return isPrintable ? text : "0x" + id.hex();
+    return OpaqueId.format(id.toArray());
   }
 
+  // No enterprise number is as high as four letters, so such an option has none. pppd sends these.
   static String format(RemoteId id) {
-    return id.enterprise() + ":" + format(withoutEnterprise(id));
+    return OpaqueId.isText(id.octets().toArray())
+        ? format(id.octets())
+        : id.enterprise() + ":" + format(withoutEnterprise(id));
   }
 
   static Bytes withoutEnterprise(RemoteId id) {

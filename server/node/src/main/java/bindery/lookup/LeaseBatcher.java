@@ -68,6 +68,7 @@ final class LeaseBatcher {
             .setIaid(details.iaid())
             .setCltt(DhcpTime.toUnixSeconds(lease.cltt()))
             .setExpired(isExpired)
+            .setRegistered(binding.key().isRegistered())
             .addAllSources(snapshot.sourceNames(details.sources()));
     if (lease.preferredEnd() != Long.MAX_VALUE) {
       found.setPreferredEnd(DhcpTime.toUnixSeconds(lease.preferredEnd()));

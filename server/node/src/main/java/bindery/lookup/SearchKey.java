@@ -127,7 +127,7 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return ClientIdentifiers.of(binding).hardwareAddresses().contains(address);
+      return ClientIdentifiers.of(binding).hasHardwareAddress(address);
     }
 
     @Override

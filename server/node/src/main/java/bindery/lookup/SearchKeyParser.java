@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.base.OpaqueId;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -7,6 +8,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.v1.FindLeasesRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,6 +184,13 @@ final class SearchKeyParser {
       }
     }
     bareRemoteIds(text).forEach(id -> keys.add(new SearchKey.ByBareRemoteId(id)));
+    byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+    if (OpaqueId.isText(plain) && plain.length <= RemoteId.SIZE_MAX) { // no enterprise number
+      keys.add(
+          plain.length < RemoteId.SIZE_MIN
+              ? new SearchKey.ByRelayOption("remote-ID", OptionCode.REMOTE_ID, Bytes.wrap(plain))
+              : new SearchKey.ByRemoteId(new RemoteId(Bytes.wrap(plain))));
+    }
     // Kea's lease files have the whole option in hexadecimal.
     IdentifierText.parseHex(text)
         .filter(whole -> whole.size() >= RemoteId.SIZE_MIN && whole.size() <= RemoteId.SIZE_MAX)

@@ -34,6 +34,7 @@ final class ChangeScan implements AutoCloseable {
   private final BindingCursor rows;
   // By address, the answer has all leases of the owner, also those that ended before the owner lost
   // the address. So the history is read twice: first for the owners, then for their leases.
+  // History names a client and a link, so these are the keys of primary bindings.
   private final Set<BindingKey> owners = new HashSet<>();
   private boolean isFindingOwners;
   private @Nullable HistoryCursor history;
@@ -53,7 +54,7 @@ final class ChangeScan implements AutoCloseable {
     BindingSelector selector = subscription.trigger();
     isFindingOwners = selector instanceof BindingSelector.ByAddress;
     try {
-      owners.addAll(subscription.owners(view));
+      subscription.owners(view).forEach(owner -> owners.add(owner.primary()));
       openHistory();
       // By address, this finds the owner as of that time.
       rows = view.scan(selector, !isFindingOwners, since);
@@ -94,7 +95,7 @@ final class ChangeScan implements AutoCloseable {
         List<LeaseKey> expired =
             rows.row().endedBetween(since - EXPIRY_DELAY_SECONDS, expiredUntil);
         if (rows.row().lastChange() >= since || !expired.isEmpty()) {
-          BindingKey key = new BindingKey(rows.linkId(), rows.row().client());
+          BindingKey key = rows.key();
           found.addFromScan(key, view.revision(), expired, rows.row().cltt(), sinceMillis);
         }
       }
@@ -123,9 +124,18 @@ final class ChangeScan implements AutoCloseable {
       Set<LeaseKey> lost = new HashSet<>(former.leases());
       if (owners.contains(former.key())) {
         // The subscriber gets no later change of a former owner, so take its leases from here.
-        view.binding(former.key()).ifPresent(binding -> lost.addAll(binding.state().leaseKeys()));
+        addLeasesOnLink(former.key(), lost);
       }
       found.addFromScan(former.key(), view.revision(), lost, entry.cltt(), sinceMillis);
+    }
+  }
+
+  private void addLeasesOnLink(BindingKey owner, Set<LeaseKey> leases) {
+    BindingSelector all = new BindingSelector.ByClient(owner.client(), List.of(owner.link()));
+    try (BindingCursor lines = view.scan(all, false, since)) {
+      while (lines.next()) {
+        view.binding(lines.key()).ifPresent(binding -> leases.addAll(binding.state().leaseKeys()));
+      }
     }
   }
 

@@ -7,8 +7,10 @@ import bindery.store.StoreView;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCursor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -49,18 +51,17 @@ final class ClientLinks {
   static ClientLinks find(StoreView view, AnswerPlan.Scan scan, long now) {
     Topology topology = view.topology();
     List<Link> known = new ArrayList<>();
-    int count = 0;
+    Set<Integer> links = new HashSet<>();
     try (BindingCursor rows = view.scan(scan.selector(), scan.isBulk(), now)) {
-      while (count < LINKS_MAX && rows.next()) {
-        if (rows.row().isLive(now)) {
-          count++;
+      while (links.size() < LINKS_MAX && rows.next()) {
+        if (rows.row().isLive(now) && links.add(rows.linkId())) {
           topology.byId(rows.linkId()).ifPresent(known::add);
         }
       }
     }
     List<Ipv6Address> addresses =
         known.stream().flatMap(link -> address(link, topology).stream()).toList();
-    return new ClientLinks(count, known, addresses, topology::byLinkAddress);
+    return new ClientLinks(links.size(), known, addresses, topology::byLinkAddress);
   }
 
   /**

@@ -163,7 +163,7 @@ final class LeaseExpiryTracker {
         if (end >= horizon) {
           continue;
         }
-        BindingKey key = new BindingKey(rows.linkId(), rows.row().client());
+        BindingKey key = rows.key();
         if (end <= until) {
           view.binding(key).ifPresent(binding -> reportBinding(binding, from, until, listener));
           end = rows.row().nextEnd(until);

@@ -78,8 +78,7 @@ record Subscription(BindingSelector selector, Ipv6Address linkAddress, List<Stri
       return selector.matches(traits(binding.key(), binding.state()));
     }
     try (BindingCursor owner = view.scan(selector, false, LeaseExpiryTracker.knownUntil(view))) {
-      return owner.next()
-          && binding.key().equals(new BindingKey(owner.linkId(), owner.row().client()));
+      return owner.next() && binding.key().equals(owner.key());
     }
   }
 

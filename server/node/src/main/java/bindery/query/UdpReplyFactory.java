@@ -24,6 +24,8 @@ import java.util.OptionalLong;
  *   <li>If the query names no link and the client has bindings on several, the reply has
  *       LQ_CLIENT_LINK with one address per link for follow-up queries (U-05, U-06). A link without
  *       a usable global address is omitted.
+ *   <li>If the client has leases on several lines of the link, the reply has them all, and no relay
+ *       data.
  *   <li>A reply that is too large is sent without relay data. If it is still too large, the status
  *       is UnspecFail (U-13).
  *   <li>QueryTerminated applies only to connections, so it becomes UnspecFail (U-14).
@@ -85,14 +87,20 @@ public final class UdpReplyFactory {
     if (answer.result() == Answer.Result.TERMINATED) {
       return Optional.of(terminated(query, answer.status().text(), page));
     }
-    if (!answer.hasEnded() || answer.bindings() > 1) {
+    if (!answer.hasEnded() || (answer.bindings() > 1 && query.wantsRelayData())) {
       return Optional.empty();
     }
-    int end = Frame.PREFIX_SIZE + ((page[0] & 0xff) << 8 | (page[1] & 0xff));
     int bindings = (int) answer.bindings();
-    byte[] message = Arrays.copyOfRange(page, Frame.PREFIX_SIZE, end);
-    return Optional.of(
-        new UdpReply(message, answer.result(), answer.status(), bindings, 0, answer.revision()));
+    return ClientDataJoiner.join(page, bindings)
+        .map(
+            message ->
+                new UdpReply(
+                    message,
+                    answer.result(),
+                    answer.status(),
+                    Math.min(1, bindings),
+                    0,
+                    answer.revision()));
   }
 
   private UdpReply shrinkOrRefuse(

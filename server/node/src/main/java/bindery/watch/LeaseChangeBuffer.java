@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseChangeBuffer implements ChangeListener {
   static final int CHANGES_MAX = 100_000;
 
-  /** A lease and its holder. */
+  /** A lease and its holder. Which of the client's bindings on a link has it is no change. */
   record LeaseState(
       BindingKey key,
       Set<Duid> relayIds,
@@ -37,7 +37,7 @@ final class LeaseChangeBuffer implements ChangeListener {
       Bytes hardwareAddress,
       StoredLease lease) {
     LeaseState(BindingKey key, BindingState state, StoredLease lease) {
-      this(key, state.relayIds(), state.remoteIds(), state.hardwareAddress(), lease);
+      this(key.primary(), state.relayIds(), state.remoteIds(), state.hardwareAddress(), lease);
     }
   }
 

@@ -7,7 +7,6 @@ import bindery.model.LeaseKey;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
-import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingCursor;
@@ -123,8 +122,7 @@ final class WatchStream {
     WatchResponse.Builder builder = WatchResponse.newBuilder();
     try (BindingCursor cursor = view.scan(filter.selector(), true, now)) {
       while (cursor.next()) {
-        StoredBinding binding =
-            view.binding(new BindingKey(cursor.linkId(), cursor.row().client())).orElseThrow();
+        StoredBinding binding = view.binding(cursor.key()).orElseThrow();
         BindingState state = binding.state();
         for (StoredLease lease : state.storedLeases()) {
           if (lease.validEnd() > now) {

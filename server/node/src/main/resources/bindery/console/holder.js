@@ -31,6 +31,7 @@ export const LOCATION_COLUMNS = [
       ...labelled("Remote-ID", holder.remote_ids),
       ...labelled("Interface-id", holder.interface_ids),
       ...labelled("Subscriber-id", holder.subscriber_ids),
+      ...labelled("Modem", holder.modem_address),
     ]),
   },
 ];

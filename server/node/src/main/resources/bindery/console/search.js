@@ -31,6 +31,7 @@ function validity(lease) {
   return [
     end,
     lease.expired ? detail(badge("warn", "expired")) : "",
+    lease.registered ? detail("Registered by the client") : "",
     detail("Seen ", element("time", "", dateTime(lease.cltt))),
     detail(`by ${lease.sources.join(", ")}`),
   ];

@@ -7,6 +7,7 @@ import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.SourceSubnet;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,9 +24,7 @@ final class LinkChangeDryRunTest {
   void refusal_tooManyParts_dependsOnTheClusterLevel() {
     Command tooMany = put(EntryLimits.LINK_PARTS_MAX + 1);
 
-    assertThat(new LinkChangeDryRun(List.of(), EntryLimits.STANDARD.atLevel(1)).refusal(tooMany))
-        .isEmpty();
-    assertThat(new LinkChangeDryRun(List.of(), EntryLimits.STANDARD.atLevel(2)).refusal(tooMany))
-        .isPresent();
+    assertThat(new LinkChangeDryRun(List.of(), LevelRules.of(1)).refusal(tooMany)).isEmpty();
+    assertThat(new LinkChangeDryRun(List.of(), LevelRules.of(2)).refusal(tooMany)).isPresent();
   }
 }

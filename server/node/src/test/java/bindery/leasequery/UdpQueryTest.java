@@ -17,6 +17,7 @@ import bindery.leasequery.RawRequestor.Option;
 import bindery.log.v1.Exchange;
 import bindery.model.Bytes;
 import bindery.query.QueryStoreFixture;
+import bindery.store.model.LevelRules;
 import bindery.wire.RelayPath;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -127,6 +128,27 @@ final class UdpQueryTest {
       assertThat(onB.clientOptions(5)).hasSize(1);
       assertThat(onB.clientOptions(5).get(0)).startsWith("20010db8000b00000000000000000002");
       assertThat(requestor.send(byClient(11, ANY, 1)).read().has(45)).isTrue();
+    }
+  }
+
+  @Test
+  void byClient_onTwoLinesOfALink_hasAllLeasesInOneMessage() throws IOException {
+    store.level(LevelRules.LEVEL_OF_LINES);
+    for (int line = 1; line <= 2; line++) {
+      store.feed(
+          exchange(77, "a")
+              .setRelayed(true)
+              .setRelayData(
+                  QueryStoreFixture.hex("00".repeat(16) + "0c00" + "00".repeat(31) + "0" + line))
+              .addLeases(address("2001:db8:a::77:" + line, 3_600, 7_200)));
+    }
+    fixture.start();
+    try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
+      Message reply = requestor.send(byClient(9, ANY, 77)).read();
+
+      assertThat(reply.options()).extracting(Option::code).containsExactly(2, 1, 45);
+      assertThat(reply.clientOptions(5)).hasSize(2);
+      assertThat(reply.clientOptions(46)).hasSize(1);
     }
   }
 

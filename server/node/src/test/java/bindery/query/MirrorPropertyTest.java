@@ -8,6 +8,7 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.RemoteId;
+import bindery.store.BindingStore;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class MirrorPropertyTest {
   private static final int UPGRADE_ROUND = 12;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("mirror.seeds", 12));
+    return IntStream.range(0, Integer.getInteger("mirror.seeds", 18));
   }
 
   private static List<RequestorMirror> mirrors(boolean isLarge) {
@@ -64,14 +65,18 @@ final class MirrorPropertyTest {
     return mirrors;
   }
 
-  /** Every third seed starts at level 3 and is upgraded; every other one has large bindings. */
+  /**
+   * Every third seed starts at level 3 and is upgraded, and the others start at level 4 or the
+   * newest. Every other seed has large bindings.
+   */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void mirror_equalsAFreshBulkAnswer(int seed, @TempDir Path directory) {
     Random random = new Random(seed);
     boolean isUpgraded = seed % 3 == 2;
+    int level = seed % 12 < 3 ? 4 : BindingStore.LEVEL_SUPPORTED;
     List<RequestorMirror> mirrors = mirrors(seed % 2 == 1);
-    try (QueryStoreFixture store = QueryStoreFixture.open(directory, isUpgraded ? 3 : 4)) {
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory, isUpgraded ? 3 : level)) {
       RandomChangeGenerator changes = new RandomChangeGenerator(store, random, seed % 2 == 1);
       changes.advance(1);
       RequestorMirror.Node node = RequestorMirror.Node.on(store);
@@ -79,7 +84,7 @@ final class MirrorPropertyTest {
       try {
         for (int round = 0; round < ROUNDS; round++) {
           if (round == UPGRADE_ROUND) {
-            store.level(4);
+            store.level(level);
           }
           disturb(changes, mirrors, node, random);
           if (random.nextInt(10) == 0) {

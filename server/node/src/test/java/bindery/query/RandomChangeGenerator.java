@@ -105,13 +105,20 @@ final class RandomChangeGenerator {
     long cltt = now - (random.nextInt(8) == 0 ? random.nextInt(120) : 0);
     Exchange.Builder exchange =
         QueryStoreFixture.exchange(1 + random.nextInt(CLIENTS), "").setCltt(cltt);
+    exchange.setRelaysUnknown(random.nextBoolean());
     if (random.nextInt(8) > 0) {
       String link = pick(List.of("000100000000", "000100008000", "000200000000", "000200000000"));
       String relay = pick(RELAYS);
       exchange
           .setLinkAddress(hex("20010db8" + link + "000000000001"))
           .setRelayed(true)
-          .setRelayData(hex(relay + "00".repeat(6) + "0c00" + "00".repeat(32)))
+          .setRelayData(
+              hex(
+                  relay
+                      + "00".repeat(6)
+                      + "0c00"
+                      + "00".repeat(31)
+                      + pick(List.of("00", "00", "01"))))
           .addRelayIds(hex(relay))
           .addRemoteIds(hex(pick(REMOTES)));
     }

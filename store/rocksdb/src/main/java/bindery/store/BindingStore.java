@@ -46,8 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BindingStore implements ChangeSource, AutoCloseable {
   public static final int LEVEL_SUPPORTED = Schema.LEVEL_SUPPORTED;
-  public static final int LEVEL_OF_TIMELINE = Schema.LEVEL_OF_TIMELINE;
-  public static final int LEVEL_OF_MARKS = Schema.LEVEL_OF_MARKS;
 
   private static final Logger LOG = LoggerFactory.getLogger(BindingStore.class);
   private static final long CLOSE_SECONDS_MAX = 10;

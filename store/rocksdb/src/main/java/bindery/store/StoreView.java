@@ -21,8 +21,8 @@ import bindery.store.history.LeaseTimeline;
 import bindery.store.history.TimelineReader;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.EntryLimits;
 import bindery.store.model.LeaseConflict;
+import bindery.store.model.LevelRules;
 import bindery.store.model.RocksDbStats;
 import bindery.store.model.SourceObservation;
 import bindery.store.model.Topology;
@@ -98,6 +98,10 @@ public final class StoreView implements AutoCloseable {
   /** Returns the cluster level; 0 before the first entry. */
   public synchronized int level() {
     return (int) MetaRowCodec.readNumber(checkOpen(), MetaKey.LEVEL);
+  }
+
+  public LevelRules rules() {
+    return LevelRules.of(level());
   }
 
   /** Returns the index of the last entry that changed a link; 0 if none did. */
@@ -201,8 +205,7 @@ public final class StoreView implements AutoCloseable {
    */
   public synchronized SourceObservation observation(Source source) {
     LinkResolver links =
-        new LinkResolver(
-            checkOpen().database().topologyCache().get(reader), List::of, EntryLimits.STANDARD);
+        new LinkResolver(checkOpen().database().topologyCache().get(reader), List::of, rules());
     links.registerSource(source.getId(), source.getName());
     return SourceObserver.attachedTo(reader.database())
         .observation(

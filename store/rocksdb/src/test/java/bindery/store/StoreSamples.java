@@ -64,7 +64,8 @@ public final class StoreSamples {
         Bytes.EMPTY,
         0,
         "",
-        0);
+        0,
+        false);
   }
 
   public static BindingRecord binding(int link, Duid client, LeaseRecord... leases) {

@@ -1,15 +1,18 @@
 package bindery.cli.admin;
 
+import bindery.base.OpaqueId;
 import bindery.base.Plural;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
 import bindery.v1.Prefix;
+import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Formats links as table rows and JSON, and converts their prefixes and addresses to protobuf. */
 final class LinkFormatter {
@@ -25,8 +28,11 @@ final class LinkFormatter {
         join(prefixes(link.getPoolsList())),
         join(aliases(link)),
         join(
-            link.getSubnetsList().stream()
-                .map(subnet -> subnet.getSource() + ":" + subnet.getSubnetId())
+            Stream.concat(
+                    link.getSubnetsList().stream()
+                        .map(subnet -> subnet.getSource() + ":" + subnet.getSubnetId()),
+                    link.getInterfaceIdsList().stream()
+                        .map(id -> id.getSource() + ":interface-id=" + text(id)))
                 .toList()),
         Long.toUnsignedString(link.getVersion()));
   }
@@ -53,6 +59,10 @@ final class LinkFormatter {
     for (SourceSubnet subnet : link.getSubnetsList()) {
       subnets.addObject().put("source", subnet.getSource()).put("subnet_id", subnet.getSubnetId());
     }
+    var interfaceIds = object.putArray("interface_ids");
+    for (SourceInterfaceId id : link.getInterfaceIdsList()) {
+      interfaceIds.addObject().put("source", id.getSource()).put("interface_id", text(id));
+    }
     object.put("version", link.getVersion());
     return object.toString();
   }
@@ -61,6 +71,10 @@ final class LinkFormatter {
     return prefixes.stream()
         .map(prefix -> Ipv6Address.of(prefix.getAddress().toByteArray()) + "/" + prefix.getLength())
         .toList();
+  }
+
+  private static String text(SourceInterfaceId id) {
+    return OpaqueId.format(id.getInterfaceId().toByteArray());
   }
 
   private static List<String> aliases(Link link) {

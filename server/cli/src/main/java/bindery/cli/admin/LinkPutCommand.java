@@ -12,7 +12,9 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
 import bindery.v1.Link;
 import bindery.v1.PutLinkResponse;
+import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
+import com.google.protobuf.ByteString;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class LinkPutCommand implements Callable<Integer> {
   private static final Pattern SUBNET = Pattern.compile("(.+):([0-9]{1,10})");
+  private static final Pattern INTERFACE_ID =
+      Pattern.compile("([^:]+):(?:0x((?:\\p{XDigit}{2})++)|((?!0x).+))");
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -89,6 +93,14 @@ public final class LinkPutCommand implements Callable<Integer> {
   private List<String> subnets = new ArrayList<>();
 
   @Option(
+      names = "--interface-id",
+      paramLabel = "SOURCE:ID",
+      description =
+          "Interface-id by which a source chooses the link, as text or as 0x and hexadecimal digits."
+              + " Needs a --subnet of that source. Repeatable.")
+  private List<String> interfaceIds = new ArrayList<>();
+
+  @Option(
       names = "--expected-version",
       paramLabel = "N",
       description =
@@ -102,6 +114,7 @@ public final class LinkPutCommand implements Callable<Integer> {
     pools.forEach(pool -> link.addPools(LinkFormatter.toProto(pool)));
     aliases.forEach(alias -> link.addAliases(LinkFormatter.toProto(alias)));
     subnets.forEach(subnet -> link.addSubnets(parseSubnet(subnet)));
+    interfaceIds.forEach(id -> link.addInterfaceIds(parseInterfaceId(id)));
     if (prefixes.isEmpty() && pools.isEmpty() && aliases.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
@@ -134,6 +147,22 @@ public final class LinkPutCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "PREFIX: " + e.getMessage(), e);
     }
+  }
+
+  private SourceInterfaceId parseInterfaceId(String text) {
+    Matcher matcher = INTERFACE_ID.matcher(text);
+    if (!matcher.matches()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--interface-id " + text + " (expected SOURCE:ID, such as kea:vlan5 or kea:0x0005)");
+    }
+    return SourceInterfaceId.newBuilder()
+        .setSource(matcher.group(1))
+        .setInterfaceId(
+            matcher.group(2) == null
+                ? ByteString.copyFromUtf8(matcher.group(3))
+                : ByteString.fromHex(matcher.group(2)))
+        .build();
   }
 
   private SourceSubnet parseSubnet(String text) {

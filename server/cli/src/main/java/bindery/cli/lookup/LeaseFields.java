@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 final class LeaseFields {
   static final String CSV_HEADER =
       "lease,kind,client,hardware_address,hostname,link,link_address,relay_ids,remote_ids,"
-          + "interface_ids,subscriber_ids,iaid,cltt,preferred_until,valid_until,expired,sources";
+          + "interface_ids,subscriber_ids,iaid,cltt,preferred_until,valid_until,expired,sources,"
+          + "modem_address,registered";
 
   private LeaseFields() {}
 
@@ -55,7 +56,9 @@ final class LeaseFields {
             lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : "",
             lease.hasValidEnd() ? time(lease.getValidEnd()) : "",
             Boolean.toString(lease.getExpired()),
-            csvList(lease.getSourcesList())));
+            csvList(lease.getSourcesList()),
+            holder.getModemAddress(),
+            Boolean.toString(lease.getRegistered())));
   }
 
   private static String csvList(List<String> values) {
@@ -78,6 +81,7 @@ final class LeaseFields {
         .put("valid_until", lease.hasValidEnd() ? time(lease.getValidEnd()) : null)
         .put("expired", lease.getExpired());
     putList(object, "sources", lease.getSourcesList());
+    object.put("registered", lease.getRegistered());
     return VisibleText.of(object.toString());
   }
 
@@ -92,6 +96,7 @@ final class LeaseFields {
     putList(object, "remote_ids", holder.getRemoteIdsList());
     putList(object, "interface_ids", holder.getInterfaceIdsList());
     putList(object, "subscriber_ids", holder.getSubscriberIdsList());
+    object.put("modem_address", holder.getModemAddress());
   }
 
   static void putList(ObjectNode object, String key, List<String> values) {
@@ -117,6 +122,7 @@ final class LeaseFields {
     label(relay, "remote-ID", holder.getRemoteIdsList());
     label(relay, "interface-id", holder.getInterfaceIdsList());
     label(relay, "subscriber-id", holder.getSubscriberIdsList());
+    label(relay, "modem", List.of(holder.getModemAddress()));
     Stream.of(lease, client, relay).filter(cells -> !cells.isEmpty()).forEach(table::detail);
   }
 

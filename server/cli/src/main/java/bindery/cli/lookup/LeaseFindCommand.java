@@ -157,7 +157,8 @@ final class LeaseFindCommand extends LookupCommand {
                 lease.getHolder().getClient(),
                 LeaseFields.orDash(lease.getHolder().getLink()),
                 (lease.hasValidEnd() ? LeaseFields.time(lease.getValidEnd()) : "forever")
-                    + (lease.getExpired() ? " (expired)" : "")));
+                    + (lease.getExpired() ? " (expired)" : "")
+                    + (lease.getRegistered() ? " (registered)" : "")));
         if (i + 1 == leases.size() || !hasSameDetails(lease, leases.get(i + 1))) {
           hostnames.remove("");
           LeaseFields.printDetails(

@@ -6,9 +6,11 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
 import bindery.model.RemoteId;
+import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +40,15 @@ final class OptionFormatter {
           Duid.isValidSize(data.size()) ? Optional.of(data.hex()) : Optional.empty();
       case OptionCode.INTERFACE_ID, OptionCode.SUBSCRIBER_ID, 41, 42, 59, 103, 112 ->
           printable(data);
+      case OptionCode.VENDOR_OPTS ->
+          CableModem.address(option)
+              .map(
+                  modem ->
+                      "0x"
+                          + data.hex()
+                          + " (modem "
+                          + HexFormat.ofDelimiter(":").formatHex(modem.toArray())
+                          + ")");
       case OptionCode.REMOTE_ID -> remoteId(data);
       case 22, 23, 27, 28, 31, 34, 40 -> addresses(data);
       case 80 -> data.size() == Ipv6Address.SIZE ? addresses(data) : Optional.empty();
@@ -65,11 +76,15 @@ final class OptionFormatter {
 
   private static Optional<String> remoteId(Bytes data) {
     if (data.size() < RemoteId.SIZE_MIN || data.size() > RemoteId.SIZE_MAX) {
-      return Optional.empty();
+      return printable(data);
     }
     byte[] octets = data.toArray();
+    // If all of it is text, the relay sent no enterprise number.
     String suffix =
-        printable(Bytes.of(octets, 4, octets.length - 4)).map(text -> " (" + text + ")").orElse("");
+        printable(data)
+            .or(() -> printable(Bytes.of(octets, 4, octets.length - 4)))
+            .map(text -> " (" + text + ")")
+            .orElse("");
     return Optional.of(new RemoteId(data) + suffix);
   }
 

@@ -58,7 +58,7 @@ record BulkApplyRequest(
           KeaLease parsed = LeaseJsonParser.parse(lease);
           if (isDeleted) {
             addOrMerge(exchanges, parsed.toRemoval());
-          } else if (parsed.ignoreReason().isEmpty()) {
+          } else {
             addOrMerge(exchanges, parsed.toExchange());
           }
         } catch (MalformedLeaseException e) {

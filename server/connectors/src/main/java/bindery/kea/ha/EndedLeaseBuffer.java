@@ -41,14 +41,12 @@ final class EndedLeaseBuffer {
   }
 
   /**
-   * Returns an item that ends the lease and carries no other client data; empty if the lease is
-   * ignored or its client is invalid.
+   * Returns an item that ends the lease and carries no other client data; empty if its client is
+   * invalid.
    */
   static Optional<Item> toEndItem(KeaLease lease) {
     try {
-      return lease.ignoreReason().isPresent()
-          ? Optional.empty()
-          : Optional.of(Item.newBuilder().setExchange(lease.toRemoval()).build());
+      return Optional.of(Item.newBuilder().setExchange(lease.toRemoval()).build());
     } catch (MalformedLeaseException e) {
       return Optional.empty(); // the lease is not held, so nothing is lost
     }

@@ -55,6 +55,14 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
         || (cltt == existing.cltt() && (existing.feeder() == origin.feeder() || isFromHolder));
   }
 
+  /**
+   * Returns true if this put replaces a prefix of another length. Kea's {@code lease6-update} can
+   * keep the CLT, so even a copy wins a tie.
+   */
+  boolean putReplaces(LeaseRecord otherLength) {
+    return isNewerThan(otherLength.cltt()) || cltt == otherLength.cltt();
+  }
+
   boolean endBeats(Tombstone tombstone) {
     return !copy && isNewerThan(tombstone.cltt());
   }

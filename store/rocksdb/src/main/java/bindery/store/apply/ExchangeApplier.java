@@ -1,12 +1,13 @@
 package bindery.store.apply;
 
 import bindery.log.v1.ItemResult;
+import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.model.EntryLimits;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LeaseTimes;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.model.RejectedItemException;
 import bindery.store.model.StoreException;
@@ -23,6 +24,7 @@ import bindery.v1.RejectReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,8 @@ final class ExchangeApplier {
   private final LinkResolver links;
   private final @Nullable LeaseRehomer rehomer;
   private final Observer observer;
-  private final @Nullable Marker marker;
-  private final EntryLimits limits;
+  private final Marker marker;
+  private final LevelRules rules;
   private final long now;
   private final LeaseTimes times = new LeaseTimes();
 
@@ -64,7 +66,6 @@ final class ExchangeApplier {
    *
    * @param rehomer first moves the leases that an exchange touches, while a re-homing job is
    *     pending; otherwise null
-   * @param marker null at levels that keep all marks in the bindings
    * @param now cluster time, in seconds since 2000
    */
   ExchangeApplier(
@@ -72,15 +73,14 @@ final class ExchangeApplier {
       LinkResolver links,
       @Nullable LeaseRehomer rehomer,
       Observer observer,
-      @Nullable Marker marker,
-      EntryLimits limits,
+      Marker marker,
       long now) {
     this.overlay = overlay;
     this.links = links;
     this.rehomer = rehomer;
     this.observer = observer;
     this.marker = marker;
-    this.limits = limits;
+    rules = overlay.rules();
     this.now = now;
   }
 
@@ -112,15 +112,19 @@ final class ExchangeApplier {
     if (rehomer != null) {
       rehomer.rehomeForExchange(exchange);
     }
-    ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, limits, origin.source());
+    ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, rules.limits(), origin.source());
     LinkHint hint = exchange.hint(origin.source());
-    OptionalInt link = links.byHint(hint);
+    OptionalInt link = links.byHint(hint, exchange.relayData());
     ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
     if (exchange.leases().isEmpty()) {
       return applyWithoutLeases(exchange, link, resolver, sizeCheck);
     }
     List<LeaseDecision> decisions = lookUpLeases(exchange, hint, link, sizeCheck);
     resolveConflicts(exchange, decisions, resolver);
+    if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
+      ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck);
+    }
+    chooseBindings(exchange, decisions, sizeCheck);
     sizeCheck.check(exchange, decisions);
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, now);
     return applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
@@ -134,10 +138,13 @@ final class ExchangeApplier {
       throws RejectedItemException {
     Duid client = exchange.client();
     if (link.isPresent() && client != null) {
-      BindingRecord binding = overlay.binding(new BindingKey(link.getAsInt(), client));
+      BindingRecord binding =
+          new BindingChooser(overlay)
+              .chooseWithoutLease(new BindingKey(link.getAsInt(), client), exchange);
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
-        updateAttributes(binding, exchange, new LeasePeriodTracker(overlay, exchange.cltt(), now));
+        LeasePeriodTracker periods = new LeasePeriodTracker(overlay, exchange.cltt(), now);
+        new AttributeUpdater(overlay, exchange, periods, now).update(binding);
         overlay.history().finishChange();
         return null;
       }
@@ -153,9 +160,9 @@ final class ExchangeApplier {
       LeaseDecision decision = new LeaseDecision(lease);
       findHolder(decision, exchange.client(), likelyLink);
       decisions.add(decision);
-      sizeCheck.checkLoaded(decision);
+      sizeCheck.checkLoaded(decision.holder);
     }
-    links.resolve(decisions, hint);
+    links.resolve(decisions, hint, exchange.relayData());
     return decisions;
   }
 
@@ -231,6 +238,21 @@ final class ExchangeApplier {
     return decision.tombstone == null ? !resolver.copy() : resolver.endBeats(decision.tombstone);
   }
 
+  private void chooseBindings(
+      DecodedExchange exchange, List<LeaseDecision> decisions, ExchangeSizeCheck sizeCheck)
+      throws RejectedItemException {
+    BindingChooser chooser = new BindingChooser(overlay);
+    Duid client = exchange.client();
+    for (LeaseDecision decision : decisions) {
+      if (client != null && decision.applies && decision.update.operation() == Operation.PUT) {
+        chooser.choose(decision, exchange, client);
+        if (rules.storesLinePerLease()) {
+          sizeCheck.checkLoaded(decision.target);
+        }
+      }
+    }
+  }
+
   private static long clttOf(@Nullable BindingRecord binding) {
     return binding == null ? Long.MAX_VALUE : binding.cltt();
   }
@@ -249,6 +271,7 @@ final class ExchangeApplier {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
     LeasePeriodTracker periods = new LeasePeriodTracker(overlay, exchange.cltt(), now);
+    AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies) {
@@ -257,7 +280,8 @@ final class ExchangeApplier {
         continue;
       }
       switch (decision.update.operation()) {
-        case PUT -> clientBindings.add(applyPut(exchange, decision, origin, hint, periods));
+        case PUT ->
+            clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
         case END -> {
           applyEnd(exchange, decision, origin, periods);
           addClientBinding(clientBindings, exchange, decision);
@@ -271,10 +295,17 @@ final class ExchangeApplier {
                 "bug: a lease update with an unrecognized operation was accepted");
       }
     }
+    for (LeaseDecision decision : decisions) {
+      if (decision.applies) {
+        endReplaced(exchange, decision, origin, periods);
+      }
+    }
     for (BindingRecord binding : clientBindings) {
       if (resolver.attributesBeat(binding.cltt())) {
-        if (sizeCheck.attributesFit(exchange, binding)) {
-          updateAttributes(binding, exchange, periods);
+        boolean staysOnLine =
+            attributes.isFromOtherLine(binding) && !isMovedBySeen(binding, exchange, decisions);
+        if (!staysOnLine && sizeCheck.attributesFit(exchange, binding)) {
+          attributes.update(binding);
         } else { // ending leases must succeed even if the attributes do not fit
           binding.setCltt(exchange.cltt());
           overlay.markChanged(binding);
@@ -282,13 +313,34 @@ final class ExchangeApplier {
       }
     }
     for (LeaseDecision decision : decisions) {
-      // A later exchange in this entry must see what one in a later entry would: no binding.
-      if (decision.holder != null && decision.holder.leases().isEmpty()) {
-        decision.holder.clearAttributes();
-      }
+      clearIfEmpty(decision.holder);
+      decision.replaced.forEach(replaced -> clearIfEmpty(replaced.holder()));
+    }
+    for (BindingRecord binding : clientBindings) {
+      new BindingChooser(overlay).restorePrimary(binding, now);
     }
     overlay.history().finishChange();
     return stale.getStaleLeasesCount() == 0 ? null : stale;
+  }
+
+  // A later exchange in this entry must see what one in a later entry would: no binding.
+  private static void clearIfEmpty(@Nullable BindingRecord binding) {
+    if (binding != null && binding.leases().isEmpty()) {
+      binding.clearAttributes();
+    }
+  }
+
+  /** A SEEN moves a binding as an exchange without leases would. */
+  private boolean isMovedBySeen(
+      BindingRecord binding, DecodedExchange exchange, List<LeaseDecision> decisions) {
+    return binding.equals(
+            new BindingChooser(overlay).chooseWithoutLease(binding.key().primary(), exchange))
+        && decisions.stream()
+            .anyMatch(
+                decision ->
+                    decision.applies
+                        && decision.update.operation() == Operation.SEEN
+                        && binding.equals(decision.holder));
   }
 
   private static void addClientBinding(
@@ -305,9 +357,10 @@ final class ExchangeApplier {
       LeaseDecision decision,
       ItemOrigin origin,
       LinkHint hint,
-      LeasePeriodTracker periods) {
+      LeasePeriodTracker periods,
+      AttributeUpdater attributes) {
     DecodedLease lease = decision.update;
-    BindingRecord target = decision.target(exchange, overlay);
+    BindingRecord target = Objects.requireNonNull(decision.target);
     LinkHint mergedHint = hint;
     List<HoldingSource> holders = List.of(new HoldingSource(origin.source(), origin.generation()));
     BindingRecord holder = decision.holder;
@@ -325,7 +378,9 @@ final class ExchangeApplier {
     times.validEnd = DhcpTime.end(from, lease.valid());
     times.cltt = exchange.cltt();
     times.since = exchange.cltt();
-    LeaseRecord granted = LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders);
+    LeaseRecord granted =
+        LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
+            .withLineAssumed(isLineAssumed(exchange, decision, target));
     if (!isNew && isRepeated(decision.existing, granted)) {
       markHolder(decision, exchange.client(), origin);
       return target;
@@ -336,28 +391,47 @@ final class ExchangeApplier {
       holder.setLastChange(now);
     }
     overlay.put(target, granted, isNew);
-    if (marker != null && granted.isLive(now)) {
+    if (rules.storesMarks() && granted.isLive(now)) {
       marker.mark(origin, lease.key()); // saves the sweep from reading the binding
     }
     target.setLastChange(now);
+    attributes.setFirstLine(target, decision.line);
     if (decision.createsBinding) {
-      updateAttributes(target, exchange, periods);
+      attributes.update(target);
     }
     return target;
   }
 
-  // dhcpd repeats every lease when it rewrites its file. Subscribers must not get them all again.
-  private boolean isRepeated(@Nullable LeaseRecord existing, LeaseRecord granted) {
-    return overlay.history().isStored() && existing != null && existing.hasSameContent(granted);
+  private boolean isLineAssumed(
+      DecodedExchange exchange, LeaseDecision decision, BindingRecord target) {
+    if (!rules.storesLinePerLease() || exchange.relayed()) {
+      return false;
+    }
+    LeaseRecord before = target.leases().get(decision.update.key());
+    return before == null || before.isLineAssumed() || before.validEnd() < exchange.cltt();
   }
 
-  private boolean isRepeated(BindingRecord binding, DecodedExchange exchange) {
-    return overlay.history().isStored()
-        && binding.cltt() == exchange.cltt()
-        && binding.relayData().equals(exchange.relayData())
-        && binding.options().equals(exchange.options())
-        && (exchange.hardwareAddress().isEmpty()
-            || binding.hardwareAddress().equals(exchange.hardwareAddress()));
+  private void endReplaced(
+      DecodedExchange exchange, LeaseDecision put, ItemOrigin origin, LeasePeriodTracker periods) {
+    for (LeaseDecision.Replaced replaced : put.replaced) {
+      BindingRecord holder = replaced.holder();
+      LeaseKey key = replaced.lease().key();
+      // The same exchange may have ended or renewed it.
+      if (replaced.lease().equals(holder.leases().get(key))) {
+        periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()));
+        overlay.remove(holder, key);
+        holder.setLastChange(now);
+        overlay.putTombstone(
+            key,
+            new Tombstone(
+                holder.client(), exchange.cltt(), origin.feeder(), origin.sequence(), now));
+      }
+    }
+  }
+
+  // dhcpd repeats every lease when it rewrites its file. Subscribers must not get them all again.
+  private boolean isRepeated(@Nullable LeaseRecord existing, LeaseRecord granted) {
+    return rules.ignoresRepeatedUpdates() && existing != null && existing.hasSameContent(granted);
   }
 
   private void applyEnd(
@@ -372,7 +446,7 @@ final class ExchangeApplier {
     if (decision.holder != null && decision.existing != null) {
       periods.end(decision.holder, decision.existing, decision.update);
       client = decision.holder.client();
-      former = FormerBinding.of(decision.holder);
+      former = FormerBinding.of(decision.holder, rules);
       overlay.remove(decision.holder, key);
       decision.holder.setLastChange(now);
     }
@@ -387,11 +461,11 @@ final class ExchangeApplier {
     if (decision.existing == null
         || decision.holder == null
         || !belongsTo(client, decision.holder)
-        || decision.update.operation() == bindery.log.v1.Lease.Operation.END) {
+        || decision.update.operation() == Operation.END) {
       return;
     }
     List<HoldingSource> holders = withHolder(decision.existing.holders(), origin);
-    if (marker != null && decision.existing.isLive(now)) {
+    if (rules.storesMarks() && decision.existing.isLive(now)) {
       marker.mark(origin, decision.existing.key());
       if (holders.size() == decision.existing.holders().size()) {
         return; // only the generation would change, and the mark has that
@@ -419,35 +493,5 @@ final class ExchangeApplier {
       result.add(self);
     }
     return result;
-  }
-
-  /**
-   * Updates the binding's attributes from the newest exchange. A relayed exchange replaces relay
-   * data, relay-IDs and remote-IDs. A direct one drops the relay data but keeps the ids, which are
-   * those of the most recent Relay-Forward (RFC 5460 5.3.3).
-   */
-  private void updateAttributes(
-      BindingRecord binding, DecodedExchange exchange, LeasePeriodTracker periods) {
-    if (exchange.relayed()
-        && (!binding.hasIds(exchange.relayIds(), exchange.remoteIds())
-            || overlay.history().isOtherLine(binding, exchange.relayData()))) {
-      periods.move(binding);
-    } else if (isRepeated(binding, exchange)) {
-      return;
-    }
-    binding.setCltt(exchange.cltt());
-    binding.setRelayData(exchange.relayData());
-    binding.setOptions(exchange.options());
-    if (exchange.relayed()) {
-      binding.relayIds().clear();
-      binding.relayIds().addAll(exchange.relayIds());
-      binding.remoteIds().clear();
-      binding.remoteIds().addAll(exchange.remoteIds());
-    }
-    if (!exchange.hardwareAddress().isEmpty()) {
-      binding.setHardwareAddress(exchange.hardwareAddress());
-    }
-    binding.setLastChange(now);
-    overlay.markChanged(binding);
   }
 }

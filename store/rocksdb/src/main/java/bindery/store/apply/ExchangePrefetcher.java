@@ -68,7 +68,7 @@ final class ExchangePrefetcher {
       window.add(next);
       DecodedExchange exchange = next.exchange();
       if (exchange != null && exchange.client() != null) {
-        OptionalInt link = links.byHint(exchange.hint(source));
+        OptionalInt link = links.byHint(exchange.hint(source), exchange.relayData());
         if (link.isPresent()) {
           likely.put(new BindingKey(link.getAsInt(), exchange.client()), exchange);
         }

@@ -12,6 +12,7 @@ import bindery.v1.RejectReason;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects an exchange that would exceed the size limits in {@link EntryLimits}. The limits exist
@@ -43,11 +44,11 @@ final class ExchangeSizeCheck {
    * Checks the bindings loaded so far, to stop before more are loaded. The largest may have any
    * size.
    *
-   * @param decision the lease that was looked up last
+   * @param last the binding that was looked up last; null if that lease has no holder
    */
-  void checkLoaded(LeaseDecision decision) throws RejectedItemException {
-    if (decision.holder != null) {
-      largestBytes = Math.max(largestBytes, decision.holder.rowBytes());
+  void checkLoaded(@Nullable BindingRecord last) throws RejectedItemException {
+    if (last != null) {
+      largestBytes = Math.max(largestBytes, last.rowBytes());
       checkTotal(overlay.bytes() - initialBytes - largestBytes);
     }
   }
@@ -72,8 +73,8 @@ final class ExchangeSizeCheck {
           growth.bytes += LeaseRecord.HOLDER_BYTES * newHolders(decision.existing);
         }
       }
-      if (decision.applies && decision.update.operation() == Operation.PUT) {
-        BindingRecord target = decision.target(exchange, overlay);
+      BindingRecord target = decision.target;
+      if (target != null) {
         decision.createsBinding = target.leases().isEmpty();
         addGrowth(decision, exchange, target, touched.computeIfAbsent(target, key -> new Growth()));
       }

@@ -14,12 +14,11 @@ import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
-import bindery.store.history.HistoryWriter;
 import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.EntryLimits;
 import bindery.store.model.ItemOrigin;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -43,46 +42,46 @@ final class FeedEntryApplier {
   private final RowReader reader;
   private final AppliedIndex entry;
   private final ClusterTime time;
-  private final EntryLimits limits;
+  private final LevelRules rules;
   private final FeederSessions sessions;
   private final PendingJobs jobs;
   private final LinkResolver links;
   private final SourceObserver observer;
   private final SourceGapLog gaps;
-  private final @Nullable SyncMarks marks;
+  private final SyncMarks marks;
   private Part part;
   private boolean isSplit;
 
   private record Part(Overlay overlay, ExchangeApplier applier) {}
 
-  FeedEntryApplier(RowReader reader, AppliedIndex entry, ClusterTime time, EntryLimits limits) {
+  FeedEntryApplier(RowReader reader, AppliedIndex entry, ClusterTime time, LevelRules rules) {
     this.reader = reader;
     this.entry = entry;
     this.time = time;
-    this.limits = limits;
-    sessions = new FeederSessions(reader, limits, time);
+    this.rules = rules;
+    sessions = new FeederSessions(reader, rules, time);
     jobs = new PendingJobs(reader);
     links =
         new LinkResolver(
             reader.database().topologyCache().get(reader),
             () -> FeederSessions.readSources(reader),
-            limits);
+            rules);
     observer = SourceObserver.attachedTo(reader.database());
-    gaps = new SourceGapLog(reader, time);
-    marks = SyncMarks.ifSupported(reader);
+    gaps = new SourceGapLog(reader, rules, time);
+    marks = new SyncMarks(reader);
     part = newPart();
   }
 
   private Part newPart() {
-    Overlay overlay = new Overlay(reader, limits, new HistoryWriter(reader, time));
+    Overlay overlay = new Overlay(reader, rules, time);
     long now = time.second();
     LeaseRehomer rehomer =
         jobs.find(Job::hasRehome)
-            .map(job -> new LeaseRehomer(reader, overlay, links, job.getRehome(), limits, now))
+            .map(job -> new LeaseRehomer(reader, overlay, links, job.getRehome(), now))
             .orElse(null);
     return new Part(
         overlay,
-        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, marks, limits, now));
+        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, marks, now));
   }
 
   /**
@@ -116,9 +115,7 @@ final class FeedEntryApplier {
     sessions.writeTo(batch);
     jobs.writeTo(batch);
     gaps.writeTo(batch);
-    if (marks != null) {
-      marks.writeTo(batch);
-    }
+    marks.writeTo(batch);
   }
 
   private void writePart(EntryProgress next, RowBatch batch, Runnable writeBatch) {
@@ -176,7 +173,7 @@ final class FeedEntryApplier {
     startMarkingIfNeeded(source);
     links.registerSource(source.getId(), source.getName());
     ExchangePrefetcher prefetcher =
-        new ExchangePrefetcher(group.getItemsList(), source.getId(), limits, links);
+        new ExchangePrefetcher(group.getItemsList(), source.getId(), rules.limits(), links);
     GroupResult.Builder results = GroupResult.newBuilder();
     for (int i = first; i < group.getItemsCount(); i++) {
       if (part.overlay().isFull()) {
@@ -213,7 +210,7 @@ final class FeedEntryApplier {
 
   /** Returns true if a sweep may have removed a lease that a new item of the group only marks. */
   private boolean isOutdated(Group group, Source.Builder source, long lastSequence) {
-    for (int i = 0; marks != null && i < group.getItemsCount(); i++) {
+    for (int i = 0; rules.storesMarks() && i < group.getItemsCount(); i++) {
       Item item = group.getItems(i);
       if (item.hasUnchanged()
           && item.getUnchanged().getSweepSteps() != source.getSweepSteps()
@@ -225,7 +222,7 @@ final class FeedEntryApplier {
   }
 
   private void startMarkingIfNeeded(Source.Builder source) {
-    if (marks != null && !FeederSessions.isNew(source) && SyncMarks.areNeeded(source, jobs)) {
+    if (rules.storesMarks() && !FeederSessions.isNew(source) && SyncMarks.areNeeded(source, jobs)) {
       marks.start(source.getId());
     }
   }
@@ -274,7 +271,7 @@ final class FeedEntryApplier {
 
   private ItemResult.@Nullable Builder applyUnchanged(
       Unchanged item, Source.Builder source, ItemOrigin origin) {
-    if (marks == null) {
+    if (!rules.storesMarks()) {
       return rejectedAsEmpty(); // as a program that does not know this kind would
     }
     try {
@@ -327,13 +324,13 @@ final class FeedEntryApplier {
     feeder.setSyncOpen(false);
     if (isIncomplete) {
       source.setPartlyFed(!source.getFed());
-      if (marks != null && !SyncMarks.areNeeded(source, jobs)) {
+      if (rules.storesMarks() && !SyncMarks.areNeeded(source, jobs)) {
         marks.stop(source.getId());
       }
       return null;
     }
     // A new source cannot have omitted a lease, so there is nothing to count.
-    boolean isCounted = marks != null && FeederSessions.isNew(source);
+    boolean isCounted = rules.storesMarks() && FeederSessions.isNew(source);
     markFed(source);
     jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
     var unused =
@@ -345,7 +342,7 @@ final class FeedEntryApplier {
                         .setSourceId(source.getId())
                         .setGeneration(feeder.getSyncGeneration())
                         .setPhase(isCounted ? Sweep.Phase.SWEEPING : Sweep.Phase.COUNTING)
-                        .setIsEmpty(marks != null)));
+                        .setIsEmpty(rules.storesMarks())));
     startMarkingIfNeeded(source);
     return null;
   }

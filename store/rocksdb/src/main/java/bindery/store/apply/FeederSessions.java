@@ -10,6 +10,7 @@ import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowIterator;
@@ -17,7 +18,6 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +46,7 @@ public final class FeederSessions {
 
   private final RowReader reader;
   private final EntryLimits limits;
-  private final boolean isBounded;
+  private final LevelRules rules;
   private final ClusterTime time;
   private final Map<String, Source.Builder> sources = new LinkedHashMap<>();
   private long sourceId;
@@ -54,10 +54,10 @@ public final class FeederSessions {
   private boolean isSourceIdAssigned;
   private boolean isFeederIdAssigned;
 
-  FeederSessions(RowReader reader, EntryLimits limits, ClusterTime time) {
+  FeederSessions(RowReader reader, LevelRules rules, ClusterTime time) {
     this.reader = reader;
-    this.limits = limits;
-    isBounded = !limits.equals(EntryLimits.NONE);
+    this.rules = rules;
+    limits = rules.limits();
     this.time = time;
   }
 
@@ -121,8 +121,7 @@ public final class FeederSessions {
       feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
     }
     feeder.setSession(index);
-    if (request.getLongRunning()
-        && MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_LONG_RUNNING) {
+    if (request.getLongRunning() && rules.storesLongRunning()) {
       source.setLongRunning(true);
     }
     OpenResult.Builder result =
@@ -136,7 +135,7 @@ public final class FeederSessions {
 
   // Sources that are being removed count until their job finishes.
   private boolean isAtSourceLimit() {
-    if (!isBounded) {
+    if (!rules.limitsFeeders()) {
       return false;
     }
     long removals = new PendingJobs(reader).all().stream().filter(Job::hasRemoval).count();
@@ -144,7 +143,7 @@ public final class FeederSessions {
   }
 
   private void evictSilentFeeders(Source.Builder source) {
-    if (!isBounded) {
+    if (!rules.limitsFeeders()) {
       return;
     }
     for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
@@ -165,7 +164,7 @@ public final class FeederSessions {
   }
 
   void markSeen(Feeder.Builder feeder) {
-    if (isBounded) {
+    if (rules.limitsFeeders()) {
       feeder.setLastItemMillis(time.unixMillis());
     }
   }

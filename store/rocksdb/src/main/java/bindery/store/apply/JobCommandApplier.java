@@ -9,7 +9,7 @@ import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
 import bindery.store.history.HistoryWriter;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -40,10 +40,10 @@ final class JobCommandApplier {
       RowReader reader,
       Topology topology,
       JobLimits jobLimits,
-      EntryLimits entryLimits,
+      LevelRules rules,
       ClusterTime time) {
     this.reader = reader;
-    overlay = new Overlay(reader, entryLimits, new HistoryWriter(reader, time));
+    overlay = new Overlay(reader, rules, time);
     jobs = new PendingJobs(reader);
     List<Source> sources = FeederSessions.readSources(reader);
     stepRunner =
@@ -51,11 +51,10 @@ final class JobCommandApplier {
             reader,
             overlay,
             jobs,
-            new LinkResolver(topology, () -> sources, entryLimits),
+            new LinkResolver(topology, () -> sources, rules),
             sources,
             StoreSettings.read(reader),
             jobLimits,
-            entryLimits,
             time.second());
   }
 
@@ -128,7 +127,7 @@ final class JobCommandApplier {
   void writeTo(RowBatch batch) {
     CarriedIdTracker carried = new CarriedIdTracker(reader);
     overlay.writeTo(batch, carried);
-    if (stepRunner.hasFinishedRemoval() && overlay.history().isStored()) {
+    if (stepRunner.hasFinishedRemoval() && overlay.rules().resetsCarriedIds()) {
       carried.resetUnused(key -> overlay.binding(key).leases().isEmpty());
     }
     carried.writeTo(batch);

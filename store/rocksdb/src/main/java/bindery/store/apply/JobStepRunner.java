@@ -9,7 +9,6 @@ import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.SweepOrBuilder;
 import bindery.model.LeaseKey;
-import bindery.store.model.EntryLimits;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
@@ -39,9 +38,8 @@ final class JobStepRunner {
   private final List<Source> sources;
   private final Settings settings;
   private final JobLimits jobLimits;
-  private final EntryLimits entryLimits;
   private final long now;
-  private final @Nullable SyncMarks marks;
+  private final SyncMarks marks;
   private boolean hasFinishedRemoval;
   private @Nullable Source sweptSource;
 
@@ -60,7 +58,6 @@ final class JobStepRunner {
       List<Source> sources,
       Settings settings,
       JobLimits jobLimits,
-      EntryLimits entryLimits,
       long now) {
     this.reader = reader;
     this.overlay = overlay;
@@ -69,9 +66,8 @@ final class JobStepRunner {
     this.sources = sources;
     this.settings = settings;
     this.jobLimits = jobLimits;
-    this.entryLimits = entryLimits;
     this.now = now;
-    marks = SyncMarks.ifSupported(reader);
+    marks = new SyncMarks(reader);
   }
 
   /** Runs the requested step, or does nothing if its cursor is not the job's current one. */
@@ -129,8 +125,7 @@ final class JobStepRunner {
   }
 
   private StepResult rehome(Job job) {
-    LeaseRehomer rehomer =
-        new LeaseRehomer(reader, overlay, links, job.getRehome(), entryLimits, now);
+    LeaseRehomer rehomer = new LeaseRehomer(reader, overlay, links, job.getRehome(), now);
     JobScan scan =
         JobScan.scanBindings(reader, overlay, job.getCursor(), jobLimits, rehomer::rehomeBinding);
     return scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
@@ -172,7 +167,8 @@ final class JobStepRunner {
   }
 
   private boolean isMarked(SweepOrBuilder sweep, LeaseKey lease) {
-    return marks != null && marks.generation(sweep.getSourceId(), lease) >= sweep.getGeneration();
+    return overlay.rules().storesMarks()
+        && marks.generation(sweep.getSourceId(), lease) >= sweep.getGeneration();
   }
 
   private long sweepLimit(long live) {
@@ -207,7 +203,7 @@ final class JobStepRunner {
             : scanLeases(job, lease -> !isMarked(sweep, lease), remover::removeFrom);
     StepResult result = scan.isComplete() ? finish(job, scan) : saveProgress(job.toBuilder(), scan);
     for (Source source : sources) {
-      if (marks != null && source.getId() == sweep.getSourceId()) {
+      if (overlay.rules().storesMarks() && source.getId() == sweep.getSourceId()) {
         if (!SyncMarks.areNeeded(source, jobs)) {
           marks.stop(source.getId());
         }
@@ -219,9 +215,7 @@ final class JobStepRunner {
 
   /** Adds what a sweep step changes besides leases and jobs to the batch. */
   void writeTo(RowBatch batch) {
-    if (marks != null) {
-      marks.writeTo(batch);
-    }
+    marks.writeTo(batch);
     if (sweptSource != null) {
       Source counted =
           sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1).build();

@@ -1,12 +1,11 @@
 package bindery.store.apply;
 
-import bindery.model.Duid;
-import bindery.store.row.BindingKey;
+import bindery.store.history.ClientLine;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +18,16 @@ final class LeaseDecision {
   @Nullable LeaseRecord existing;
   @Nullable Tombstone tombstone;
   int link;
+
+  /** The binding that a put goes to; null for other updates, and for a put that does not apply. */
+  @Nullable BindingRecord target;
+
+  /** The line that a put has or assumes. Set from level 6 on. */
+  ClientLine line = ClientLine.UNKNOWN;
+
+  /** The stored prefixes of other lengths that a put ends. */
+  List<Replaced> replaced = List.of();
+
   boolean applies;
   boolean createsBinding;
 
@@ -26,11 +35,5 @@ final class LeaseDecision {
     this.update = update;
   }
 
-  BindingRecord target(DecodedExchange exchange, Overlay overlay) {
-    Duid client = exchange.client();
-    if (client == null) {
-      throw new IllegalStateException("bug: a lease put without a client was accepted");
-    }
-    return overlay.binding(new BindingKey(link, client));
-  }
+  record Replaced(BindingRecord holder, LeaseRecord lease) {}
 }

@@ -74,7 +74,7 @@ final class LeaseHolderRemover {
               lease.sequence(),
               now,
               omittedBy,
-              FormerBinding.of(binding)));
+              FormerBinding.of(binding, overlay.rules())));
     } else {
       overlay.deleteLeaseRow(lease.key());
     }

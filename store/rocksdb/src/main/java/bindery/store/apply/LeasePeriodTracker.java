@@ -1,7 +1,9 @@
 package bindery.store.apply;
 
 import bindery.log.v1.LeasePeriod.Reason;
+import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.history.ClientLine;
 import bindery.store.history.HistoryWriter;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
@@ -39,7 +41,7 @@ final class LeasePeriodTracker {
     if (existing == null || holder == null) {
       return start(lease, effectiveTime);
     }
-    if (!holder.key().equals(target) || existing.validEnd() < effectiveTime) {
+    if (!isSameLocation(holder, target, decision.line) || existing.validEnd() < effectiveTime) {
       Reason reason = holder.client().equals(target.client()) ? Reason.MOVED : Reason.REASSIGNED;
       history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
       return start(lease, effectiveTime);
@@ -49,7 +51,24 @@ final class LeasePeriodTracker {
       history.endPeriod(holder, existing, lease.validEnd(), cltt, Reason.EXPIRED);
       return start(lease, lease.validEnd());
     }
-    return history.startPeriod(lease, existing.since());
+    if (!holder.key().equals(target)) {
+      started.add(lease.key()); // its period already has the target's line
+    }
+    // An earlier lease of this exchange may have restarted the period.
+    return history.startPeriod(lease, holder.leases().getOrDefault(lease.key(), existing).since());
+  }
+
+  // A lease can change its binding without a move, for example when its peer-address changes.
+  private static boolean isSameLocation(BindingRecord holder, BindingKey target, ClientLine line) {
+    return holder.key().equals(target)
+        || (holder.key().primary().equals(target.primary())
+            && ClientLine.of(holder).isSameLine(line));
+  }
+
+  /** Ends the period of a prefix that the client's prefix of another length replaces. */
+  void replace(BindingRecord holder, LeaseRecord existing, Duid client) {
+    Reason reason = holder.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
+    history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
   }
 
   private LeaseRecord start(LeaseRecord lease, long since) {

@@ -4,7 +4,7 @@ import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Rehome;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.model.EntryLimits;
+import bindery.store.history.ClientLine;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
@@ -31,7 +31,6 @@ final class LeaseRehomer {
   private final RowReader reader;
   private final Overlay overlay;
   private final LinkResolver links;
-  private final EntryLimits limits;
   private final Set<Integer> changedLinks;
   private final long now;
   private final Set<Duid> processedClients = new HashSet<>();
@@ -43,15 +42,8 @@ final class LeaseRehomer {
    * @param job lists the changed links
    * @param now cluster time, in seconds since 2000
    */
-  LeaseRehomer(
-      RowReader reader,
-      Overlay overlay,
-      LinkResolver links,
-      Rehome job,
-      EntryLimits limits,
-      long now) {
+  LeaseRehomer(RowReader reader, Overlay overlay, LinkResolver links, Rehome job, long now) {
     this.reader = reader;
-    this.limits = limits;
     this.overlay = overlay;
     this.links = links;
     changedLinks = Set.copyOf(job.getChangedList());
@@ -76,7 +68,7 @@ final class LeaseRehomer {
   }
 
   private boolean isOverLimit(long initialBytes) {
-    return overlay.bytes() - initialBytes > limits.exchangeBytes();
+    return overlay.bytes() - initialBytes > overlay.rules().limits().exchangeBytes();
   }
 
   private void rehomeClient(Duid client, long initialBytes) {
@@ -133,16 +125,23 @@ final class LeaseRehomer {
     return overlay.history().startPeriod(lease, now);
   }
 
+  private boolean takesAttributes(BindingRecord to, BindingRecord from) {
+    boolean hasLine = ClientLine.of(from).isKnown();
+    return overlay.rules().storesLinePerLease() && hasLine != ClientLine.of(to).isKnown()
+        ? hasLine
+        : from.cltt() > to.cltt();
+  }
+
   private int move(BindingRecord from, LeaseKey key, int link) {
     LeaseRecord lease = from.leases().get(key);
-    BindingRecord to = overlay.binding(new BindingKey(link, from.client()));
+    BindingRecord to = new BindingChooser(overlay).chooseOnLink(link, from);
     if (lease == null
         || to.leases().size() >= BindingRecord.LEASES_MAX
         || !overlay.canAccept(to, from, lease)) {
       return 0; // the target is full; the lease stays and can still be found by client
     }
     int cost = 1;
-    if (to.leases().isEmpty() || from.cltt() > to.cltt()) {
+    if (to.leases().isEmpty() || takesAttributes(to, from)) {
       if (!to.hasIds(from.relayIds(), from.remoteIds())) {
         List.copyOf(to.leases().values())
             .forEach(existing -> overlay.put(to, restartPeriod(to, existing), false));

@@ -6,7 +6,7 @@ import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PrefixCover;
-import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkRules;
 import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.model.Topology;
@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class LinkChangeApplier {
   private final RowReader reader;
   private final Topology before;
-  private final EntryLimits limits;
+  private final LevelRules rules;
 
-  LinkChangeApplier(RowReader reader, Topology before, EntryLimits limits) {
+  LinkChangeApplier(RowReader reader, Topology before, LevelRules rules) {
     this.reader = reader;
     this.before = before;
-    this.limits = limits;
+    this.rules = rules;
   }
 
   /**
@@ -90,7 +90,7 @@ final class LinkChangeApplier {
   }
 
   private void checkLinksChanged(PutLink request) throws RefusedException {
-    boolean hasExpectation = request.hasExpectedLinksChanged() && !limits.equals(EntryLimits.NONE);
+    boolean hasExpectation = request.hasExpectedLinksChanged() && rules.checksLinksChanged();
     if (hasExpectation
         && MetaRowCodec.readNumber(reader, MetaKey.LINKS_CHANGED)
             != request.getExpectedLinksChanged()) {
@@ -116,10 +116,10 @@ final class LinkChangeApplier {
 
   private void checkParts(Link link, @Nullable Link existing) throws RefusedException {
     long total =
-        before.links().stream().mapToLong(LinkRules::countParts).sum()
-            - LinkRules.countParts(existing)
-            + LinkRules.countParts(link);
-    if (LinkRules.exceedsLimit(link, existing, total, limits)) {
+        before.links().stream().mapToLong(each -> LinkRules.countParts(each, rules)).sum()
+            - LinkRules.countParts(existing, rules)
+            + LinkRules.countParts(link, rules);
+    if (LinkRules.exceedsLimit(link, existing, total, rules)) {
       throw new RefusedException(
           Refusal.Code.TOO_MANY_ROWS,
           "cannot save link "
@@ -127,7 +127,7 @@ final class LinkChangeApplier {
               + ": all links together would have "
               + total
               + " prefixes, pools, aliases and subnets (expected at most "
-              + limits.linkParts()
+              + rules.limits().linkParts()
               + ")");
     }
   }
@@ -168,7 +168,7 @@ final class LinkChangeApplier {
 
   private boolean affectsAllLinks(@Nullable Link existing, @Nullable Link link) {
     boolean isAnyBySubnet =
-        !limits.equals(EntryLimits.NONE)
+        rules.prefersLinkAddress()
             && before.links().stream().anyMatch(other -> other.getSubnetsCount() > 0);
     if (link == null || isAnyBySubnet) {
       return true;

@@ -2,8 +2,10 @@ package bindery.store.apply;
 
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
+import bindery.model.Bytes;
 import bindery.model.LeaseKey;
-import bindery.store.model.EntryLimits;
+import bindery.store.history.AccessLine;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.model.Topology;
 import bindery.store.row.BindingRecord;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>the link name, if the source sent one;
+ *   <li>the interface-id, from level 6 on, unless the pool and the subnet id show that the server
+ *       chose another link;
  *   <li>the innermost link-address (RFC 8415 13.1);
  *   <li>the prefix or pool that contains the lease;
  *   <li>the link of an address in the same exchange;
@@ -28,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the lease's current link.
  * </ol>
  *
- * <p>Below {@link EntryLimits#LEVEL} the subnet id comes directly after the name, and the current
- * link comes before the prefix or pool.
+ * <p>Below level 2 the subnet id comes directly after the name, and the current link comes before
+ * the prefix or pool.
  */
 public final class LinkResolver {
   static final int NO_LINK = 0;
@@ -37,6 +41,7 @@ public final class LinkResolver {
   private final Topology topology;
   private final Supplier<List<Source>> sources;
   private final boolean isSubnetFirst;
+  private final boolean matchesInterfaceIds;
   private final Map<Integer, String> sourceNames = new HashMap<>();
   private boolean areAllSourcesLoaded;
 
@@ -45,12 +50,13 @@ public final class LinkResolver {
    *
    * @param sources supplies all sources; called at most once, and only for a source that was not
    *     registered
-   * @param limits the limits of the current level, which select the order of the rules
+   * @param rules select the order of the rules
    */
-  public LinkResolver(Topology topology, Supplier<List<Source>> sources, EntryLimits limits) {
+  public LinkResolver(Topology topology, Supplier<List<Source>> sources, LevelRules rules) {
     this.topology = topology;
     this.sources = sources;
-    isSubnetFirst = limits.equals(EntryLimits.NONE);
+    isSubnetFirst = !rules.prefersLinkAddress();
+    matchesInterfaceIds = rules.matchesInterfaceIds() && topology.hasInterfaceIds();
   }
 
   /** Registers a source's name, which is needed to look up its subnet ids. */
@@ -76,8 +82,40 @@ public final class LinkResolver {
 
   /** Resolves the link of a lease without considering other leases; empty if nothing matches. */
   OptionalInt resolve(LeaseKey lease, LinkHint hint) {
-    OptionalInt link = byHintOrPrefix(lease, hint);
+    OptionalInt link = byHintOrPrefix(lease, hint, Bytes.EMPTY);
     return link.isPresent() ? link : bySubnet(hint);
+  }
+
+  /** Returns the link of an exchange, without considering its leases; empty if nothing matches. */
+  OptionalInt byHint(LinkHint hint, Bytes relayData) {
+    List<Link> candidates = withInterfaceId(hint, relayData);
+    return candidates.size() == 1 ? OptionalInt.of(candidates.get(0).getId()) : byHint(hint);
+  }
+
+  private List<Link> withInterfaceId(LinkHint hint, Bytes relayData) {
+    if (!matchesInterfaceIds || !hint.hasSubnet() || !hint.name().isEmpty()) {
+      return List.of();
+    }
+    String source = sourceName(hint.source());
+    Optional<AccessLine> line = AccessLine.of(relayData);
+    return source == null || line.isEmpty()
+        ? List.of()
+        : topology.byInterfaceId(source, line.get().interfaceId());
+  }
+
+  // The server may have chosen another subnet: by a client class, or before its configuration
+  // changed. Only if nothing else names a link does the interface-id decide alone.
+  private Optional<Link> byInterfaceId(LeaseKey lease, LinkHint hint, Bytes relayData) {
+    List<Link> candidates = withInterfaceId(hint, relayData);
+    if (candidates.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Link> byPool = topology.byLease(lease);
+    Optional<Link> bySubnet = findBySubnet(hint);
+    if (byPool.isEmpty() && bySubnet.isEmpty() && candidates.size() == 1) {
+      return Optional.of(candidates.get(0));
+    }
+    return byPool.filter(candidates::contains).or(() -> bySubnet.filter(candidates::contains));
   }
 
   OptionalInt byHint(LinkHint hint) {
@@ -130,15 +168,19 @@ public final class LinkResolver {
    *
    * @param decisions the leases, with their stored state looked up
    * @param hint the exchange's link information
+   * @param relayData the exchange's relay data; may be empty
    */
-  void resolve(List<LeaseDecision> decisions, LinkHint hint) {
+  void resolve(List<LeaseDecision> decisions, LinkHint hint, Bytes relayData) {
     OptionalInt hinted = isSubnetFirst ? byHint(hint) : OptionalInt.empty();
     int siblingLink = NO_LINK;
     for (LeaseDecision decision : decisions) {
       decision.link =
           isSubnetFirst
               ? hinted.orElseGet(() -> currentOrByPrefix(decision))
-              : byHintOrPrefix(decision.update.key(), effectiveHint(decision, hint))
+              : byHintOrPrefix(
+                      decision.update.key(),
+                      effectiveHint(decision, hint),
+                      lastRelayData(decision, relayData))
                   .orElse(NO_LINK);
       if (siblingLink == NO_LINK && decision.update.key().kind() == LeaseKey.Kind.ADDRESS) {
         siblingLink = decision.link;
@@ -158,6 +200,10 @@ public final class LinkResolver {
     return decision.existing == null ? hint : chooseHint(decision.existing.hint(), hint);
   }
 
+  private static Bytes lastRelayData(LeaseDecision decision, Bytes relayData) {
+    return relayData.isEmpty() && decision.holder != null ? decision.holder.relayData() : relayData;
+  }
+
   private static int currentLink(LeaseDecision decision) {
     return decision.holder == null ? NO_LINK : decision.holder.link();
   }
@@ -169,13 +215,13 @@ public final class LinkResolver {
 
   /** Resolves the link of a stored lease again; empty if nothing but its current link matches. */
   OptionalInt resolveStored(LeaseRecord lease, BindingRecord binding) {
-    OptionalInt resolved = byHintOrPrefix(lease.key(), lease.hint());
+    OptionalInt resolved = byHintOrPrefix(lease.key(), lease.hint(), binding.relayData());
     if (resolved.isPresent()) {
       return resolved;
     }
     for (LeaseRecord other : binding.leases().values()) {
       if (other.key().kind() == LeaseKey.Kind.ADDRESS && other.cltt() == lease.cltt()) {
-        OptionalInt siblingLink = byHintOrPrefix(other.key(), other.hint());
+        OptionalInt siblingLink = byHintOrPrefix(other.key(), other.hint(), binding.relayData());
         if (siblingLink.isPresent()) {
           return siblingLink;
         }
@@ -184,8 +230,9 @@ public final class LinkResolver {
     return bySubnet(lease.hint());
   }
 
-  private OptionalInt byHintOrPrefix(LeaseKey lease, LinkHint hint) {
-    OptionalInt resolved = byNameOrLinkAddress(hint);
+  private OptionalInt byHintOrPrefix(LeaseKey lease, LinkHint hint, Bytes relayData) {
+    Optional<Link> chosen = byInterfaceId(lease, hint, relayData);
+    OptionalInt resolved = chosen.isPresent() ? id(chosen) : byNameOrLinkAddress(hint);
     return resolved.isPresent() ? resolved : byPrefixOrPool(lease);
   }
 

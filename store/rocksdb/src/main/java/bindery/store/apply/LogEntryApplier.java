@@ -20,6 +20,7 @@ import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
@@ -28,7 +29,6 @@ import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,23 +80,27 @@ public final class LogEntryApplier {
       Runnable writeBatch) {
     long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
     ClusterTime time = new ClusterTime(Math.max(before, command.getProposedAtMillis()));
+    LevelRules rules = new LevelRules(MetaRowCodec.readNumber(reader, MetaKey.LEVEL), entryLimits);
     Result.Builder result =
         Result.newBuilder().setRevision(position.index()).setClusterTimeMillis(time.unixMillis());
     HistoryCoverage.closeGap(reader, batch, time);
     HistoryBuffer.attachedTo(reader.database())
         .start(() -> HistoryCoverage.firstWholeSecond(reader, time));
     switch (command.getKindCase()) {
-      case OPEN_SESSION -> openSession(reader, batch, position, command, time, result);
+      case OPEN_SESSION -> openSession(reader, rules, batch, position, command, time, result);
       case APPLY ->
-          new FeedEntryApplier(reader, position, time, effectiveLimits(reader))
+          new FeedEntryApplier(reader, position, time, rules)
               .apply(command.getApply(), batch, writeBatch)
               .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
-      case PUT_LINK, DELETE_LINK -> changeLink(reader, batch, position, command, time, result);
-      case SET_CLUSTER -> setCluster(reader, batch, command.getSetCluster(), time);
+      case PUT_LINK, DELETE_LINK ->
+          changeLink(reader, rules, batch, position, command, time, result);
+      case SET_CLUSTER -> setCluster(reader, rules, batch, command.getSetCluster(), time);
       case BARRIER -> {}
-      case STEP -> step(reader, batch, command.getStep(), time, result);
-      case ACCEPT_SWEEP -> acceptSweep(reader, batch, command.getAcceptSweep(), time, result);
-      case REMOVE_SOURCE -> removeSource(reader, batch, command.getRemoveSource(), time, result);
+      case STEP -> step(reader, rules, batch, command.getStep(), time, result);
+      case ACCEPT_SWEEP ->
+          acceptSweep(reader, rules, batch, command.getAcceptSweep(), time, result);
+      case REMOVE_SOURCE ->
+          removeSource(reader, rules, batch, command.getRemoveSource(), time, result);
       case SKIPPED -> skip(reader, batch, position, result);
       case KIND_NOT_SET ->
           result.setRefusal(
@@ -127,12 +131,9 @@ public final class LogEntryApplier {
                     + " was not applied because an operator chose to skip it"));
   }
 
-  private EntryLimits effectiveLimits(RowReader reader) {
-    return entryLimits.atLevel(MetaRowCodec.readNumber(reader, MetaKey.LEVEL));
-  }
-
   private void openSession(
       RowReader reader,
+      LevelRules rules,
       RowBatch batch,
       AppliedIndex position,
       Command command,
@@ -143,7 +144,7 @@ public final class LogEntryApplier {
         identity == null
             ? Optional.empty()
             : Optional.of(MetaRowCodec.parseIdentity(identity).getIncarnation());
-    FeederSessions sessions = new FeederSessions(reader, effectiveLimits(reader), time);
+    FeederSessions sessions = new FeederSessions(reader, rules, time);
     FeederSessions.OpenOutcome outcome =
         sessions.open(command.getOpenSession(), position.index(), incarnation);
     if (outcome.refusal() != null) {
@@ -159,13 +160,14 @@ public final class LogEntryApplier {
 
   private void changeLink(
       RowReader reader,
+      LevelRules rules,
       RowBatch batch,
       AppliedIndex position,
       Command command,
       ClusterTime time,
       Result.Builder result) {
     Topology before = reader.database().topologyCache().get(reader);
-    LinkChangeApplier changes = new LinkChangeApplier(reader, before, effectiveLimits(reader));
+    LinkChangeApplier changes = new LinkChangeApplier(reader, before, rules);
     LinkChangeApplier.Change change =
         command.hasPutLink()
             ? changes.put(command.getPutLink(), batch)
@@ -184,7 +186,7 @@ public final class LogEntryApplier {
     if (change.link() != null && change.after() != null) {
       int id = change.link().getId();
       JobCommandApplier jobApplier =
-          new JobCommandApplier(reader, change.after(), jobLimits, effectiveLimits(reader), time);
+          new JobCommandApplier(reader, change.after(), jobLimits, rules, time);
       Link after = command.hasPutLink() ? change.link() : null;
       before.byId(id).ifPresent(former -> jobApplier.history().linkChanged(former, after));
       if (!change.affected().isEmpty()) {
@@ -198,29 +200,31 @@ public final class LogEntryApplier {
     result.setLink(linkResult);
   }
 
-  private JobCommandApplier newJobApplier(RowReader reader, ClusterTime time) {
+  private JobCommandApplier newJobApplier(RowReader reader, LevelRules rules, ClusterTime time) {
     return new JobCommandApplier(
-        reader,
-        reader.database().topologyCache().get(reader),
-        jobLimits,
-        effectiveLimits(reader),
-        time);
+        reader, reader.database().topologyCache().get(reader), jobLimits, rules, time);
   }
 
   private void step(
-      RowReader reader, RowBatch batch, Step request, ClusterTime time, Result.Builder result) {
-    JobCommandApplier jobApplier = newJobApplier(reader, time);
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      Step request,
+      ClusterTime time,
+      Result.Builder result) {
+    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
     result.setStep(jobApplier.step(request));
     jobApplier.writeTo(batch);
   }
 
   private void acceptSweep(
       RowReader reader,
+      LevelRules rules,
       RowBatch batch,
       AcceptSweep request,
       ClusterTime time,
       Result.Builder result) {
-    JobCommandApplier jobApplier = newJobApplier(reader, time);
+    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
     Optional<StepResult> step = jobApplier.acceptSweep(request.getSource());
     if (step.isPresent()) {
       writeSourceResult(step.get(), jobApplier, batch, result);
@@ -232,6 +236,7 @@ public final class LogEntryApplier {
 
   private void removeSource(
       RowReader reader,
+      LevelRules rules,
       RowBatch batch,
       RemoveSource request,
       ClusterTime time,
@@ -244,11 +249,11 @@ public final class LogEntryApplier {
     }
     batch.delete(ColumnFamily.SOURCE, key);
     Source source = MetaRowCodec.parseSource(row);
-    SourceGapLog gaps = new SourceGapLog(reader, time);
+    SourceGapLog gaps = new SourceGapLog(reader, rules, time);
     gaps.onRemoved(source);
     gaps.writeTo(batch);
     SyncMarks.deleteAll(reader, batch, source.getId());
-    JobCommandApplier jobApplier = newJobApplier(reader, time);
+    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
     writeSourceResult(jobApplier.startRemoval(source), jobApplier, batch, result);
   }
 
@@ -263,23 +268,10 @@ public final class LogEntryApplier {
     return Refusal.newBuilder().setCode(Refusal.Code.NOT_FOUND).setMessage(message).build();
   }
 
-  private void setCluster(RowReader reader, RowBatch batch, SetCluster request, ClusterTime time) {
+  private void setCluster(
+      RowReader reader, LevelRules rules, RowBatch batch, SetCluster request, ClusterTime time) {
     if (request.getLevel() != 0) {
-      long current = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
-      if (current < EntryLimits.LEVEL && request.getLevel() >= EntryLimits.LEVEL) {
-        rehomeAllLinks(reader, batch, time);
-      }
-      if (current < Schema.LEVEL_OF_HISTORY && request.getLevel() >= Schema.LEVEL_OF_HISTORY) {
-        HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
-        resetIdsOfRemovedSources(reader, batch);
-      }
-      if (current < Schema.LEVEL_OF_TIMELINE && request.getLevel() >= Schema.LEVEL_OF_TIMELINE) {
-        HistoryCoverage.startTimeline(reader, batch, time);
-      }
-      batch.put(
-          ColumnFamily.META,
-          MetaKey.LEVEL.toBytes(),
-          MetaRowCodec.encodeNumber(Math.max(current, request.getLevel())));
+      raiseLevel(reader, rules, batch, request.getLevel(), time);
     }
     if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
       Identity identity = request.getIdentity();
@@ -295,6 +287,30 @@ public final class LogEntryApplier {
     }
   }
 
+  private void raiseLevel(
+      RowReader reader, LevelRules before, RowBatch batch, long level, ClusterTime time) {
+    LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
+    Topology topology = reader.database().topologyCache().get(reader);
+    if (!before.matchesInterfaceIds()
+        && after.matchesInterfaceIds()
+        && topology.hasInterfaceIds()) {
+      rehomeAllLinks(reader, after, batch, time);
+    } else if (!before.prefersLinkAddress() && after.prefersLinkAddress()) {
+      // Released programs run this first step without the rules of any later level.
+      rehomeAllLinks(reader, new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits), batch, time);
+    }
+    if (!before.storesHistory() && after.storesHistory()) {
+      HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
+    }
+    if (!before.resetsCarriedIds() && after.resetsCarriedIds()) {
+      resetIdsOfRemovedSources(reader, batch);
+    }
+    if (!before.storesTimeline() && after.storesTimeline()) {
+      HistoryCoverage.startTimeline(reader, batch, time);
+    }
+    batch.put(ColumnFamily.META, MetaKey.LEVEL.toBytes(), MetaRowCodec.encodeNumber(after.level()));
+  }
+
   // Earlier levels kept these markers when a source was removed.
   private static void resetIdsOfRemovedSources(RowReader reader, RowBatch batch) {
     if (FeederSessions.readSources(reader).size()
@@ -305,13 +321,13 @@ public final class LogEntryApplier {
     }
   }
 
-  // This level changes the order of the rules that assign a lease to a link.
-  private void rehomeAllLinks(RowReader reader, RowBatch batch, ClusterTime time) {
+  // For a level that changes the rules that assign a lease to a link.
+  private void rehomeAllLinks(
+      RowReader reader, LevelRules rules, RowBatch batch, ClusterTime time) {
     Topology topology = reader.database().topologyCache().get(reader);
     Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
     if (!all.isEmpty()) {
-      JobCommandApplier jobApplier =
-          new JobCommandApplier(reader, topology, jobLimits, entryLimits, time);
+      JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
       var unused = jobApplier.startRehoming(all, Set.of());
       jobApplier.writeTo(batch);
     }

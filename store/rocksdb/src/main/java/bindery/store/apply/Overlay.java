@@ -5,9 +5,10 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.history.HistoryWriter;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.ChangeCollector;
-import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingChange;
@@ -17,10 +18,10 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.BindingState;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.DecodedExchange;
+import bindery.store.row.FormerBinding;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
-import bindery.store.row.MetaKey;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Schema;
 import bindery.store.row.StoredLease;
@@ -32,7 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +61,10 @@ final class Overlay {
   private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
   private final Map<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
   private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
+  private final SortedSet<Integer> prefixLengths;
   private final ChangeCollector changes;
   private final HistoryWriter history;
-  private final long level;
+  private final LevelRules rules;
   private long bytes;
   private long modifications;
 
@@ -93,12 +97,13 @@ final class Overlay {
     }
   }
 
-  Overlay(RowReader reader, EntryLimits limits, HistoryWriter history) {
-    this.history = history;
+  Overlay(RowReader reader, LevelRules rules, ClusterTime time) {
+    history = new HistoryWriter(reader, rules, time);
     this.reader = reader;
-    this.limits = limits;
+    this.rules = rules;
+    limits = rules.limits();
+    prefixLengths = new TreeSet<>(reader.database().bounds().prefixLengths());
     changes = reader.database().changeCollector();
-    level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
   }
 
   /** Returns an upper bound for the size of all rows of the loaded bindings. */
@@ -113,6 +118,10 @@ final class Overlay {
   /** Returns a counter that increases with every change to a binding or lease row. */
   long modifications() {
     return modifications;
+  }
+
+  LevelRules rules() {
+    return rules;
   }
 
   HistoryWriter history() {
@@ -229,6 +238,11 @@ final class Overlay {
     return read.equals(FREE) ? null : read;
   }
 
+  /** Returns the lengths of all stored and pending prefixes, and possibly others. */
+  SortedSet<Integer> prefixLengths() {
+    return prefixLengths;
+  }
+
   private LeaseOwnerRow readLease(LeaseKey key) {
     return leasesRead.computeIfAbsent(
         key,
@@ -258,11 +272,14 @@ final class Overlay {
   }
 
   private void putLeaseRow(BindingRecord binding, LeaseRecord lease) {
+    if (lease.key().kind() == LeaseKey.Kind.PREFIX) {
+      prefixLengths.add(lease.key().prefix().length());
+    }
     leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key(), sourceInRow(lease)));
   }
 
   private int sourceInRow(LeaseRecord lease) {
-    return level >= Schema.LEVEL_OF_MARKS ? lease.onlySource() : 0;
+    return rules.storesMarks() ? lease.onlySource() : 0;
   }
 
   /** Returns the approximate number of rows written when the binding is created or deleted. */
@@ -291,6 +308,8 @@ final class Overlay {
 
   void putTombstone(LeaseKey lease, Tombstone tombstone) {
     leasesToWrite.put(lease, LeaseOwnerRow.ended(tombstone));
+    FormerBinding former = tombstone.former();
+    bytes += former == null ? 0 : former.relayData().size();
     modifications++;
   }
 
@@ -321,9 +340,9 @@ final class Overlay {
    */
   void writeTo(RowBatch batch, CarriedIdTracker carried) {
     for (Map.Entry<LeaseKey, LeaseOwnerRow> lease : leasesToWrite.entrySet()) {
-      writeLease(batch, lease.getKey(), lease.getValue(), level == Schema.LEVEL_OF_ENDS);
+      writeLease(batch, lease.getKey(), lease.getValue(), rules.namesFormerBindings());
     }
-    int format = Schema.rowFormat(level);
+    int format = Schema.rowFormat(rules.level());
     List<Entry> changed =
         bindings.values().stream()
             .filter(entry -> entry.isChanged)
@@ -340,7 +359,9 @@ final class Overlay {
   private void collectChange(Entry entry) {
     BindingRecord record = entry.record;
     List<StoredLease> before = entry.leasesBefore;
-    if (before == null || (!entry.existed && record.leases().isEmpty())) {
+    if (before == null
+        || record.key().isRegistered()
+        || (!entry.existed && record.leases().isEmpty())) {
       return;
     }
     long cltt = Math.max(record.cltt(), entry.clttBefore);

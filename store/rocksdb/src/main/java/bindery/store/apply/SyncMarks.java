@@ -3,19 +3,15 @@ package bindery.store.apply;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.LeaseKey;
 import bindery.store.model.ItemOrigin;
-import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MarkPage;
-import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes, for one log entry, the marks that keep a source's live leases from being swept.
@@ -32,15 +28,8 @@ final class SyncMarks implements ExchangeApplier.Marker {
   private final Set<Integer> marking = new HashSet<>();
   private final Set<Integer> obsolete = new HashSet<>();
 
-  private SyncMarks(RowReader reader) {
+  SyncMarks(RowReader reader) {
     this.reader = reader;
-  }
-
-  /** Returns null if the cluster level keeps all marks in the bindings. */
-  static @Nullable SyncMarks ifSupported(RowReader reader) {
-    return MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_MARKS
-        ? new SyncMarks(reader)
-        : null;
   }
 
   /** Returns true if a pending or future sweep may read the marks that the source has now. */

@@ -9,10 +9,9 @@ import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
-import bindery.store.history.HistoryWriter;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.EntryLimits;
 import bindery.store.model.ItemOrigin;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowReader;
@@ -42,9 +41,9 @@ import java.util.Set;
  * samples. Not thread-safe.
  */
 public final class UnchangedDetector {
-  private static final EntryLimits LIMITS = EntryLimits.STANDARD;
 
   private final RowReader reader;
+  private final LevelRules rules;
   private final ClusterTime time;
   private final Source source;
   private final Feeder feeder;
@@ -53,8 +52,10 @@ public final class UnchangedDetector {
   private final Set<LinkHint> sampledHints = new HashSet<>();
   private int samples;
 
-  private UnchangedDetector(RowReader reader, ClusterTime time, Source source, Feeder feeder) {
+  private UnchangedDetector(
+      RowReader reader, LevelRules rules, ClusterTime time, Source source, Feeder feeder) {
     this.reader = reader;
+    this.rules = rules;
     this.time = time;
     this.source = source;
     this.feeder = feeder;
@@ -62,7 +63,7 @@ public final class UnchangedDetector {
         new LinkResolver(
             reader.database().topologyCache().get(reader),
             () -> FeederSessions.readSources(reader),
-            LIMITS);
+            rules);
     links.registerSource(source.getId(), source.getName());
   }
 
@@ -74,7 +75,8 @@ public final class UnchangedDetector {
   public static Optional<UnchangedDetector> open(
       RowReader reader, ClusterTime time, String sourceName, String feederName, long session) {
     byte[] row = reader.get(ColumnFamily.SOURCE, Keys.source(sourceName));
-    if (row == null || SyncMarks.ifSupported(reader) == null) {
+    LevelRules rules = MetaRowCodec.readRules(reader);
+    if (row == null || !rules.storesMarks()) {
       return Optional.empty();
     }
     Source source = MetaRowCodec.parseSource(row);
@@ -85,7 +87,7 @@ public final class UnchangedDetector {
     return source.getFeedersList().stream()
         .filter(feeder -> feeder.getName().equals(feederName) && feeder.getSession() == session)
         .findFirst()
-        .map(feeder -> new UnchangedDetector(reader, time, source, feeder));
+        .map(feeder -> new UnchangedDetector(reader, rules, time, source, feeder));
   }
 
   private static boolean interferes(Job job, Source source) {
@@ -109,13 +111,14 @@ public final class UnchangedDetector {
    */
   public List<Item> replaceUnchanged(List<Item> items) {
     List<Item> result = new ArrayList<>(items);
-    ExchangePrefetcher prefetcher = new ExchangePrefetcher(items, source.getId(), LIMITS, links);
+    ExchangePrefetcher prefetcher =
+        new ExchangePrefetcher(items, source.getId(), rules.limits(), links);
     // The items may begin a resync that the snapshot lacks. A rule that depends on the generation
     // finds a change for a later one whenever it does for an earlier one.
     ItemOrigin origin = new ItemOrigin(source.getId(), Long.MAX_VALUE, feeder.getId(), 0);
     int next = 0;
     while (next < items.size()) {
-      Overlay overlay = new Overlay(reader, LIMITS, new HistoryWriter(reader, time));
+      Overlay overlay = new Overlay(reader, rules, time);
       ExchangeApplier applier =
           new ExchangeApplier(
               overlay,
@@ -123,7 +126,6 @@ public final class UnchangedDetector {
               null,
               this::sample,
               (unused, lease) -> CompactLeaseList.append(marked, lease),
-              LIMITS,
               time.second());
       do {
         if (isComparable(items.get(next))) {

@@ -3,6 +3,7 @@ package bindery.store.history;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
 import bindery.wire.MalformedMessageException;
 import bindery.wire.RelayData;
@@ -13,22 +14,38 @@ import java.util.Optional;
 /**
  * Identifies a subscriber's line by what the relay nearest to the client reports. Many relays send
  * neither a relay-ID nor a remote-ID, so only this shows that a client has moved.
+ *
+ * @param modem the MAC address of the cable modem; empty if there is none
+ * @param peer the address from which the client sent its message
  */
-record AccessLine(Ipv6Address linkAddress, Bytes interfaceId, Bytes subscriberId) {
+public record AccessLine(
+    Ipv6Address linkAddress, Bytes interfaceId, Bytes subscriberId, Bytes modem, Ipv6Address peer) {
+  static final AccessLine NONE =
+      new AccessLine(
+          Ipv6Address.UNSPECIFIED, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, Ipv6Address.UNSPECIFIED);
 
   /**
-   * Returns true if two values of stored relay data name different lines. Missing or malformed
-   * relay data names none. Parses only if the bytes differ, which they do not in a usual renewal.
+   * Returns true if two values of stored relay data name different lines by the rules of level 5,
+   * which ignore the modem. Missing or malformed relay data names none. Parses only if the bytes
+   * differ, which they do not in a usual renewal.
    */
-  static boolean differs(Bytes before, Bytes after) {
+  public static boolean differs(Bytes before, Bytes after) {
     if (before.equals(after)) {
       return false;
     }
     Optional<AccessLine> former = of(before);
-    return former.isPresent() && of(after).filter(line -> !line.equals(former.get())).isPresent();
+    return former.isPresent()
+        && of(after).filter(line -> !line.hasPortOf(former.get())).isPresent();
   }
 
-  private static Optional<AccessLine> of(Bytes relayData) {
+  boolean hasPortOf(AccessLine other) {
+    return linkAddress.equals(other.linkAddress)
+        && interfaceId.equals(other.interfaceId)
+        && subscriberId.equals(other.subscriberId);
+  }
+
+  /** Parses stored relay data; empty if there is none or it is malformed. */
+  public static Optional<AccessLine> of(Bytes relayData) {
     int size = relayData.size() - Ipv6Address.SIZE;
     if (size <= 0) {
       return Optional.empty();
@@ -41,13 +58,16 @@ record AccessLine(Ipv6Address linkAddress, Bytes interfaceId, Bytes subscriberId
       return Optional.empty();
     }
     // The innermost value of each wins. A layer 2 relay has no link-address (RFC 6221).
-    AccessLine line = new AccessLine(Ipv6Address.UNSPECIFIED, Bytes.EMPTY, Bytes.EMPTY);
+    AccessLine line = NONE;
+    Bytes modem = CableModem.address(hops).orElse(Bytes.EMPTY);
     for (RelayHop hop : hops) {
       line =
           new AccessLine(
               hop.linkAddress().isUnspecified() ? line.linkAddress : hop.linkAddress(),
               hop.option(OptionCode.INTERFACE_ID).map(DhcpOption::data).orElse(line.interfaceId),
-              hop.option(OptionCode.SUBSCRIBER_ID).map(DhcpOption::data).orElse(line.subscriberId));
+              hop.option(OptionCode.SUBSCRIBER_ID).map(DhcpOption::data).orElse(line.subscriberId),
+              modem,
+              hop.peerAddress());
     }
     return Optional.of(line);
   }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the newest history records in memory while the cluster is below {@code
- * Schema.LEVEL_OF_HISTORY}.
+ * LevelRules.LEVEL_OF_HISTORY}.
  *
  * <p>A requestor subscribes with the base-time of its bulk answer. Without these records that would
  * always give DataMissing until the upgrade is finalized, and the requestor would repeat its bulk

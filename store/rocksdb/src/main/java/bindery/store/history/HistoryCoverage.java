@@ -14,9 +14,9 @@ import java.util.List;
 /**
  * Tracks for which times the stored history is complete. Times are seconds since 2000.
  *
- * <p>History starts when the cluster reaches {@code Schema.LEVEL_OF_HISTORY}, and the purge moves
- * that start. A restore or recovery leaves a gap: from the last entry of the restored data to the
- * first entry of the new cluster.
+ * <p>History starts when the cluster reaches {@code LevelRules.LEVEL_OF_HISTORY}, and the purge
+ * moves that start. A restore or recovery leaves a gap: from the last entry of the restored data to
+ * the first entry of the new cluster.
  */
 public final class HistoryCoverage {
   private static final long OPEN = Long.MAX_VALUE;

@@ -6,8 +6,6 @@ import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +33,7 @@ public final class HistoryCursor implements AutoCloseable {
   /** Opens a cursor over a snapshot that the caller holds; empty if records may be missing. */
   public static Optional<HistoryCursor> open(PinnedSnapshot pinned, long since) {
     RowReader reader = pinned.reader();
-    if (MetaRowCodec.readNumber(reader, MetaKey.LEVEL) < Schema.LEVEL_OF_HISTORY) {
+    if (!MetaRowCodec.readRules(reader).storesHistory()) {
       return HistoryBuffer.attachedTo(reader.database())
           .since(since)
           .map(records -> new HistoryCursor(pinned, null, records));

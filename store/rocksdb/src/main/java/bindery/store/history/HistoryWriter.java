@@ -9,6 +9,7 @@ import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -18,7 +19,6 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,18 +30,16 @@ import org.jspecify.annotations.Nullable;
  * Collects the lease history records of one write batch and adds them to it.
  *
  * <p>A period is the time during which one client holds a lease at one location: a link, its
- * relay-IDs, its remote-IDs and, from {@link Schema#LEVEL_OF_TIMELINE} on, its {@link AccessLine}.
- * The periods that one change ends in one binding share a record, so a record is never larger than
- * the binding. Below {@link Schema#LEVEL_OF_HISTORY} the records go to the {@link HistoryBuffer}
- * and affect no row.
+ * relay-IDs, its remote-IDs and, from level 5 on, its {@link AccessLine}. The periods that one
+ * change ends in one binding share a record, so a record is never larger than the binding. Below
+ * level 4 the records go to the {@link HistoryBuffer} and affect no row.
  *
  * <p>Times are seconds since 2000. Used by the apply thread only.
  */
 public final class HistoryWriter {
   private final RowReader reader;
   private final long now;
-  private final boolean isStored;
-  private final boolean hasTimeline;
+  private final LevelRules rules;
   private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
   private final List<Finished> finished = new ArrayList<>();
   private final List<byte[]> purged = new ArrayList<>();
@@ -50,31 +48,20 @@ public final class HistoryWriter {
 
   private record Finished(long time, HistoryRecord record) {}
 
-  public HistoryWriter(RowReader reader, ClusterTime time) {
+  public HistoryWriter(RowReader reader, LevelRules rules, ClusterTime time) {
     this.reader = reader;
     now = time.second();
-    long level = MetaRowCodec.readNumber(reader, MetaKey.LEVEL);
-    isStored = level >= Schema.LEVEL_OF_HISTORY;
-    hasTimeline = level >= Schema.LEVEL_OF_TIMELINE;
-  }
-
-  public boolean isStored() {
-    return isStored;
-  }
-
-  /** Returns true if new relay data ends the periods of the binding's leases. */
-  public boolean isOtherLine(BindingRecord binding, Bytes relayData) {
-    return hasTimeline && AccessLine.differs(binding.relayData(), relayData);
+    this.rules = rules;
   }
 
   /** Returns the size of the records that the next batch will hold. */
   public long bytes() {
-    return isStored ? bytes : 0;
+    return rules.storesHistory() ? bytes : 0;
   }
 
   /** Returns the lease with a period that starts at the given time, if the level can store it. */
   public LeaseRecord startPeriod(LeaseRecord lease, long since) {
-    return isStored ? lease.withSince(since) : lease;
+    return rules.storesHistory() ? lease.withSince(since) : lease;
   }
 
   /**
@@ -106,7 +93,7 @@ public final class HistoryWriter {
         .setCltt(DhcpTime.toUnixSeconds(cltt))
         .setReason(lease.validEnd() < endTime ? LeasePeriod.Reason.EXPIRED : reason)
         .setHostname(lease.hostname())
-        .setSource(hasTimeline ? lease.firstSource() : 0);
+        .setSource(rules.storesTimeline() ? lease.firstSource() : 0);
   }
 
   /**
@@ -189,7 +176,7 @@ public final class HistoryWriter {
   /** Adds all records to the batch. Call it once, and for one writer per batch. */
   public void writeTo(RowBatch batch) {
     HistoryBuffer buffer = HistoryBuffer.attachedTo(reader.database());
-    if (isStored) {
+    if (rules.storesHistory()) {
       buffer.close();
       store(batch);
     } else {

@@ -10,6 +10,7 @@ import bindery.log.v1.SourceGap.Reason;
 import bindery.log.v1.SourceGaps;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -42,11 +43,11 @@ public final class SourceGapLog {
   private final Settings settings;
   private final List<SourceGap> closed = new ArrayList<>();
 
-  public SourceGapLog(RowReader reader, ClusterTime time) {
+  public SourceGapLog(RowReader reader, LevelRules rules, ClusterTime time) {
     this.reader = reader;
     this.time = time;
     now = time.unixMillis() / 1_000;
-    isEnabled = MetaRowCodec.readNumber(reader, MetaKey.LEVEL) >= Schema.LEVEL_OF_TIMELINE;
+    isEnabled = rules.storesTimeline();
     settings = isEnabled ? StoreSettings.read(reader) : Settings.getDefaultInstance();
   }
 

@@ -11,6 +11,7 @@ import bindery.model.LeaseKey;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.ClusterTime;
+import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
@@ -214,7 +215,8 @@ public final class TimelineReader {
     ofCluster.forEach(each -> addClipped(unknown, each, from, to));
     // Before the records begin, the state of a source adds nothing.
     long recordedFrom = Math.max(from, ofCluster.get(0).until() + 1);
-    for (SourceGap gap : new SourceGapLog(reader, time).closedAndOpen(sources)) {
+    for (SourceGap gap :
+        new SourceGapLog(reader, MetaRowCodec.readRules(reader), time).closedAndOpen(sources)) {
       Unknown.Reason reason =
           switch (gap.getReason()) {
             case NOT_FED -> Unknown.Reason.SOURCE_NOT_FED;

@@ -5,7 +5,7 @@ import bindery.model.UpdateLimits;
 /**
  * Limits how much data one log entry may write, so that applying it cannot exhaust a node's memory.
  * A small entry can write a lot, because it rewrites each binding whole and once more per relay-ID.
- * All replicas enforce the same limits, from {@link #LEVEL} on.
+ * All replicas enforce the same limits, from {@link LevelRules#LEVEL_OF_LIMITS} on.
  *
  * @param ids the maximum number of relay-IDs, and of remote-IDs, in an exchange
  * @param bindingBytes the maximum size of all rows of one binding; a larger binding may stay but
@@ -30,9 +30,6 @@ public record EntryLimits(
 
   public static final int LINK_PARTS_MAX = 100_000;
 
-  /** The first cluster level that enforces the limits. */
-  public static final int LEVEL = 2;
-
   /** The limits that are part of the replicated rules. */
   public static final EntryLimits STANDARD =
       new EntryLimits(IDS_MAX, 8L << 20, 16L << 20, 8L << 20, 1_000, 250, LINK_PARTS_MAX);
@@ -46,8 +43,4 @@ public record EntryLimits(
           Integer.MAX_VALUE,
           Integer.MAX_VALUE,
           Integer.MAX_VALUE);
-
-  public EntryLimits atLevel(long level) {
-    return level >= LEVEL ? this : NONE;
-  }
 }

@@ -2,11 +2,14 @@ package bindery.store.model;
 
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
+import bindery.log.v1.SourceInterfaceId;
 import bindery.log.v1.SourceSubnet;
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +41,16 @@ public final class Topology {
     private final Map<String, Link> byName = new HashMap<>();
     private final Map<Integer, Link> byId = new HashMap<>();
     private final Map<SourceSubnet, Link> bySubnet = new HashMap<>();
+    private final Map<SourceInterfaceId, List<Link>> byInterfaceId = new HashMap<>();
 
     private NameIndex(List<Link> links) {
       for (Link link : links) {
         byName.put(link.getName(), link);
         byId.put(link.getId(), link);
         link.getSubnetsList().forEach(subnet -> bySubnet.put(subnet, link));
+        for (SourceInterfaceId id : link.getInterfaceIdsList()) {
+          byInterfaceId.computeIfAbsent(id, unused -> new ArrayList<>(1)).add(link);
+        }
       }
     }
   }
@@ -142,6 +149,20 @@ public final class Topology {
    */
   public Optional<Link> byLinkAddress(Ipv6Address linkAddress) {
     return unique(ranges().prefixes.longestMatch(host(linkAddress)).values());
+  }
+
+  public boolean hasInterfaceIds() {
+    return !names().byInterfaceId.isEmpty();
+  }
+
+  /** Returns the links that a source chooses by this interface-id; several if classes decide. */
+  public List<Link> byInterfaceId(String source, Bytes interfaceId) {
+    SourceInterfaceId key =
+        SourceInterfaceId.newBuilder()
+            .setSource(source)
+            .setInterfaceId(ByteString.copyFrom(interfaceId.toArray()))
+            .build();
+    return names().byInterfaceId.getOrDefault(key, List.of());
   }
 
   public Optional<Link> bySubnet(String source, long subnetId) {

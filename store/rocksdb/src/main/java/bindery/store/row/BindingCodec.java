@@ -27,8 +27,10 @@ import java.util.List;
  *               count(varint) *( size(varint) relay-ID )
  *               count(varint) *( size(varint) remote-ID )
  *               *lease                                 ; same count and order as in client-data
+ *               [ size(varint) relay-data ]            ; after a direct exchange (level 6)
  * lease       = flags(1)                               ; 01: same hint as the previous lease
  *                                                      ; 02: since differs from clt (level 4)
+ *                                                      ; 04: the line is assumed (level 6)
  *               iaid(4) granted(signed) clt(signed)    ; each as the binding's CLT minus the value
  *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)
@@ -48,6 +50,7 @@ import java.util.List;
 public final class BindingCodec {
   private static final int SAME_HINT = 0x01;
   private static final int HAS_SINCE = 0x02;
+  private static final int LINE_ASSUMED = 0x04;
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
@@ -83,6 +86,9 @@ public final class BindingCodec {
       writeLease(binding.cltt(), lease, previousHint, out);
       previousHint = lease.hint();
     }
+    if (binding.isDirect()) {
+      out.lengthPrefixed(binding.relayData());
+    }
     return clientDataSize;
   }
 
@@ -103,7 +109,10 @@ public final class BindingCodec {
       long cltt, LeaseRecord lease, LinkHint previousHint, RowEncoder out) {
     boolean sameHint = lease.hint().equals(previousHint);
     boolean hasSince = lease.since() != lease.cltt();
-    out.u8((sameHint ? SAME_HINT : 0) | (hasSince ? HAS_SINCE : 0))
+    out.u8(
+            (sameHint ? SAME_HINT : 0)
+                | (hasSince ? HAS_SINCE : 0)
+                | (lease.isLineAssumed() ? LINE_ASSUMED : 0))
         .u32(lease.iaid())
         .zigzag(cltt - lease.granted())
         .zigzag(cltt - lease.cltt());
@@ -175,6 +184,10 @@ public final class BindingCodec {
     } catch (IllegalArgumentException e) {
       throw new StoreException("corrupt binding row of " + key + ": " + e.getMessage(), e);
     }
+    if (clientData.isDirect()) {
+      binding.setRelayData(in.lengthPrefixed(ClientDataEncoder.RELAY_DATA_MAX));
+      binding.markDirect();
+    }
     in.expectEnd();
     return binding;
   }
@@ -225,16 +238,17 @@ public final class BindingCodec {
       List<HoldingSource> holders = readHolders(in);
       binding.put(
           LeaseRecord.of(
-              lease,
-              iaid,
-              times,
-              hint,
-              feeder,
-              sequence,
-              holders,
-              inner,
-              in.varint(),
-              in.text(TEXT_MAX)));
+                  lease,
+                  iaid,
+                  times,
+                  hint,
+                  feeder,
+                  sequence,
+                  holders,
+                  inner,
+                  in.varint(),
+                  in.text(TEXT_MAX))
+              .withLineAssumed((flags & LINE_ASSUMED) != 0));
     }
     option.expectEnd();
   }

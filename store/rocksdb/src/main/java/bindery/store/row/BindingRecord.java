@@ -6,6 +6,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.model.UpdateLimits;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 
 /**
  * Holds the decoded, mutable state of one binding: the leases and attributes of one client on one
- * link.
+ * link and line.
  *
  * <p>The attributes are the CLT, relay data, options, hardware address, relay-IDs and remote-IDs.
  * Used by the apply thread only; {@link BindingCodec} converts it to and from a row. Times are
@@ -34,6 +35,7 @@ public final class BindingRecord {
   private long cltt;
   private long lastChange;
   private Bytes relayData = Bytes.EMPTY;
+  private boolean isDirect;
   private Bytes options = Bytes.EMPTY;
   private Bytes hardwareAddress = Bytes.EMPTY;
   private long scheduledExpiry = NOT_SCHEDULED;
@@ -89,7 +91,8 @@ public final class BindingRecord {
   }
 
   /**
-   * Returns the data of OPTION_LQ_RELAY_DATA, at most 65,535 octets; empty after a direct exchange.
+   * Returns the data of OPTION_LQ_RELAY_DATA from the last relayed exchange, at most 65,535 octets.
+   * Below level 6, a direct exchange clears it.
    */
   public Bytes relayData() {
     return relayData;
@@ -97,6 +100,25 @@ public final class BindingRecord {
 
   public void setRelayData(Bytes data) {
     relayData = data;
+    isDirect = false;
+  }
+
+  /** Returns true if a direct exchange followed the relay data, so that answers omit it (S-54). */
+  public boolean isDirect() {
+    return isDirect;
+  }
+
+  public void markDirect() {
+    isDirect = !relayData.isEmpty();
+  }
+
+  /** Replaces the relay data and the ids. */
+  public void setLine(Bytes data, Collection<Duid> relays, Collection<RemoteId> remotes) {
+    setRelayData(data);
+    relayIds.clear();
+    relayIds.addAll(relays);
+    remoteIds.clear();
+    remoteIds.addAll(remotes);
   }
 
   /** Returns the encoded options that a requestor may request, at most 65,535 octets. */
@@ -193,20 +215,17 @@ public final class BindingRecord {
   /** Copies the attributes of another binding, but not its leases or scheduled expiry. */
   public void copyAttributesFrom(BindingRecord other) {
     cltt = other.cltt;
-    relayData = other.relayData;
     options = other.options;
     hardwareAddress = other.hardwareAddress;
-    relayIds.clear();
-    relayIds.addAll(other.relayIds);
-    remoteIds.clear();
-    remoteIds.addAll(other.remoteIds);
+    setLine(other.relayData, other.relayIds, other.remoteIds);
+    isDirect = other.isDirect;
   }
 
   /** Clears the attributes after the last lease is gone. Keeps the scheduled expiry. */
   public void clearAttributes() {
     cltt = 0;
     lastChange = 0;
-    relayData = Bytes.EMPTY;
+    setRelayData(Bytes.EMPTY);
     options = Bytes.EMPTY;
     hardwareAddress = Bytes.EMPTY;
     relayIds.clear();

@@ -33,6 +33,7 @@ final class ClientDataEncoder {
     checkLimit("leases", leases.size(), BindingRecord.LEASES_MAX);
     checkLimit("octets of relay data", binding.relayData().size(), RELAY_DATA_MAX);
     checkLimit("octets of options", binding.options().size(), OPTIONS_MAX);
+    Bytes relayData = binding.isDirect() ? Bytes.EMPTY : binding.relayData();
     boolean wide = false;
     int leaseBytes = 0;
     long earliest = Long.MAX_VALUE;
@@ -43,14 +44,17 @@ final class ClientDataEncoder {
     }
     Bytes client = binding.client().octets();
     out.u8(format)
-        .u8(wide ? EncodedClientData.WIDE : 0)
+        .u8(
+            (wide ? EncodedClientData.WIDE : 0)
+                | (binding.key().isRegistered() ? EncodedClientData.REGISTERED : 0)
+                | (binding.isDirect() ? EncodedClientData.DIRECT : 0))
         .u64(binding.cltt())
         .u64(binding.lastChange())
         .u64(earliest)
         .u8(client.size())
         .u16(leases.size())
         .u32(leaseBytes)
-        .u16(binding.relayData().size())
+        .u16(relayData.size())
         .u16(binding.options().size());
     out.u16(OptionCode.CLIENT_ID).u16(client.size()).bytes(client);
     out.u16(OptionCode.CLT_TIME).u16(CLT_TIME_SIZE).u32(0);
@@ -62,7 +66,7 @@ final class ClientDataEncoder {
         out.u64(lease.preferredEnd()).u64(lease.validEnd());
       }
     }
-    out.bytes(binding.relayData()).bytes(binding.options());
+    out.bytes(relayData).bytes(binding.options());
   }
 
   private static void checkLimit(String what, int count, int max) {

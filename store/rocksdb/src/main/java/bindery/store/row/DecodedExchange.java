@@ -47,6 +47,8 @@ public record DecodedExchange(
     Bytes options,
     Bytes hardwareAddress,
     boolean copy,
+    boolean relaysUnknown,
+    boolean hasOneLeasePerAddress,
     List<DecodedLease> leases) {
 
   private static final int OPTION_DATA_MAX = 0xffff;
@@ -69,7 +71,8 @@ public record DecodedExchange(
       Bytes options,
       Lease.EndReason reason,
       long poolId,
-      String hostname) {
+      String hostname,
+      boolean isRegistered) {
     public boolean isDecline() {
       return operation == Lease.Operation.END && reason == Lease.EndReason.DECLINED;
     }
@@ -172,6 +175,8 @@ public record DecodedExchange(
         bytes(message.getOptions()),
         bytes(message.getHardwareAddress()),
         message.getCopy(),
+        message.getRelaysUnknown() && !message.getRelayed(),
+        message.getOneLeasePerAddress(),
         leases);
   }
 
@@ -204,7 +209,8 @@ public record DecodedExchange(
         bytes(lease.getOptions()),
         lease.getEndReason(),
         lease.getPoolId(),
-        lease.getHostname());
+        lease.getHostname(),
+        lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS);
   }
 
   private static Bytes bytes(ByteString value) {

@@ -18,6 +18,8 @@ import java.util.List;
  *
  * <pre>
  * client-data = format(1)=01 flags(1)            ; 01: wide ends follow the leases
+ *                                                ; 02: registered addresses (level 6)
+ *                                                ; 04: the bookkeeping has the relay data (level 6)
  *               clt(8) last-change(8)            ; signed
  *               earliest-end(8)                  ; 7fffffffffffffff if no lease expires
  *               client-size(1) leases(2) leases-size(4) relay-data-size(2) options-size(2)
@@ -45,6 +47,8 @@ import java.util.List;
  */
 public final class EncodedClientData {
   static final int WIDE = 0x01;
+  static final int REGISTERED = 0x02;
+  static final int DIRECT = 0x04;
 
   static final int HEADER_SIZE = 37;
 
@@ -142,6 +146,15 @@ public final class EncodedClientData {
   /** Returns the number of leases, including expired ones. */
   public int leaseCount() {
     return BigEndian.getUnsignedShort(buffer, offset + LEASES);
+  }
+
+  /** Returns true if the leases are registered addresses, which leasequery omits. */
+  public boolean isRegistered() {
+    return (buffer[offset + 1] & REGISTERED) != 0;
+  }
+
+  boolean isDirect() {
+    return (buffer[offset + 1] & DIRECT) != 0;
   }
 
   boolean isWide() {

@@ -1,31 +1,47 @@
 package bindery.store.row;
 
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.RemoteId;
+import bindery.store.model.LevelRules;
 import java.util.List;
 
 /**
- * Records the link and ids of the binding that held an ended lease, so that a query for ended
- * leases can match it.
+ * Records the location of the binding that held an ended lease, so that the lease gets its relay
+ * data back if the client returns to a server that has dropped it.
  *
- * <p>History has replaced this record. It is still written at level 3, because released programs of
- * that level write and hash it.
+ * <p>Level 3 stores the link and the ids in every tombstone. Level 6 stores the record only if it
+ * has relay data. The other levels do not store it.
  *
  * @param link the link id; 0 if unknown
  * @param relayIds from the newest relayed exchange
  * @param remoteIds from the same exchange
+ * @param relayData from the same exchange; empty below level 6
  */
-public record FormerBinding(int link, List<Duid> relayIds, List<RemoteId> remoteIds) {
+public record FormerBinding(
+    int link, List<Duid> relayIds, List<RemoteId> remoteIds, Bytes relayData) {
   /** Used for a lease with no known holder. */
-  public static final FormerBinding NONE = new FormerBinding(0, List.of(), List.of());
+  public static final FormerBinding NONE = new FormerBinding(0, List.of(), List.of(), Bytes.EMPTY);
+
+  // One exchange can end or restore 4,096 leases, each with its own copy. Real lines need 3 KiB.
+  private static final long LINE_ROW_BYTES_MAX = 16 << 10;
 
   public FormerBinding {
     relayIds = List.copyOf(relayIds);
     remoteIds = List.copyOf(remoteIds);
   }
 
-  public static FormerBinding of(BindingRecord binding) {
+  public static FormerBinding of(BindingRecord binding, LevelRules rules) {
+    long lineBytes =
+        BindingRecord.attributeBytes(
+            binding.relayData(), Bytes.EMPTY, Bytes.EMPTY, binding.relayIds(), binding.remoteIds());
+    boolean keepsRelayData =
+        rules.storesLinePerLease()
+            && BindingRecord.rowBytes(lineBytes, binding.relayIds().size()) <= LINE_ROW_BYTES_MAX;
     return new FormerBinding(
-        binding.link(), List.copyOf(binding.relayIds()), List.copyOf(binding.remoteIds()));
+        binding.link(),
+        List.copyOf(binding.relayIds()),
+        List.copyOf(binding.remoteIds()),
+        keepsRelayData ? binding.relayData() : Bytes.EMPTY);
   }
 }

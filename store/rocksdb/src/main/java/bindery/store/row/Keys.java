@@ -63,8 +63,12 @@ public final class Keys {
 
   public static byte[] client(int space, BindingKey binding) {
     byte[] prefix = clientPrefix(space, binding.client());
-    byte[] key = Arrays.copyOf(prefix, prefix.length + BindingKey.LINK_SIZE);
+    int linkEnd = prefix.length + BindingKey.LINK_SIZE;
+    byte[] key = Arrays.copyOf(prefix, binding.isPrimary() ? linkEnd : linkEnd + Long.BYTES);
     BigEndian.putInt(key, prefix.length, binding.link());
+    if (!binding.isPrimary()) {
+      BigEndian.putLong(key, linkEnd, binding.part());
+    }
     return key;
   }
 
@@ -198,12 +202,15 @@ public final class Keys {
   public static ClientKey parseClient(byte[] key) {
     int size = key.length > SPACE_SIZE ? key[SPACE_SIZE] & 0xff : 0;
     int end = SPACE_SIZE + 1 + size;
-    if (!Duid.isValidSize(size) || end + BindingKey.LINK_SIZE != key.length) {
+    int linkEnd = end + BindingKey.LINK_SIZE;
+    long part = key.length == linkEnd + Long.BYTES ? BigEndian.getLong(key, linkEnd) : 0;
+    if (!Duid.isValidSize(size) || (key.length != linkEnd && part == 0)) {
       throw corrupt("client key", key, "space (2), length (1), client DUID, link id (4)");
     }
     Duid client = new Duid(Bytes.of(key, SPACE_SIZE + 1, size));
     return new ClientKey(
-        BigEndian.getUnsignedShort(key, 0), new BindingKey(BigEndian.getInt(key, end), client));
+        BigEndian.getUnsignedShort(key, 0),
+        new BindingKey(BigEndian.getInt(key, end), client, part));
   }
 
   public static int space(byte[] key) {

@@ -1,5 +1,6 @@
 package bindery.store.row;
 
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.RemoteId;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * in format 02, ended and absent are followed by the binding that held the lease:
  * former    = link(varint) count(varint) *( size(varint) relay-ID )
  *             count(varint) *( size(varint) remote-ID )
+ * in format 04, that is followed by size(varint) relay-data
  * </pre>
  *
  * <p>Examples: {@code 01 01 00000007 000300010a0b0c0d0e0f} is owned by client
@@ -38,6 +40,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_FORMER = 2;
   private static final int FORMAT_WITH_SOURCE = 3;
+  private static final int FORMAT_WITH_RELAY_DATA = 4;
   private static final int IDS_MAX = 0xffff;
   private static final int OWNED = 1;
   private static final int ENDED = 2;
@@ -78,17 +81,17 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
    */
   public static LeaseOwnerRow decode(byte[] row) {
     RowDecoder in = new RowDecoder("lease row", row);
-    int format = in.formatUpTo(FORMAT_WITH_SOURCE);
+    int format = in.formatUpTo(FORMAT_WITH_RELAY_DATA);
     int kind = in.u8();
     if (kind == OWNED) {
-      if (format == FORMAT_WITH_FORMER) {
+      if (format == FORMAT_WITH_FORMER || format == FORMAT_WITH_RELAY_DATA) {
         throw in.corrupt("an owner in format " + format, "format 1 or 3");
       }
       int source = format == FORMAT ? 0 : (int) in.varint();
       return ownedBy(BindingKey.parse(row, in.position()), source);
     }
     if (format == FORMAT_WITH_SOURCE) {
-      throw in.corrupt("a tombstone in format " + format, "format 1 or 2");
+      throw in.corrupt("a tombstone in format " + format, "format 1, 2 or 4");
     }
     if (kind != ENDED && kind != ABSENT) {
       throw in.corrupt("kind " + kind, "1..3");
@@ -104,12 +107,12 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     long end = in.zigzag();
     HoldingSource omittedBy =
         kind == ABSENT ? new HoldingSource((int) in.varint(), in.varint()) : null;
-    FormerBinding former = format == FORMAT ? null : readFormer(in);
+    FormerBinding former = format == FORMAT ? null : readFormer(in, format);
     in.expectEnd();
     return ended(new Tombstone(client, cltt, feeder, sequence, end, omittedBy, former));
   }
 
-  private static FormerBinding readFormer(RowDecoder in) {
+  private static FormerBinding readFormer(RowDecoder in, int format) {
     int link = (int) in.varint();
     List<Duid> relayIds = new ArrayList<>();
     List<RemoteId> remoteIds = new ArrayList<>();
@@ -123,7 +126,11 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     } catch (IllegalArgumentException e) {
       throw in.corrupt(String.valueOf(e.getMessage()), "valid relay-IDs and remote-IDs");
     }
-    return new FormerBinding(link, relayIds, remoteIds);
+    Bytes relayData =
+        format == FORMAT_WITH_RELAY_DATA
+            ? in.lengthPrefixed(ClientDataEncoder.RELAY_DATA_MAX)
+            : Bytes.EMPTY;
+    return new FormerBinding(link, relayIds, remoteIds, relayData);
   }
 
   public byte[] encode() {
@@ -133,7 +140,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
   /**
    * Encodes the row.
    *
-   * @param includeFormer true if the cluster level stores the former binding in tombstones
+   * @param includeFormer true if the cluster level stores a former binding that has no relay data
    */
   public byte[] encode(boolean includeFormer) {
     if (owner != null) {
@@ -146,8 +153,14 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     if (tombstone == null) {
       throw new IllegalStateException("the lease row has neither an owner nor a tombstone");
     }
-    FormerBinding former = includeFormer ? tombstone.former() : null;
-    RowEncoder out = new RowEncoder(160).u8(former == null ? FORMAT : FORMAT_WITH_FORMER);
+    FormerBinding former = tombstone.former();
+    int format = FORMAT;
+    if (former != null && !former.relayData().isEmpty()) {
+      format = FORMAT_WITH_RELAY_DATA;
+    } else if (former != null && includeFormer) {
+      format = FORMAT_WITH_FORMER;
+    }
+    RowEncoder out = new RowEncoder(160).u8(format);
     HoldingSource omittedBy = tombstone.omittedBy();
     out.u8(omittedBy == null ? ENDED : ABSENT);
     Duid client = tombstone.client();
@@ -163,7 +176,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     if (omittedBy != null) {
       out.varint(Integer.toUnsignedLong(omittedBy.source())).varint(omittedBy.generation());
     }
-    if (former != null) {
+    if (former != null && format != FORMAT) {
       writeFormer(former, out);
     }
     return out.toArray();
@@ -177,6 +190,9 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     out.varint(former.remoteIds().size());
     for (RemoteId remote : former.remoteIds()) {
       out.lengthPrefixed(remote.octets());
+    }
+    if (!former.relayData().isEmpty()) {
+      out.lengthPrefixed(former.relayData());
     }
   }
 }

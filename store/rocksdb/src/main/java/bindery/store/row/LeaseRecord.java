@@ -28,7 +28,9 @@ import java.util.List;
  * @param poolId the server's pool, unsigned; 0 if not reported
  * @param hostname at most 255 bytes of UTF-8; empty if not reported
  * @param since the first known time at which this client held it at this location; equal to {@code
- *     cltt} below {@link Schema#LEVEL_OF_HISTORY}
+ *     cltt} below level 4
+ * @param isLineAssumed true if no exchange since then had relay data, so that the binding's line is
+ *     only the client's last known one; false below level 6
  */
 public record LeaseRecord(
     LeaseKey key,
@@ -44,7 +46,8 @@ public record LeaseRecord(
     Bytes options,
     long poolId,
     String hostname,
-    long since) {
+    long since,
+    boolean isLineAssumed) {
   static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
 
   static final int HOSTNAME_MAX = UpdateLimits.HOSTNAME_BYTES_MAX;
@@ -98,7 +101,8 @@ public record LeaseRecord(
         options,
         poolId,
         hostname,
-        times.since);
+        times.since,
+        false);
   }
 
   public static LeaseRecord fromUpdate(
@@ -144,21 +148,30 @@ public record LeaseRecord(
     if (since != cltt) {
       out.u64(since);
     }
+    if (isLineAssumed) {
+      out.u8(1);
+    }
   }
 
   public LeaseRecord withHolders(List<HoldingSource> changed) {
-    return with(changed, sequence, since);
+    return with(changed, sequence, since, isLineAssumed);
   }
 
   public LeaseRecord withSince(long start) {
-    return start == since ? this : with(holders, sequence, start);
+    return start == since ? this : with(holders, sequence, start, isLineAssumed);
+  }
+
+  public LeaseRecord withLineAssumed(boolean isAssumed) {
+    return isAssumed == isLineAssumed ? this : with(holders, sequence, since, isAssumed);
   }
 
   public boolean hasSameContent(LeaseRecord other) {
-    return cltt == other.cltt && with(other.holders, other.sequence, other.since).equals(other);
+    return cltt == other.cltt
+        && with(other.holders, other.sequence, other.since, isLineAssumed).equals(other);
   }
 
-  private LeaseRecord with(List<HoldingSource> newHolders, long newSequence, long newSince) {
+  private LeaseRecord with(
+      List<HoldingSource> newHolders, long newSequence, long newSince, boolean isAssumed) {
     return new LeaseRecord(
         key,
         iaid,
@@ -173,7 +186,8 @@ public record LeaseRecord(
         options,
         poolId,
         hostname,
-        newSince);
+        newSince,
+        isAssumed);
   }
 
   public long maxEncodedSize() {

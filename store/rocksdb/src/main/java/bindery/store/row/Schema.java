@@ -1,8 +1,8 @@
 package bindery.store.row;
 
 /**
- * Defines the store's on-disk layout: the keys and values of each column family, and the cluster
- * levels at which formats change.
+ * Defines the store's on-disk layout: the keys and values of each column family. {@code LevelRules}
+ * says what each cluster level writes.
  *
  * <p>All numbers are big-endian, so that RocksDB's byte order is numeric order. Every part of a key
  * except the last has a fixed length or a length prefix, so the keys with given leading parts form
@@ -13,7 +13,7 @@ package bindery.store.row;
  * binding = link(4) client                                         => {@link BindingCodec}
  * relay   = space(2) size(1) relay-ID link(4) client               => {@link EncodedClientData}
  * remote  = space(2) size(2) enterprise(4) remote-ID link(4) client
- * client  = space(2) size(1) client link(4)
+ * client  = space(2) size(1) client link(4) [ part(8) ]
  * lease   = space(2) kind(1) length(1) prefix(16)                  => {@link LeaseOwnerRow}
  * expiry  = time(8) 01 link(4) client
  *         / time(8) 02 space(2) kind(1) length(1) prefix(16)
@@ -34,6 +34,9 @@ package bindery.store.row;
  * serial  = number of a history record, counted from 1
  * name    = UTF-8 for a source, ASCII in meta
  * </pre>
+ *
+ * <p>{@code link(4) client} is a {@link BindingKey}, which has a longer form for a client's further
+ * lines.
  *
  * <p>An expiry key needs its type byte, because the binding key of a 16-octet DUID is as long as a
  * lease key. In {@code remote} the size includes the enterprise number: 5..1,024.
@@ -70,31 +73,7 @@ package bindery.store.row;
  */
 public final class Schema {
   /** The highest cluster level whose rules and formats this program supports. */
-  public static final int LEVEL_SUPPORTED = 5;
-
-  /** The only level at which a tombstone names its former binding. History replaced that. */
-  public static final int LEVEL_OF_ENDS = 3;
-
-  /**
-   * The first level that stores history. From this level on, an identical update is no change, and
-   * removing a source resets {@code CarriedIdTracker}.
-   */
-  public static final int LEVEL_OF_HISTORY = 4;
-
-  /**
-   * The first level whose history shows who held a lease at any time: it has its own retention
-   * time, and includes purged leases, changes of the access line and the gaps of sources.
-   */
-  public static final int LEVEL_OF_TIMELINE = 5;
-
-  /**
-   * The first level at which a resync marks unchanged leases without rewriting their bindings, and
-   * at which a lease row names its source.
-   */
-  public static final int LEVEL_OF_MARKS = 5;
-
-  /** The first level that stores whether a source has a long-running feeder. */
-  public static final int LEVEL_OF_LONG_RUNNING = 5;
+  public static final int LEVEL_SUPPORTED = 6;
 
   /** The newest format of rows in {@code binding} and {@code relay} that this program reads. */
   public static final int ROW_FORMAT_NEWEST = 1;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param end cluster time of the end, in seconds since 2000; retention counts from it
  * @param omittedBy the source and sync generation that omitted the lease; null if the end was
  *     reported explicitly
- * @param former the binding that held it; null unless written at {@link Schema#LEVEL_OF_ENDS}
+ * @param former the binding that held it; null if the level did not store it
  */
 public record Tombstone(
     @Nullable Duid client,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the binding that holds an address, either as an address lease or in the longest delegated
- * prefix that contains it.
+ * prefix that contains it. Registered addresses are ignored.
  *
  * <p>Uses one point read for each prefix length in use (see {@code RowBounds}), because an iterator
  * that looks for the next shorter prefix would step over all deleted prefixes in between.
@@ -65,7 +65,7 @@ public final class AddressSearch {
   private @Nullable BindingKey findHolder(LeaseKey lease) {
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
     BindingKey owner = row == null ? null : LeaseOwnerRow.decode(row).owner();
-    if (owner == null) {
+    if (owner == null || owner.isRegistered()) {
       return null;
     }
     byte[] binding = reader.get(ColumnFamily.BINDING, owner.toBytes());

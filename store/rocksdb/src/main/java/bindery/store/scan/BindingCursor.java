@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Iterates in key order over the bindings that match a {@link BindingSelector}, returning each
  * once. Bindings whose leases have all expired are included (check {@link
- * EncodedClientData#isLive}), except in a search by address.
+ * EncodedClientData#isLive}), except in a search by address. Registered addresses are omitted.
  *
  * <p>Not thread-safe. Holds one RocksDB iterator (two for a search by remote-ID), one row and its
  * snapshot until the caller closes it. Call {@link #suspend} before a pause.
@@ -79,16 +79,13 @@ public final class BindingCursor implements AutoCloseable {
   private static List<BindingKey> findByClient(
       PinnedSnapshot pinned, BindingSelector.ByClient selector) {
     List<BindingKey> found = new ArrayList<>();
-    if (selector.links().isEmpty()) {
-      byte[] prefix = Keys.clientPrefix(Keys.GLOBAL_SPACE, selector.client());
-      try (RowIterator range = pinned.reader().prefix(ColumnFamily.CLIENT, prefix)) {
-        while (range.next()) {
-          found.add(Keys.parseClient(range.key()).binding());
+    byte[] prefix = Keys.clientPrefix(Keys.GLOBAL_SPACE, selector.client());
+    try (RowIterator range = pinned.reader().prefix(ColumnFamily.CLIENT, prefix)) {
+      while (range.next()) {
+        BindingKey key = Keys.parseClient(range.key()).binding();
+        if (selector.links().isEmpty() || selector.links().contains(key.link())) {
+          found.add(key);
         }
-      }
-    } else {
-      for (int link : KeyRange.inKeyOrder(selector.links())) {
-        found.add(new BindingKey(link, selector.client()));
       }
     }
     return found;
@@ -112,7 +109,9 @@ public final class BindingCursor implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the binding cursor is closed");
     }
-    hasCurrent = !exhausted && source.next(row);
+    do {
+      hasCurrent = !exhausted && source.next(row);
+    } while (hasCurrent && row.isRegistered());
     exhausted = !hasCurrent;
     return hasCurrent;
   }
@@ -121,6 +120,11 @@ public final class BindingCursor implements AutoCloseable {
   public int linkId() {
     checkCurrent();
     return source.linkId();
+  }
+
+  public BindingKey key() {
+    checkCurrent();
+    return source.key();
   }
 
   /** Returns the current row. The object is reused. */

@@ -1,5 +1,6 @@
 package bindery.store.scan;
 
+import bindery.store.row.BindingKey;
 import bindery.store.row.EncodedClientData;
 
 /** Supplies the rows that a {@link BindingCursor} iterates over. Not thread-safe. */
@@ -13,6 +14,8 @@ interface BindingRowSource extends AutoCloseable {
   boolean next(EncodedClientData row);
 
   int linkId();
+
+  BindingKey key();
 
   /** Releases the iterators until the next move. */
   void suspend();

@@ -3,6 +3,7 @@ package bindery.store.scan;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.row.BigEndian;
+import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
@@ -85,6 +86,11 @@ final class IndexedRowSource implements BindingRowSource {
   public int linkId() {
     var unused = bindings.readKey();
     return BigEndian.getInt(bindings.key(), 0);
+  }
+
+  @Override
+  public BindingKey key() {
+    return BindingKey.parse(bindings.copyKey(), 0);
   }
 
   @Override

@@ -6,6 +6,8 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a short list of bindings by key, for queries by client and by address. Skips keys without a
@@ -14,7 +16,7 @@ import java.util.List;
 final class PointRowSource implements BindingRowSource {
   private final RowReader reader;
   private final Iterator<BindingKey> keys;
-  private int linkId;
+  private @Nullable BindingKey current;
 
   PointRowSource(RowReader reader, List<BindingKey> keys) {
     this.reader = reader;
@@ -27,7 +29,7 @@ final class PointRowSource implements BindingRowSource {
       BindingKey key = keys.next();
       byte[] value = reader.get(ColumnFamily.BINDING, key.toBytes());
       if (value != null) {
-        linkId = key.link();
+        current = key;
         row.wrap(value, 0, value.length);
         return true;
       }
@@ -37,7 +39,12 @@ final class PointRowSource implements BindingRowSource {
 
   @Override
   public int linkId() {
-    return linkId;
+    return key().link();
+  }
+
+  @Override
+  public BindingKey key() {
+    return Objects.requireNonNull(current);
   }
 
   @Override

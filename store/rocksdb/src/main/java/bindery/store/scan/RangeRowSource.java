@@ -50,6 +50,11 @@ final class RangeRowSource implements BindingRowSource {
   }
 
   @Override
+  public BindingKey key() {
+    return BindingKey.parse(scan.copyKey(), linkOffset);
+  }
+
+  @Override
   public void suspend() {
     scan.suspend();
   }

@@ -69,6 +69,9 @@ final class ContentHasher {
     for (LeaseRecord lease : binding.leases().values()) {
       lease.writeForHash(out);
     }
+    if (!binding.key().isPrimary() || binding.isDirect()) {
+      out.u64(binding.key().part()).u8(binding.isDirect() ? 1 : 0);
+    }
     updateDigest();
   }
 
@@ -84,6 +87,7 @@ final class ContentHasher {
       out.u32(former.link());
       former.relayIds().forEach(relay -> out.lengthPrefixed(relay.octets()));
       former.remoteIds().forEach(remote -> out.lengthPrefixed(remote.octets()));
+      out.bytes(former.relayData().toArray());
     }
     updateDigest();
   }

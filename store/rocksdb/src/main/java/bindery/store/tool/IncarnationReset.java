@@ -6,6 +6,7 @@ import bindery.model.Bytes;
 import bindery.store.apply.FeederSessions;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.LevelRules;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RocksDbHandle;
@@ -17,7 +18,6 @@ import bindery.store.rocks.StoreOptions;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import org.rocksdb.Cache;
@@ -75,11 +75,11 @@ public final class IncarnationReset {
             .setIncarnation(ByteString.copyFrom(incarnation.toArray()))
             .build();
     batch.put(ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
-    long level = MetaRowCodec.readNumber(store, MetaKey.LEVEL);
+    LevelRules rules = MetaRowCodec.readRules(store);
     for (Source source : FeederSessions.readSources(store)) {
       Source.Builder incomplete =
           source.toBuilder().setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
-      if (source.getFed() && level >= Schema.LEVEL_OF_TIMELINE) {
+      if (source.getFed() && rules.storesTimeline()) {
         incomplete.setRestoredUntil(source.getLastItemMillis() / 1_000);
       }
       batch.put(
@@ -88,7 +88,7 @@ public final class IncarnationReset {
           MetaRowCodec.encodeMessage(incomplete.build()));
     }
     batch.delete(ColumnFamily.META, MetaKey.PART.toBytes()); // the new log does not have that entry
-    if (level >= Schema.LEVEL_OF_HISTORY) {
+    if (rules.storesHistory()) {
       HistoryCoverage.openGap(store, batch);
     }
     database.write(batch);

@@ -289,7 +289,7 @@ public final class ApplyFixture implements AutoCloseable {
     try (BindingCursor cursor =
         view.scan(selector, false, DhcpTime.ofUnixMillis(view.clusterTimeMillis()))) {
       while (cursor.next()) {
-        found.add(new BindingKey(cursor.linkId(), cursor.row().client()));
+        found.add(cursor.key());
       }
     }
     return found;

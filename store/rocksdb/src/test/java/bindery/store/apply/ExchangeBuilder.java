@@ -74,6 +74,17 @@ public final class ExchangeBuilder {
     return this;
   }
 
+  /** Sets the flags that the Kea feeders set. */
+  public ExchangeBuilder fromKea() {
+    exchange.setRelaysUnknown(true).setOneLeasePerAddress(true);
+    return this;
+  }
+
+  ExchangeBuilder register(LeaseKey key) {
+    put(key).exchange.getLeasesBuilder(exchange.getLeasesCount() - 1).setRegistered(true);
+    return this;
+  }
+
   ExchangeBuilder link(String name) {
     exchange.setLink(name);
     return this;

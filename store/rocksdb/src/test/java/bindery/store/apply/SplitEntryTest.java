@@ -14,6 +14,7 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.RowBatch;
@@ -89,7 +90,7 @@ class SplitEntryTest {
   }
 
   private static void openSession(RocksDbHandle database) {
-    SetCluster.Builder level = SetCluster.newBuilder().setLevel(EntryLimits.LEVEL);
+    SetCluster.Builder level = SetCluster.newBuilder().setLevel(LevelRules.LEVEL_OF_LIMITS);
     OpenSession.Builder open = OpenSession.newBuilder().setSource("kea").setFeeder("a");
     apply(database, new AppliedIndex(1, 1), command().setSetCluster(level).build(), 0);
     apply(database, new AppliedIndex(1, 2), command().setOpenSession(open.setEpoch(1)).build(), 0);

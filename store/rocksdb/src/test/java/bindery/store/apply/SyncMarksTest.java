@@ -18,6 +18,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RowIterator;
@@ -29,7 +30,6 @@ import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MarkPage;
 import bindery.store.row.RowEncoder;
-import bindery.store.row.Schema;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ final class SyncMarksTest {
 
   @Test
   void unchangedResync_rewritesNoBinding_scansOnce_andLeavesNoMark() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     byte[] before = StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow());
 
     begin(kea, LEASES);
@@ -131,7 +131,7 @@ final class SyncMarksTest {
 
   @Test
   void firstResync_needsNoMarksAndNoScan() {
-    var unused = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     assertThat(hasMarks()).isFalse();
@@ -144,7 +144,7 @@ final class SyncMarksTest {
 
   @Test
   void firstResyncThatStartsOver_sweepsWhatOnlyTheFirstAttemptSent() {
-    var unused = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     begin(kea, LEASES - 1);
@@ -156,11 +156,11 @@ final class SyncMarksTest {
 
   @Test
   void resyncThatIsOpenWhileTheLevelRises_keepsLeasesMarkedEitherWay() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS - 1);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS - 1);
     begin(kea, 5);
     assertThat(hasMarks()).isFalse();
 
-    var unused = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
     IntStream.range(5, 9).forEach(number -> send(kea, put(number)));
     send(kea, END_SYNC);
     var unused1 = store.stepAll();
@@ -170,7 +170,7 @@ final class SyncMarksTest {
 
   @Test
   void incompleteResync_removesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     begin(kea, 3);
     send(kea, END_INCOMPLETE);
 
@@ -181,7 +181,7 @@ final class SyncMarksTest {
 
   @Test
   void sweepAboveTheLimit_isHeld_andKeepsItsMarksUntilItIsAccepted() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     begin(kea, 3);
     send(kea, END_SYNC);
     var unused = store.stepAll();
@@ -202,7 +202,7 @@ final class SyncMarksTest {
 
   @Test
   void expiredLeases_doNotCountAsLive_andAreSweptIfOmitted() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     store.setNow(NOW + 2 * ExchangeBuilder.VALID);
     begin(kea, 4);
     send(kea, END_SYNC);
@@ -217,7 +217,7 @@ final class SyncMarksTest {
 
   @Test
   void removingASource_deletesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     begin(kea, LEASES);
     begin(store.feed("other", "a"), 2);
 
@@ -245,11 +245,11 @@ final class SyncMarksTest {
 
   @Test
   void sweep_readsNoBindingOfAnotherSource_onceAnOldLeaseRowIsUpgraded() {
-    var unused = imported(Schema.LEVEL_OF_MARKS - 1);
+    var unused = imported(LevelRules.LEVEL_OF_MARKS - 1);
     ApplyFixture.Feed other = store.feed("other", "a");
     resyncWithoutLeases(other);
     assertThat(sourceInRow(store, 3)).isZero();
-    var unused1 = store.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS));
+    var unused1 = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
 
     resyncWithoutLeases(other);
     assertThat(sourceInRow(store, 3)).isPositive();
@@ -276,7 +276,7 @@ final class SyncMarksTest {
 
   @Test
   void malformedUnchangedItem_isRejected() {
-    ApplyFixture.Feed kea = imported(Schema.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
     for (String leases : List.of("0020", "ff", "0101", "81" + "00".repeat(17))) {
       Unchanged.Builder item = Unchanged.newBuilder().setLeases(ByteString.fromHex(leases));
       assertThat(kea.send(Item.newBuilder().setUnchanged(item).build()).getOutcome())
@@ -323,7 +323,7 @@ final class SyncMarksTest {
       List<ApplyFixture.Feed> feeds = new ArrayList<>();
       for (ApplyFixture each : List.of(before, after)) {
         var unused =
-            each.apply(ApplyFixture.level(Schema.LEVEL_OF_MARKS - (each == before ? 1 : 0)));
+            each.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS - (each == before ? 1 : 0)));
         feeds.addAll(
             List.of(each.feed("kea", "a"), each.feed("kea", "b"), each.feed("other", "a")));
       }

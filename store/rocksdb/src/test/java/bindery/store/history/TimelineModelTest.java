@@ -15,7 +15,7 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.row.Schema;
+import bindery.store.model.LevelRules;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class TimelineModelTest {
 
   TimelineModelTest(@TempDir Path directory) {
     cluster = new ApplyFixture(directory);
-    var unused = cluster.apply(ApplyFixture.level(Schema.LEVEL_OF_TIMELINE));
+    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_TIMELINE));
     cluster.settings(
         Settings.newBuilder()
             .setRetainEndedSeconds(RETAIN_ENDED)

@@ -21,11 +21,11 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +63,7 @@ final class TimelineReaderTest {
   }
 
   private ApplyFixture.Feed start() {
-    return start(Schema.LEVEL_OF_TIMELINE);
+    return start(LevelRules.LEVEL_OF_TIMELINE);
   }
 
   private void send(ApplyFixture.Feed feed, long time, Item item) {
@@ -176,13 +176,13 @@ final class TimelineReaderTest {
 
   @Test
   void belowTheLevel_otherInterfaceIdWritesNothing_andAllTimesAreUnknown() {
-    ApplyFixture.Feed kea = start(Schema.LEVEL_OF_TIMELINE - 1);
+    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE - 1);
     send(kea, 10, at(10, X).line("port 1", "fe80::1").put(P, 100, 100).item());
     send(kea, 30, at(30, X).line("port 2", "fe80::1").put(P, 100, 100).item());
     assertThat(hasRecords()).isFalse();
     assertThat(unknown(1, 30)).containsExactly("BEFORE_RECORDS 1..30");
 
-    var unused = cluster.apply(ApplyFixture.level(Schema.LEVEL_OF_TIMELINE));
+    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_TIMELINE));
     tick(40);
 
     assertThat(unknown(1, 40)).containsExactly("BEFORE_RECORDS 1..30");

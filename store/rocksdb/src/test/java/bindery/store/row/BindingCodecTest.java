@@ -57,7 +57,8 @@ class BindingCodecTest {
             Bytes.wrap(new byte[LeaseRecord.OPTIONS_MAX]),
             -1,
             "\uffff".repeat(255),
-            Long.MAX_VALUE / 4);
+            Long.MAX_VALUE / 4,
+            true);
     BindingRecord binding = StoreSamples.binding(-1, StoreSamples.CLIENT, lease);
     int others = StoreSamples.row(StoreSamples.binding(-1, StoreSamples.CLIENT)).length;
 
@@ -107,7 +108,8 @@ class BindingCodecTest {
             Bytes.EMPTY,
             0,
             "",
-            256);
+            256,
+            false);
     BindingRecord binding = StoreSamples.binding(7, StoreSamples.CLIENT, lease);
     binding.setCltt(256);
     binding.setLastChange(257);

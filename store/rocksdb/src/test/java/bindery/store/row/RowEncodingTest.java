@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.log.v1.Settings;
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.store.BindingArbitraries;
 import bindery.store.StoreSamples;
@@ -64,7 +65,7 @@ class RowEncodingTest {
     assertThat(LeaseOwnerRow.isOwned(withSource.encode())).isTrue();
     assertHex(
         LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(), "01 02 00 14 03 05 28");
-    FormerBinding former = new FormerBinding(7, List.of(), List.of());
+    FormerBinding former = new FormerBinding(7, List.of(), List.of(), Bytes.EMPTY);
     LeaseOwnerRow withFormer = LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20, null, former));
     assertHex(withFormer.encode(true), "02 02 00 14 03 05 28 07 00 00");
     assertHex(withFormer.encode(), "01 02 00 14 03 05 28");

@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import java.util.List;
 
@@ -28,7 +29,14 @@ public final class RowSeeds {
     byte[] row = BindingCodec.encode(binding, Schema.ROW_FORMAT_NEWEST);
     Tombstone explicit = new Tombstone(CLIENT, 10, 3, 5, 20);
     Tombstone inferred =
-        new Tombstone(CLIENT, 10, 3, 5, 20, new HoldingSource(2, 4), FormerBinding.of(binding));
+        new Tombstone(
+            CLIENT,
+            10,
+            3,
+            5,
+            20,
+            new HoldingSource(2, 4),
+            FormerBinding.of(binding, LevelRules.of(LevelRules.LEVEL_OF_ENDS)));
     return List.of(
         seed(0, row),
         seed(2, row),
@@ -53,7 +61,8 @@ public final class RowSeeds {
         Bytes.EMPTY,
         0,
         "cpe",
-        end == Long.MAX_VALUE ? 500 : 1_000);
+        end == Long.MAX_VALUE ? 500 : 1_000,
+        false);
   }
 
   private static byte[] seed(int kind, byte[] row) {

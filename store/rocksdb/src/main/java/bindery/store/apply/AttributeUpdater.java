@@ -1,0 +1,109 @@
+package bindery.store.apply;
+
+import bindery.store.history.AccessLine;
+import bindery.store.history.ClientLine;
+import bindery.store.model.LevelRules;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+
+/**
+ * Copies the CLT, relay data, ids, options and hardware address of one exchange to its client's
+ * bindings.
+ *
+ * <p>A relayed exchange replaces the relay data and the ids. After a direct one, answers have no
+ * relay data, but the ids stay those of the most recent Relay-Forward (RFC 5460 5.3.3).
+ */
+final class AttributeUpdater {
+  private final Overlay overlay;
+  private final LevelRules rules;
+  private final DecodedExchange exchange;
+  private final LeasePeriodTracker periods;
+  private final long now;
+
+  AttributeUpdater(
+      Overlay overlay, DecodedExchange exchange, LeasePeriodTracker periods, long now) {
+    this.overlay = overlay;
+    rules = overlay.rules();
+    this.exchange = exchange;
+    this.periods = periods;
+    this.now = now;
+  }
+
+  /**
+   * Returns true if the exchange came through a line to which the binding's leases did not move.
+   */
+  boolean isFromOtherLine(BindingRecord binding) {
+    if (!rules.storesLinePerLease()
+        || !exchange.relayed()
+        || binding.leases().isEmpty()
+        || hasSameRelays(binding)) {
+      return false;
+    }
+    ClientLine line = ClientLine.of(binding);
+    return line.isKnown() && !line.isSamePath(ClientLine.of(exchange));
+  }
+
+  private boolean hasSameRelays(BindingRecord binding) {
+    return binding.relayData().equals(exchange.relayData())
+        && binding.hasIds(exchange.relayIds(), exchange.remoteIds());
+  }
+
+  /** Gives a binding its first line, even if the exchange is older than the binding's last one. */
+  void setFirstLine(BindingRecord binding, ClientLine line) {
+    if (line.isKnown() && binding.relayData().isEmpty() && !ClientLine.of(binding).isKnown()) {
+      periods.move(binding);
+      line.copyTo(binding);
+      overlay.markChanged(binding);
+    }
+  }
+
+  void update(BindingRecord binding) {
+    if (isMove(binding)) {
+      periods.move(binding);
+    } else if (isRepeated(binding)) {
+      return;
+    }
+    binding.setCltt(exchange.cltt());
+    binding.setOptions(exchange.options());
+    if (exchange.relayed()) {
+      binding.setLine(exchange.relayData(), exchange.relayIds(), exchange.remoteIds());
+    } else if (!rules.storesLinePerLease()) {
+      binding.setRelayData(exchange.relayData());
+    } else if (!exchange.relaysUnknown()) {
+      binding.markDirect();
+    }
+    if (!exchange.hardwareAddress().isEmpty()) {
+      binding.setHardwareAddress(exchange.hardwareAddress());
+    }
+    binding.setLastChange(now);
+    overlay.markChanged(binding);
+  }
+
+  private boolean isMove(BindingRecord binding) {
+    if (!exchange.relayed() || hasSameRelays(binding)) {
+      return false;
+    }
+    if (rules.storesLinePerLease()) {
+      return !ClientLine.of(binding).isSameLine(ClientLine.of(exchange));
+    }
+    return !binding.hasIds(exchange.relayIds(), exchange.remoteIds())
+        || (rules.storesTimeline()
+            && AccessLine.differs(binding.relayData(), exchange.relayData()));
+  }
+
+  private boolean isRepeated(BindingRecord binding) {
+    return rules.ignoresRepeatedUpdates()
+        && binding.cltt() == exchange.cltt()
+        && keepsRelayData(binding)
+        && binding.options().equals(exchange.options())
+        && (exchange.hardwareAddress().isEmpty()
+            || binding.hardwareAddress().equals(exchange.hardwareAddress()));
+  }
+
+  private boolean keepsRelayData(BindingRecord binding) {
+    if (rules.storesLinePerLease() && !exchange.relayed()) {
+      return exchange.relaysUnknown() || binding.isDirect() || binding.relayData().isEmpty();
+    }
+    return !binding.isDirect() && binding.relayData().equals(exchange.relayData());
+  }
+}

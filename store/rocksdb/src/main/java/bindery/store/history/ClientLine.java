@@ -1,0 +1,95 @@
+package bindery.store.history;
+
+import bindery.base.Sha256;
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.RemoteId;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.FormerBinding;
+import bindery.store.row.RowEncoder;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Holds the relay data and ids that place a lease within its link, and compares them by the rules
+ * of level 6. Relay options that do not identify the line, such as a DSL rate, are ignored.
+ *
+ * @param relayIds ascending; likewise {@code remoteIds}
+ */
+public record ClientLine(Bytes relayData, List<Duid> relayIds, List<RemoteId> remoteIds) {
+  public static final ClientLine UNKNOWN = new ClientLine(Bytes.EMPTY, List.of(), List.of());
+
+  public static ClientLine of(BindingRecord binding) {
+    return new ClientLine(
+        binding.relayData(), List.copyOf(binding.relayIds()), List.copyOf(binding.remoteIds()));
+  }
+
+  public static ClientLine of(DecodedExchange exchange) {
+    return exchange.relayed()
+        ? new ClientLine(
+            exchange.relayData(),
+            List.copyOf(exchange.relayIds()),
+            List.copyOf(exchange.remoteIds()))
+        : UNKNOWN;
+  }
+
+  public static ClientLine of(FormerBinding former) {
+    return former.relayData().isEmpty()
+        ? UNKNOWN
+        : new ClientLine(former.relayData(), former.relayIds(), former.remoteIds());
+  }
+
+  public boolean isKnown() {
+    return !relayData.isEmpty() || hasIds();
+  }
+
+  private boolean hasIds() {
+    return !relayIds.isEmpty() || !remoteIds.isEmpty();
+  }
+
+  /** Returns true if both name the same subscriber line, so that a change is no move. */
+  public boolean isSameLine(ClientLine other) {
+    return matches(other, false);
+  }
+
+  /** Returns true if the client also has the same address there, and so the same route. */
+  public boolean isSamePath(ClientLine other) {
+    return matches(other, true);
+  }
+
+  private boolean matches(ClientLine other, boolean comparesPeer) {
+    if (!relayIds.equals(other.relayIds) || !remoteIds.equals(other.remoteIds)) {
+      return false;
+    }
+    // Below level 6, a direct exchange left only the ids.
+    boolean hasOnlyIds = hasIds() && (relayData.isEmpty() || other.relayData.isEmpty());
+    if (hasOnlyIds || relayData.equals(other.relayData)) {
+      return true;
+    }
+    AccessLine own = accessLine();
+    AccessLine theirs = other.accessLine();
+    return comparesPeer
+        ? own.equals(theirs)
+        : own.hasPortOf(theirs) && own.modem().equals(theirs.modem());
+  }
+
+  private AccessLine accessLine() {
+    return AccessLine.of(relayData).orElse(AccessLine.NONE);
+  }
+
+  /** Returns a hash of what {@link #isSamePath} compares. It is part of stored keys. */
+  public long pathHash() {
+    AccessLine line = accessLine();
+    RowEncoder out = new RowEncoder(256).address(line.linkAddress()).address(line.peer());
+    out.lengthPrefixed(line.interfaceId()).lengthPrefixed(line.subscriberId());
+    out.lengthPrefixed(line.modem()).varint(relayIds.size());
+    relayIds.forEach(id -> out.lengthPrefixed(id.octets()));
+    remoteIds.forEach(id -> out.lengthPrefixed(id.octets()));
+    return ByteBuffer.wrap(Sha256.newDigest().digest(out.toArray())).getLong();
+  }
+
+  public void copyTo(BindingRecord binding) {
+    binding.setLine(relayData, relayIds, remoteIds);
+  }
+}

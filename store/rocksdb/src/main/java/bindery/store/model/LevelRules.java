@@ -1,0 +1,102 @@
+package bindery.store.model;
+
+/**
+ * Names the rules that depend on the cluster level. An applier reads them once for each log entry.
+ *
+ * <p>Replicas of different versions must compute the same rows, so a rule never changes once its
+ * level is released. A correction is a new rule of the next level.
+ *
+ * @param level the cluster level; 0 before the first entry
+ * @param limits {@link EntryLimits#NONE} at the levels that enforce none
+ */
+public record LevelRules(long level, EntryLimits limits) {
+  public static final int LEVEL_OF_LIMITS = 2;
+  public static final int LEVEL_OF_ENDS = 3;
+  public static final int LEVEL_OF_HISTORY = 4;
+  public static final int LEVEL_OF_TIMELINE = 5;
+  public static final int LEVEL_OF_MARKS = 5;
+  public static final int LEVEL_OF_LINES = 6;
+
+  public LevelRules {
+    limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
+  }
+
+  /** Returns the rules of a level, with the standard limits. */
+  public static LevelRules of(long level) {
+    return new LevelRules(level, EntryLimits.STANDARD);
+  }
+
+  /** Sources and feeders are limited, and the store records when each feeder was last seen. */
+  public boolean limitsFeeders() {
+    return level >= LEVEL_OF_LIMITS;
+  }
+
+  /** The link-address and the pools select a lease's link before the subnet id does. */
+  public boolean prefersLinkAddress() {
+    return level >= LEVEL_OF_LIMITS;
+  }
+
+  /** A link's put can require that no other link has changed. */
+  public boolean checksLinksChanged() {
+    return level >= LEVEL_OF_LIMITS;
+  }
+
+  /** Every tombstone names its former binding. History replaced that at the next level. */
+  public boolean namesFormerBindings() {
+    return level == LEVEL_OF_ENDS;
+  }
+
+  /** Ended periods are stored, and each lease has the start of its period. */
+  public boolean storesHistory() {
+    return level >= LEVEL_OF_HISTORY;
+  }
+
+  /** An update that equals the stored lease is no change. */
+  public boolean ignoresRepeatedUpdates() {
+    return level >= LEVEL_OF_HISTORY;
+  }
+
+  /** Removing a source resets the markers of {@code CarriedIdTracker}. */
+  public boolean resetsCarriedIds() {
+    return level >= LEVEL_OF_HISTORY;
+  }
+
+  /**
+   * History has its own retention time, and includes changes of the access line, the source of each
+   * period and the gaps of sources.
+   */
+  public boolean storesTimeline() {
+    return level >= LEVEL_OF_TIMELINE;
+  }
+
+  /**
+   * A resync marks unchanged leases apart from their bindings, and a lease row names its source.
+   */
+  public boolean storesMarks() {
+    return level >= LEVEL_OF_MARKS;
+  }
+
+  /** The store records whether a source has a long-running feeder. */
+  public boolean storesLongRunning() {
+    return level >= LEVEL_OF_MARKS;
+  }
+
+  /**
+   * Relay data belongs to the lease: a client has one binding for each of its lines on a link, and
+   * one for its registered addresses. The last relay data outlasts a direct exchange and the end of
+   * the lease.
+   */
+  public boolean storesLinePerLease() {
+    return level >= LEVEL_OF_LINES;
+  }
+
+  /** An exchange can declare that its prefixes replace those of other lengths. */
+  public boolean replacesOtherLengths() {
+    return level >= LEVEL_OF_LINES;
+  }
+
+  /** The interface-ids of links select a lease's link before the link-address does. */
+  public boolean matchesInterfaceIds() {
+    return level >= LEVEL_OF_LINES;
+  }
+}
