@@ -39,7 +39,7 @@ final class KeaProcess implements AutoCloseable {
       List.of("while the lease file cleanup is in", "cannot lock socket lockfile");
 
   // Newer versions require that their directories are not world-accessible.
-  private static final FileAttribute<?> PRIVATE_PERMISSIONS =
+  static final FileAttribute<?> PRIVATE_PERMISSIONS =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---"));
 
   private final RestartableProcess process;
@@ -62,6 +62,7 @@ final class KeaProcess implements AutoCloseable {
   /**
    * Prepares a Kea of the given version on its own host, without starting it.
    *
+   * @param host 0 for this process's own network
    * @param home a new directory for all its files
    * @param environment additional variables
    */
@@ -81,10 +82,11 @@ final class KeaProcess implements AutoCloseable {
     Map<String, String> all = new HashMap<>(ENVIRONMENT);
     all.putAll(environment);
     String script = mounts + " && exec chroot " + root + " /usr/sbin/kea-dhcp6 -c " + CONFIG;
+    List<String> command = List.of("unshare", "--mount", "sh", "-c", script);
     return new KeaProcess(
         new RestartableProcess(
             "kea" + host,
-            KeaHostNamespaces.commandOn(host, List.of("unshare", "--mount", "sh", "-c", script)),
+            host == 0 ? command : KeaHostNamespaces.commandOn(host, command),
             all,
             home.resolve("log")),
         home.resolve("run").resolve(CONTROL));
@@ -103,7 +105,7 @@ final class KeaProcess implements AutoCloseable {
     await()
         .atMost(START_TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
-        .ignoreExceptions() // not listening yet
+        .ignoreExceptionsInstanceOf(IOException.class) // not listening yet
         .until(this::isServing);
   }
 

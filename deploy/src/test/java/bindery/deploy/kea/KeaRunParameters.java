@@ -19,7 +19,16 @@ final class KeaRunParameters {
   /** The timeout of a run. One round takes less than a minute on an idle machine. */
   static final long TIMEOUT_MINUTES = 8L + 3L * ROUNDS;
 
+  static final int TRUTH_SEEDS = Integer.getInteger("kea.seeds", 1);
+
   private KeaRunParameters() {}
+
+  /** Returns the arguments for {@link KeaTruthRun}. */
+  static String[] truthArguments(Path directory, String feeder) {
+    return new String[] {
+      directory.toString(), feeder, String.valueOf(SEED), String.valueOf(TRUTH_SEEDS)
+    };
+  }
 
   /**
    * Returns the arguments for {@link KeaPairRun}.

@@ -113,6 +113,11 @@ final class KeaTestbed implements AutoCloseable {
     run(start(directory, config, relayCount), scenario);
   }
 
+  /** Runs a scenario with one server that was prepared for this process's own network. */
+  static void run(Path directory, KeaProcess kea, Scenario scenario) throws Exception {
+    run(start(directory, List.of(kea), 1, LOOPBACK, 1), scenario);
+  }
+
   /**
    * Runs a scenario with several servers, whose hosts must already exist.
    *
@@ -145,7 +150,7 @@ final class KeaTestbed implements AutoCloseable {
 
   // Hosts without systemd lack these directories. They are created and stay empty on the host.
   private static void bindMount(Path privateDirectory, Path mountPoint) throws IOException {
-    Files.createDirectories(privateDirectory);
+    Files.createDirectories(privateDirectory, KeaProcess.PRIVATE_PERMISSIONS);
     Files.createDirectories(mountPoint);
     SystemCommands.run("mount --bind " + privateDirectory + " " + mountPoint);
   }

@@ -112,6 +112,10 @@ final class KeaTestbedNode {
         : new InetSocketAddress(InetAddress.getLoopbackAddress(), port(number, LEASEQUERY));
   }
 
+  String apiAddress() {
+    return endpoint(number, API);
+  }
+
   String httpAddress() {
     return endpoint(number, HTTP);
   }

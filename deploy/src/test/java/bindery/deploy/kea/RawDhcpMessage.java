@@ -11,6 +11,7 @@ import java.util.List;
  */
 final class RawDhcpMessage {
   static final int SOLICIT = 1;
+  static final int REQUEST = 3;
   static final int RENEW = 5;
   static final int REBIND = 6;
   static final int REPLY = 7;
@@ -18,6 +19,8 @@ final class RawDhcpMessage {
   static final int DECLINE = 9;
   static final int RELAY_FORW = 12;
   static final int RELAY_REPL = 13;
+  static final int ADDR_REG_INFORM = 36;
+  static final int ADDR_REG_REPLY = 37;
 
   static final int CLIENTID = 1;
   static final int SERVERID = 2;
@@ -27,6 +30,7 @@ final class RawDhcpMessage {
   static final int RELAY_MSG = 9;
   static final int STATUS_CODE = 13;
   static final int RAPID_COMMIT = 14;
+  static final int VENDOR_OPTS = 17;
   static final int INTERFACE_ID = 18;
   static final int IA_PD = 25;
   static final int IAPREFIX = 26;
@@ -92,7 +96,8 @@ final class RawDhcpMessage {
               .orElse(new byte[0]);
     }
     if (message.length < HEADER_OCTETS
-        || ByteBuffer.wrap(message).getInt() != (REPLY << 24 | transaction)) {
+        || (message[0] != REPLY && message[0] != ADDR_REG_REPLY)
+        || (ByteBuffer.wrap(message).getInt() & 0xff_ffff) != transaction) {
       return List.of();
     }
     return RawDhcpOption.parse(message, HEADER_OCTETS, message.length);

@@ -40,8 +40,9 @@ final class SimulatedDhcpClient {
           : "prefix/" + hex.formatHex(octets, 9, 25) + "/" + (octets[8] & 0xff);
     }
 
-    private boolean isValid() {
-      return ByteBuffer.wrap(body.octets()).getInt(ia == RawDhcpMessage.IA_NA ? 20 : 4) != 0;
+    long validSeconds() {
+      return Integer.toUnsignedLong(
+          ByteBuffer.wrap(body.octets()).getInt(ia == RawDhcpMessage.IA_NA ? 20 : 4));
     }
   }
 
@@ -199,7 +200,7 @@ final class SimulatedDhcpClient {
           if (inner.code() == RawDhcpMessage.IAADDR || inner.code() == RawDhcpMessage.IAPREFIX) {
             String body = HexFormat.of().formatHex(inner.data());
             Lease lease = new Lease(option.code(), new HexBytes(body));
-            if (lease.isValid()) {
+            if (lease.validSeconds() > 0) {
               current.add(lease);
             }
           }

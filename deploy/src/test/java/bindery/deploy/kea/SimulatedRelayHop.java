@@ -22,7 +22,7 @@ final class SimulatedRelayHop {
   private final byte[] peer;
   private final byte[] options;
 
-  private SimulatedRelayHop(byte[] link, byte[] peer, byte[] options) {
+  SimulatedRelayHop(byte[] link, byte[] peer, byte[] options) {
     this.link = link;
     this.peer = peer;
     this.options = options;
@@ -72,7 +72,7 @@ final class SimulatedRelayHop {
             options("vlan" + client % 40, "room-" + port + "-" + client, CAMPUS)));
   }
 
-  private static byte[] options(String interfaceId, String remoteId, byte[] relayId) {
+  static byte[] options(String interfaceId, String remoteId, byte[] relayId) {
     ByteArrayOutputStream octets = new ByteArrayOutputStream();
     octets.writeBytes(
         RawDhcpMessage.option(
@@ -86,7 +86,7 @@ final class SimulatedRelayHop {
     return octets.toByteArray();
   }
 
-  private static byte[] linkLocal(int client) {
+  static byte[] linkLocal(int client) {
     return ByteBuffer.allocate(16)
         .putLong(0xfe80L << 48)
         .putLong(0x0200_00ff_fe00_0000L | client)

@@ -18,4 +18,12 @@ final class RelayKindsIT {
     PackagedProgram.unpack(directory);
     NamespaceRunner.run(RelayKindsRun.class, MINUTES_MAX, directory.toString());
   }
+
+  @Test
+  void keaLeases_atUnusualSites_giveRightAnswersAndRoutes(@TempDir Path directory)
+      throws Exception {
+    PackagedProgram.unpack(directory);
+    Path inputs = Path.of("src/test/resources/inputs/kea-and-relays").toAbsolutePath();
+    NamespaceRunner.run(KeaSitesRun.class, MINUTES_MAX, directory.toString(), inputs.toString());
+  }
 }

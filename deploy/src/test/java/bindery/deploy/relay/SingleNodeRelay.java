@@ -123,6 +123,11 @@ final class SingleNodeRelay implements AutoCloseable {
     SystemCommands.run(program + " " + arguments + " --server " + API);
   }
 
+  /** Returns standard output and error of a command of the API. */
+  String apiOutput(String arguments) throws IOException, InterruptedException {
+    return output(program + " " + arguments + " --server " + API);
+  }
+
   /** Creates one link for each of these networks. */
   void links(List<String> networks) throws IOException {
     List<String> subnets = new ArrayList<>();

@@ -1,0 +1,96 @@
+package bindery.deploy.kea;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Records who was given which lease, on which line, from when until when. Its only inputs are Kea's
+ * replies and the administrator's commands. Times are milliseconds since 1970.
+ */
+final class GrantLedger {
+  /**
+   * The time during which one client held a lease on one line.
+   *
+   * @param lease in the format of {@code ParsedClientData}
+   * @param client the DUID in hexadecimal
+   */
+  record Grant(
+      String lease,
+      String client,
+      SubscriberLine line,
+      boolean isRegistered,
+      long from,
+      long until) {
+    Grant endingAt(long time) {
+      return new Grant(lease, client, line, isRegistered, from, time);
+    }
+
+    boolean isPrefix() {
+      return lease.startsWith("prefix/");
+    }
+  }
+
+  // By address, because Kea has one lease for each.
+  private final Map<String, Grant> latest = new HashMap<>();
+  private final List<Grant> earlier = new ArrayList<>();
+  private final Map<String, Grant> confirmed = new HashMap<>();
+
+  /** Returns the address of a lease, in hexadecimal. */
+  static String address(String lease) {
+    return lease.split("/", -1)[1];
+  }
+
+  void grant(Grant grant) {
+    String address = address(grant.lease());
+    Grant before = latest.put(address, grant);
+    if (before != null) {
+      earlier.add(before.endingAt(Math.min(before.until(), grant.from())));
+    }
+    Grant known = confirmed.get(address);
+    if (known != null
+        && !(known.lease().equals(grant.lease())
+            && known.client().equals(grant.client())
+            && known.line().equals(grant.line()))) {
+      confirmed.remove(address);
+    }
+  }
+
+  /** Ends a lease if this client holds it. */
+  void end(String lease, String client, long time) {
+    latest.computeIfPresent(
+        address(lease),
+        (unused, grant) ->
+            grant.client().equals(client) && grant.lease().equals(lease)
+                ? grant.endingAt(Math.min(time, grant.until()))
+                : grant);
+  }
+
+  /** Returns the last grant of each address, including those that have ended. */
+  Collection<Grant> latest() {
+    return latest.values();
+  }
+
+  Optional<Grant> latest(String lease) {
+    return Optional.ofNullable(latest.get(address(lease))).filter(it -> it.lease().equals(lease));
+  }
+
+  List<Grant> all() {
+    List<Grant> all = new ArrayList<>(earlier);
+    all.addAll(latest.values());
+    return all;
+  }
+
+  /** Notes that the cluster was seen to have this grant with its line. */
+  void confirm(Grant grant) {
+    confirmed.put(address(grant.lease()), grant);
+  }
+
+  /** Returns true if the cluster knew this line, and the lease has had no other since. */
+  boolean isConfirmed(Grant grant) {
+    return confirmed.containsKey(address(grant.lease()));
+  }
+}

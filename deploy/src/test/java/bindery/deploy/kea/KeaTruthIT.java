@@ -1,0 +1,20 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests answers, lookups and routes against the replies that a real Kea sent to its clients. */
+final class KeaTruthIT {
+  @ParameterizedTest
+  @ValueSource(strings = {"kea-csv", "kea-ha"})
+  void answers_withSeededClients_matchKeasReplies(String feeder, @TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(
+        KeaTruthRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES + KeaRunParameters.TRUTH_SEEDS,
+        KeaRunParameters.truthArguments(directory, feeder));
+  }
+}
