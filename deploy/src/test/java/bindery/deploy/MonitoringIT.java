@@ -138,7 +138,6 @@ final class MonitoringIT {
           "A Queries",
           "A Activity",
           "A Events",
-          "SELECT Search by",
           "INPUT Value to find",
           "BUTTON Search",
           "A n1",
@@ -172,7 +171,7 @@ final class MonitoringIT {
     // The skip link bypasses the header, and refreshing a table does not move the focus.
     tab.pressEnter();
     assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("main");
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 3; i++) {
       tab.pressTab(0);
     }
     assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");
@@ -181,8 +180,7 @@ final class MonitoringIT {
     assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");
   }
 
-  private static void search(String key, String value) throws Exception {
-    tab.evaluate("document.getElementById('search-key').value = '" + key + "'");
+  private static void search(String value) throws Exception {
     tab.type("#search-value", value);
     tab.pressEnter();
   }
@@ -201,12 +199,14 @@ final class MonitoringIT {
   @Test
   @Order(4)
   void search_byMacOrInvalidValue_showsTheLeaseOrTheError() throws Exception {
-    search("value", "02-00-5E-20-00-07");
+    search("02-00-5E-20-00-07");
     tab.awaitText("#search", "1 lease for", "2001:db8:a::1007", "History of 2001:db8:a::1007");
     assertThat(cluster.log(2)).containsPattern("event=lookup by=http .*02-00-5E-20-00-07");
 
-    search("value", "not an address");
-    tab.awaitText("#search-status", "not an address", "expected");
+    search("   ");
+    tab.awaitText("#search-status", "the value to search for is empty");
+    search("no such thing");
+    tab.awaitText("#search-status", "No current lease for host name no such thing", "interface-id");
     assertThat(tab.text("#search")).doesNotContain("2001:db8:a::1007");
     assertThat(tab.evaluate("location.search + localStorage.length + sessionStorage.length"))
         .isEqualTo("00");
@@ -222,13 +222,23 @@ final class MonitoringIT {
         .until(() -> Instant.now().getEpochSecond() > first + 1);
     cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
 
-    search("value", MOVED_ADDRESS);
+    search(MOVED_ADDRESS);
     tab.awaitText(
         "#timeline-table", FIRST_HOLDER, "assigned to another client", SECOND_HOLDER, "still held");
     assertThat(tab.evaluate("document.querySelectorAll('.bar.held').length")).isEqualTo("2");
 
+    // The source was only imported, so just the second of the grant is certain.
+    assertThat(tab.text("#timeline-table")).contains("Unknown from", "had no running feeder");
     tab.type("#timeline-from", Instant.ofEpochSecond(first + 1).toString());
     tab.pressEnter();
+    tab.awaitText("#timeline-status", "The last known holder is " + FIRST_HOLDER);
+    tab.type("#timeline-from", Instant.ofEpochSecond(first).toString());
+    tab.pressEnter();
+    tab.awaitText("#timeline-status", "it was held by " + FIRST_HOLDER);
+
+    assertThat(tab.evaluate("location.hash")).startsWith("#find=" + MOVED_ADDRESS);
+    tab.evaluate("window.isOldPage = true; location.reload(); 0");
+    tab.awaitTrue("!window.isOldPage && document.readyState == 'complete'");
     tab.awaitText("#timeline-status", "it was held by " + FIRST_HOLDER);
 
     tab.type("#timeline-from", "2020-02-03 04:05");
@@ -240,7 +250,7 @@ final class MonitoringIT {
   @Test
   @Order(6)
   void search_markupFromClientAndRelay_staysTextAndFitsEveryScreen() throws Exception {
-    search("interface_id", MARKUP);
+    search(MARKUP);
     tab.awaitText("#search-results", "Host name " + MARKUP, "Interface-id " + MARKUP);
     tab.awaitText("#timeline-table", MARKUP);
     assertThat(tab.evaluate("document.querySelectorAll('main img, main b').length")).isEqualTo("0");

@@ -3,6 +3,7 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.v1.UnknownInterval;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Lets seeded clients and relays talk to a real Kea, and judges the cluster by what Kea replied to
- * them; see {@link AnswerJudge}. Each seed adds a population to the same Kea and cluster.
+ * them; see {@link AnswerJudge} and {@link HistoryJudge}. Each seed adds a population to the same
+ * Kea and cluster.
  *
  * <p>Arguments: {@code DIRECTORY FEEDER FIRST-SEED SEEDS}, where FEEDER is kea-csv or kea-ha.
  */
@@ -79,24 +81,69 @@ final class KeaTruthRun {
     return feeder;
   }
 
-  private void play(int group, long seed) throws IOException {
+  private void play(int group, long seed) throws Exception {
+    long start = awaitCoverage();
     SubscriberPopulation population = new SubscriberPopulation(group, seed, ledger, lines);
     act(population, 2);
     var unused = awaitRightLinks();
     act(population, 4);
+    long end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "live updates");
+    // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
+    assertThat(judgeHistory(seed, start, end).unknown().keySet())
+        .isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
 
     // Kea sends no update for a command. The feeder finds those when it starts.
     population.administer(testbed.kea());
     feeder.kill();
+    KeaTestbedNode victim = testbed.nodes().get((int) (seed % KeaTestbed.NODE_COUNT));
+    victim.process().kill();
     act(population, 2);
     if (seed % 2 == 0) {
       testbed.kea().process().kill();
       testbed.kea().start();
     }
     feeder.start();
+    victim.process().start();
     act(population, 2);
+    victim.awaitReady();
+    var unused1 = awaitCoverage();
+    act(population, 2);
+    end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "commands and restarts");
+    var unused2 = judgeHistory(seed, start, end);
+  }
+
+  /** Waits until the feeder confirms the present, and returns the time. */
+  private long awaitCoverage() {
+    await()
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .failFast(feeder::requireAlive)
+        .until(
+            () ->
+                testbed
+                        .program()
+                        .run(
+                            "lease",
+                            "history",
+                            "2001:db8:1::1",
+                            "--at",
+                            "now",
+                            "--server",
+                            testbed.nodes().get(0).apiAddress())
+                        .exitCode()
+                    == 4);
+    return System.currentTimeMillis() / 1_000;
+  }
+
+  private HistoryJudge judgeHistory(long seed, long from, long to) throws Exception {
+    HistoryJudge judge = new HistoryJudge(ledger, seed);
+    judge.judge(testbed.nodes().get((int) (seed % KeaTestbed.NODE_COUNT)), from, to);
+    System.out.printf(
+        "seed %d: the history of %d lease-seconds is right; unknown: %s%n",
+        seed, judge.seconds(), judge.unknown());
+    return judge;
   }
 
   // Kea's times have whole seconds, and real clients do one thing in each.

@@ -91,7 +91,7 @@ public final class RestartableProcess implements AutoCloseable {
   }
 
   /** Sends a signal, such as STOP, to the running process. */
-  void signal(String signal) {
+  public void signal(String signal) {
     requireAlive();
     long pid = Objects.requireNonNull(process).pid();
     SystemCommands.run(List.of("sh", "-c", "kill -" + signal + " " + pid));

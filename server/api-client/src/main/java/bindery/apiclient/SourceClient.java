@@ -4,6 +4,7 @@ import bindery.apiclient.ServerList.Effect;
 import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
 import bindery.v1.FeedGrpc;
+import bindery.v1.RemoveFeederRequest;
 import bindery.v1.RemoveSourceRequest;
 import bindery.v1.RemoveSourceResponse;
 import io.grpc.Channel;
@@ -48,5 +49,18 @@ public final class SourceClient {
     RemoveSourceRequest request = RemoveSourceRequest.newBuilder().setSource(source).build();
     return servers.call(
         Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeSource(request));
+  }
+
+  /**
+   * Removes a feeder that will not return.
+   *
+   * @throws ApiException {@code NOT_FOUND} if the source has no such feeder
+   */
+  public void removeFeeder(String source, String feeder) throws ApiException, InterruptedException {
+    RemoveFeederRequest request =
+        RemoveFeederRequest.newBuilder().setSource(source).setFeeder(feeder).build();
+    var unused =
+        servers.call(
+            Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeFeeder(request));
   }
 }

@@ -14,6 +14,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,7 @@ final class LookupBench implements Callable<Integer> {
             () -> CompletableFuture.completedStage(new ReadPoint(0, 0, System.nanoTime())),
             () -> false,
             source -> false,
+            Duration.ZERO,
             Map::of));
   }
 

@@ -133,7 +133,8 @@ public final class Commands {
             new CommandLine(new SourceGroup())
                 .addSubcommand(new SourceListCommand())
                 .addSubcommand(new SourceCommands.AcceptSweep())
-                .addSubcommand(new SourceCommands.Remove()));
+                .addSubcommand(new SourceCommands.Remove())
+                .addSubcommand(new SourceCommands.RemoveFeeder()));
     commands.add(
         "member",
         () ->

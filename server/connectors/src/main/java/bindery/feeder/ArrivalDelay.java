@@ -48,6 +48,15 @@ public final class ArrivalDelay {
     samples.add(new Sample(Math.max(0, ageMillis), nanoClock.getAsLong()));
   }
 
+  /**
+   * Returns an exchange that has just arrived with the time of its ends, unless there is a backlog.
+   */
+  public Exchange withEndTimes(Exchange exchange) {
+    return EndTimes.hasEnd(exchange) && millis() < EndTimes.DELAY_MAX.toMillis()
+        ? EndTimes.stamp(exchange, serverClock.millis())
+        : exchange;
+  }
+
   /** Returns the delay, which may be up to a second too low; 0 if no grant has arrived recently. */
   public synchronized long millis() {
     long now = nanoClock.getAsLong();

@@ -102,7 +102,7 @@ public final class FeedEntryWriter {
   public void beginSync(Supplier<OptionalDouble> share) throws ApiException, InterruptedException {
     stream.reportSyncProgress(share);
     tracker.beginSync();
-    put(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
+    put(Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build());
   }
 
   /** Ends the resync. An incomplete one removes nothing. */
@@ -115,7 +115,8 @@ public final class FeedEntryWriter {
     put(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());
   }
 
-  private void put(Item item) throws ApiException, InterruptedException {
+  /** Sends an item that is no lease update. */
+  void put(Item item) throws ApiException, InterruptedException {
     tracker.trackControlItem();
     var unused = stream.put(item);
   }

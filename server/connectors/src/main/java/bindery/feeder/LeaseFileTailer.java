@@ -52,6 +52,7 @@ public final class LeaseFileTailer {
       new FeedTracker(System::nanoTime, this::onRejected, this::warn);
   private final Optional<PositionFile> positionFile;
   private final TailerProgressReporter progress;
+  private final CoverageSupport coverage;
   // Accessed only by the tailing thread.
   private long epoch;
   private boolean isOpen; // whether the current session was ever opened
@@ -94,13 +95,9 @@ public final class LeaseFileTailer {
     this.backgroundTasks = List.copyOf(backgroundTasks.apply(state::requestHeartbeat));
     positionFile =
         options.positionFile().map(file -> new PositionFile(file, options.positionOwner()));
-    progress =
-        new TailerProgressReporter(
-            tracker,
-            state,
-            new AdminClient(adminServers, options.callTimeout()),
-            reporter,
-            System::nanoTime);
+    AdminClient admin = new AdminClient(adminServers, options.callTimeout());
+    coverage = new CoverageSupport(admin);
+    progress = new TailerProgressReporter(tracker, state, admin, reporter, System::nanoTime);
   }
 
   private void onRejected(LineRange lines, String lease, String reason) {
@@ -134,7 +131,7 @@ public final class LeaseFileTailer {
     journal.check();
     ScheduledThreadPoolExecutor executor =
         new ScheduledThreadPoolExecutor(
-            1 + backgroundTasks.size(), new DaemonThreads("follow-aside"));
+            2 + backgroundTasks.size(), new DaemonThreads("follow-aside"));
     try {
       repeat(
           executor,
@@ -142,6 +139,7 @@ public final class LeaseFileTailer {
             progress.check();
             return TailerProgressReporter.CHECK_INTERVAL;
           });
+      repeat(executor, coverage::refresh);
       for (BackgroundTask backgroundTask : backgroundTasks) {
         awaitReady(backgroundTask);
         repeat(executor, backgroundTask::runOnce);
@@ -310,7 +308,7 @@ public final class LeaseFileTailer {
       }
       TailerSession.Context context =
           new TailerSession.Context(
-              options, journal, tracker, failedRows, state, positionFile, reporter);
+              options, journal, tracker, failedRows, state, coverage, positionFile, reporter);
       new TailerSession(context, stream, epoch).run(from);
     }
   }

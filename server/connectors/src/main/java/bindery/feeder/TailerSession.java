@@ -7,6 +7,7 @@ import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
+import bindery.v1.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -52,6 +53,7 @@ final class TailerSession {
   private final LineLimit saveWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
   private final TailerDelay delay = new TailerDelay(InstantSource.system(), System::nanoTime);
 
+  private final TailerCoverage coverage;
   private LeaseJournal.@Nullable Tail tail;
   private Phase phase = Phase.READING;
   private boolean isSwept; // the last resync was complete and no row has failed since
@@ -88,6 +90,7 @@ final class TailerSession {
       FeedTracker tracker,
       FailedRowTracker failedRows,
       TailerState state,
+      CoverageSupport coverage,
       Optional<PositionFile> positionFile,
       Consumer<String> reporter) {}
 
@@ -100,6 +103,8 @@ final class TailerSession {
     positionFile = context.positionFile();
     reporter = context.reporter();
     writer = new FeedEntryWriter(stream, tracker);
+    coverage =
+        new TailerCoverage(context.coverage(), InstantSource.system(), options.pollInterval());
     this.stream = stream;
     this.epoch = epoch;
   }
@@ -200,6 +205,7 @@ final class TailerSession {
       state.sleep(options.pollInterval());
       return;
     }
+    coverage.onResyncBegun();
     deleteSavedPosition();
     isClean = true;
     isSwept = false;
@@ -223,12 +229,16 @@ final class TailerSession {
         tracker.awaitProgress(options.pollInterval().toMillis());
         return;
       }
+      coverage.beforeRead();
       FeedEntry entry = current.next();
       if (entry == null) {
         delay.recordEndOfFile();
+        coverage.onEndOfFile();
       } else {
         delay.record(entry);
-        feedEntry(entry, new EntryLocation(current.fileNumber(), current.position()));
+        feedEntry(
+            coverage.withEndTimes(entry),
+            new EntryLocation(current.fileNumber(), current.position()));
       }
       if (phase == Phase.READING
           && (entry == null ? isAtCleanEnd(current) : current.hasReadInitialContent())) {
@@ -241,10 +251,24 @@ final class TailerSession {
         if (phase == Phase.TAILING && Files.exists(options.file()) && state.takeResyncRequest()) {
           closeTail();
         } else if (phase == Phase.TAILING) {
+          confirmIfComplete(current);
           resyncIfWorthwhile(current);
         }
         state.sleep(options.pollInterval());
         return;
+      }
+    }
+  }
+
+  private void confirmIfComplete(LeaseJournal.Tail current)
+      throws ApiException, InterruptedException {
+    if (options.isAuthoritative()
+        && isSwept
+        && tracker.counts().rejected() == rejectedBefore
+        && current.missingFor().compareTo(options.pollInterval()) <= 0) {
+      Optional<Item> due = coverage.takeDue();
+      if (due.isPresent()) {
+        writer.put(due.get());
       }
     }
   }

@@ -158,7 +158,7 @@ final class SortedRowsTest {
         cell("hwaddr", "00:11:22:33:44:55"),
         cell("user_context", ""),
         cell("state", 2),
-        cell("state", 4),
+        cell("state", 5),
         cell("address", "ff00::"),
         cell("hostname", "x".repeat(UpdateLimits.HOSTNAME_BYTES_MAX + 1)),
         cell("iaid", "x"));

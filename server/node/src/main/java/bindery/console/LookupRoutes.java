@@ -5,6 +5,7 @@ import bindery.http.PageRequest;
 import bindery.http.PageResponse;
 import bindery.http.StreamedPage;
 import bindery.lookup.LeaseLookup;
+import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
 import bindery.tls.CertificatePrincipal;
@@ -40,7 +41,11 @@ public final class LookupRoutes {
 
   public Page page(PageRequest request, ConsoleAccess access) {
     AccessDecision decision = access.check(request);
+    String principal = decision.principal().map(CertificatePrincipal::toString).orElse("");
+    String peer = NetUtil.toSocketAddressString(request.peer());
     if (!decision.isAllowed()) {
+      LookupAudit.refused(
+          new LookupCaller("http", principal, peer, () -> false), request.path(), request.query());
       return PageResponse.text(PageResponse.FORBIDDEN, decision.denial().orElseThrow() + "\n");
     }
     BiConsumer<LookupCaller, Consumer<Message>> call;
@@ -66,8 +71,6 @@ public final class LookupRoutes {
       return PageResponse.text(
           PageResponse.BAD_REQUEST.status(), "invalid query string: " + e.getMessage() + "\n");
     }
-    String principal = decision.principal().map(CertificatePrincipal::toString).orElse("");
-    String peer = NetUtil.toSocketAddressString(request.peer());
     return new StreamedPage(
         "application/x-ndjson; charset=utf-8",
         output -> {

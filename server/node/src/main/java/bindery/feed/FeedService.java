@@ -6,6 +6,7 @@ import bindery.grpc.StreamingService;
 import bindery.grpc.UnaryProposal;
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
+import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.RemoveSource;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
@@ -22,6 +23,8 @@ import bindery.v1.ListLinksRequest;
 import bindery.v1.ListLinksResponse;
 import bindery.v1.PutLinkRequest;
 import bindery.v1.PutLinkResponse;
+import bindery.v1.RemoveFeederRequest;
+import bindery.v1.RemoveFeederResponse;
 import bindery.v1.RemoveSourceRequest;
 import bindery.v1.RemoveSourceResponse;
 import io.grpc.Status;
@@ -154,6 +157,20 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
                 .setRevision(result.getRevision())
                 .setJob(result.getSource().getJob())
                 .build());
+  }
+
+  @Override
+  public void removeFeeder(
+      RemoveFeederRequest request, StreamObserver<RemoveFeederResponse> response) {
+    UnaryProposal.propose(
+        proposer,
+        Command.newBuilder()
+            .setRemoveFeeder(
+                RemoveFeeder.newBuilder()
+                    .setSource(request.getSource())
+                    .setFeeder(request.getFeeder())),
+        response,
+        result -> RemoveFeederResponse.newBuilder().setRevision(result.getRevision()).build());
   }
 
   @Override

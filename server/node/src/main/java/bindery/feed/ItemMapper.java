@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.base.Plural;
 import bindery.log.v1.Alive;
 import bindery.log.v1.BeginSync;
+import bindery.log.v1.Coverage;
 import bindery.log.v1.EndSync;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
@@ -79,16 +80,29 @@ public final class ItemMapper {
     Item.Builder item = Item.newBuilder();
     switch (input.getKindCase()) {
       case EXCHANGE -> item.setExchange(exchange(input.getExchange(), ignored));
-      case BEGIN_SYNC -> item.setBeginSync(BeginSync.getDefaultInstance());
+      case BEGIN_SYNC ->
+          item.setBeginSync(
+              BeginSync.newBuilder().setReplaysJournal(input.getBeginSync().getReplaysJournal()));
       case END_SYNC ->
           item.setEndSync(EndSync.newBuilder().setIncomplete(input.getEndSync().getIncomplete()));
       case ALIVE -> item.setAlive(alive(input.getAlive()));
+      case COVERAGE -> item.setCoverage(coverage(input.getCoverage()));
       case KIND_NOT_SET ->
           throw new InvalidItemException(
               RejectReason.MALFORMED_ITEM,
               "the item has no kind set (expected exchange, begin_sync, end_sync or alive)");
     }
     return item.build();
+  }
+
+  private static Coverage coverage(bindery.v1.Coverage input) throws InvalidItemException {
+    long until = TimestampRange.check(input.getUntil(), "until");
+    long since = input.getSince() == 0 ? 0 : TimestampRange.check(input.getSince(), "since");
+    if (since > until) {
+      throw malformed(
+          "the coverage starts at " + since + " (expected at most its end, " + until + ")");
+    }
+    return Coverage.newBuilder().setSince(since).setUntil(until).build();
   }
 
   private static Alive alive(bindery.v1.Alive input) throws InvalidItemException {

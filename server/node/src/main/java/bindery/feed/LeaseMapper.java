@@ -46,7 +46,14 @@ final class LeaseMapper {
     lease.setGranted(granted);
     switch (update.getOperation()) {
       case PUT -> put(update, key, lease).setHostname(hostname(update, ignored));
-      case END -> lease.setOperation(Lease.Operation.END).setEndReason(endReason(update, key));
+      case END ->
+          lease
+              .setOperation(Lease.Operation.END)
+              .setEndReason(endReason(update, key))
+              .setEndedAt(
+                  update.getEndedAt() == 0
+                      ? 0
+                      : TimestampRange.check(update.getEndedAt(), "ended_at"));
       case SEEN -> lease.setOperation(Lease.Operation.SEEN);
       case OPERATION_UNSPECIFIED, UNRECOGNIZED ->
           throw malformed(

@@ -84,7 +84,7 @@ final class SessionActivity {
         case END_SYNC -> isSyncOpen = false;
         case EXCHANGE -> receivedLeases += item.getExchange().getLeasesCount();
         case ALIVE -> hasSentHeartbeat = true;
-        case KIND_NOT_SET -> {}
+        case COVERAGE, KIND_NOT_SET -> {}
       }
     }
     reportsLag |= batch.hasLagMillis();

@@ -33,7 +33,7 @@ final class StreamPriorityTracker {
           hasSentCopies |= item.getExchange().getCopy();
           hasSentOriginals |= !item.getExchange().getCopy();
         }
-        case ALIVE, KIND_NOT_SET -> {}
+        case ALIVE, COVERAGE, KIND_NOT_SET -> {}
       }
       isInResync |= isResyncOpen;
     }

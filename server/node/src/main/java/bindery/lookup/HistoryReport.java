@@ -2,7 +2,6 @@ package bindery.lookup;
 
 import bindery.log.v1.LeasePeriod;
 import bindery.model.DhcpTime;
-import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.LeaseTimeline.Period;
@@ -28,21 +27,22 @@ final class HistoryReport {
   /** A requested time that is at most this far ahead is taken as the caller's "now". */
   private static final long CLOCK_SKEW_SECONDS = 5;
 
-  /** No lease contains this prefix, so its timeline has only the unknown intervals. */
-  private static final Ipv6Prefix NO_LEASE = new Ipv6Prefix(Ipv6Address.UNSPECIFIED, 0);
-
-  /** For these, the recorded end is the time at which the cluster learned of it. */
+  /**
+   * For these, the end that older levels recorded is the time at which the cluster learned of it.
+   */
   private static final Set<HoldingPeriod.End> INFERRED_ENDS =
       Set.of(HoldingPeriod.End.REMOVED, HoldingPeriod.End.SWEPT, HoldingPeriod.End.SOURCE_REMOVED);
 
   private final LookupSnapshot snapshot;
-  private final List<Unknown> allUnknown;
 
-  private record Range(long from, long to) {}
+  private record Range(long from, long to) {
+    boolean contains(long time) {
+      return from <= time && time <= to;
+    }
+  }
 
   HistoryReport(LookupSnapshot snapshot) {
     this.snapshot = snapshot;
-    allUnknown = snapshot.timeline(NO_LEASE, 0, snapshot.now()).unknown();
   }
 
   /**
@@ -53,7 +53,11 @@ final class HistoryReport {
   LeaseHistoryResponse build(LeaseHistoryRequest request) {
     Ipv6Prefix target = SearchKeyParser.parseAddress(request.getAddress());
     Range range = parseRange(request);
-    LeaseTimeline timeline = snapshot.timeline(target, range.from(), range.to());
+    LeaseTimeline timeline = snapshot.view().timeline(target, range.from(), range.to());
+    if (request.getAt().isEmpty() && request.getTo().isEmpty()) {
+      range = new Range(range.from(), Math.max(range.from(), lastConfirmed(timeline)));
+    }
+    Range asked = range;
     if (request.getAt().isEmpty() && request.getFrom().isEmpty()) {
       range = new Range(Math.min(range.to(), oldestRecord(timeline)), range.to());
     }
@@ -64,19 +68,20 @@ final class HistoryReport {
             .setTo(DhcpTime.toUnixSeconds(range.to()));
     List<Range> covered = new ArrayList<>();
     for (Period period : timeline.periods()) {
-      response.addPeriods(format(period));
+      response.addPeriods(format(period, timeline, asked));
       covered.add(new Range(period.since(), Math.min(period.until(), range.to())));
     }
     for (Unknown unknown : timeline.unknown()) {
-      if (unknown.until() >= range.from()) {
-        response.addUnknown(format(unknown, Math.max(unknown.since(), range.from())));
-        covered.add(new Range(unknown.since(), unknown.until()));
+      Unknown part = unknown.within(range.from(), range.to()).orElse(null);
+      if (part != null) {
+        response.addUnknown(format(part));
+        covered.add(new Range(part.since(), part.until()));
       }
     }
     if (!timeline.isTruncated()) {
       response.addAllVacant(uncovered(range, covered));
     }
-    return response.setSummary(summary(target, timeline)).build();
+    return response.setSummary(summary(timeline)).build();
   }
 
   private Range parseRange(LeaseHistoryRequest request) {
@@ -109,15 +114,22 @@ final class HistoryReport {
   }
 
   /** Returns the time at which complete records begin, or the end of an even older period. */
-  private long oldestRecord(LeaseTimeline timeline) {
-    long oldest = 0;
-    for (Unknown unknown : allUnknown) {
-      if (unknown.reason() == Unknown.Reason.BEFORE_RECORDS
-          || unknown.reason() == Unknown.Reason.PAST_RETENTION) {
-        oldest = Math.max(oldest, unknown.until() + 1);
-      }
+  private static long oldestRecord(LeaseTimeline timeline) {
+    return timeline.periods().stream()
+        .mapToLong(Period::until)
+        .reduce(timeline.recordedFrom(), Math::min);
+  }
+
+  /** Returns the last second that the feeders have confirmed, or that of a later change. */
+  private long lastConfirmed(LeaseTimeline timeline) {
+    List<Unknown> unknown = timeline.unknown();
+    Unknown last = unknown.isEmpty() ? null : unknown.get(unknown.size() - 1);
+    if (last == null || last.reason() != Unknown.Reason.NOT_CONFIRMED) {
+      return snapshot.now();
     }
-    return timeline.periods().stream().mapToLong(Period::until).reduce(oldest, Math::min);
+    return timeline.periods().stream()
+        .mapToLong(period -> period.until() <= snapshot.now() ? period.until() : period.since())
+        .reduce(last.since() - 1, Math::max);
   }
 
   private static List<VacantInterval> uncovered(Range range, List<Range> covered) {
@@ -139,8 +151,10 @@ final class HistoryReport {
     return vacant;
   }
 
-  private HoldingPeriod format(Period period) {
+  private HoldingPeriod format(Period period, LeaseTimeline timeline, Range asked) {
     HoldingPeriod.End end = end(period.end());
+    boolean isOldInferredEnd =
+        INFERRED_ENDS.contains(end) && period.until() < timeline.recordedFrom();
     HoldingPeriod.Builder formatted =
         HoldingPeriod.newBuilder()
             .setKind(LeaseBatcher.kind(period.lease()))
@@ -152,9 +166,14 @@ final class HistoryReport {
                     .setLink(snapshot.linkName(period.binding().link()))
                     .setHostname(period.hostname()))
             .setSince(DhcpTime.toUnixSeconds(period.since()))
-            .setMayStartEarlier(isUnknown(period.since() - 1))
+            .setMayStartEarlier(timeline.mayStartEarlier(period))
             .setEnd(end)
-            .setMayEndEarlier(INFERRED_ENDS.contains(end));
+            .setMayEndEarlier(
+                period.certainUntil() < period.until()
+                    || end == HoldingPeriod.End.SOURCE_REMOVED
+                    || isOldInferredEnd)
+            .setUncertain(!isCertain(period, timeline, asked))
+            .setLineAssumed(period.isLineAssumed() && !period.relayData().isEmpty());
     if (!period.source().isEmpty()) {
       formatted.addSources(period.source());
     }
@@ -164,8 +183,22 @@ final class HistoryReport {
     return formatted.build();
   }
 
-  private boolean isUnknown(long time) {
-    return allUnknown.stream().anyMatch(part -> part.since() <= time && time <= part.until());
+  // An exchange proves the holder in its own second, whatever else was missed.
+  private static boolean isCertain(Period period, LeaseTimeline timeline, Range asked) {
+    if (asked.contains(period.since()) || asked.contains(period.cltt())) {
+      return true;
+    }
+    long next = Math.max(period.since(), asked.from());
+    long last = Math.min(period.until(), asked.to());
+    for (Unknown unknown : timeline.unknown()) {
+      if (unknown.since() <= next && unknown.until() >= next) {
+        if (unknown.until() >= last) {
+          return false;
+        }
+        next = unknown.until() + 1;
+      }
+    }
+    return true;
   }
 
   private static HoldingPeriod.End end(LeasePeriod.Reason reason) {
@@ -184,8 +217,9 @@ final class HistoryReport {
     };
   }
 
-  private static UnknownInterval format(Unknown unknown, long from) {
-    String source = "source " + unknown.source();
+  private static UnknownInterval format(Unknown unknown) {
+    String source = unknown.source().isEmpty() ? "a source" : "source " + unknown.source();
+    String feeder = "feeder " + unknown.feeder() + " of " + source;
     UnknownInterval.Builder interval =
         switch (unknown.reason()) {
           case BEFORE_RECORDS ->
@@ -203,15 +237,33 @@ final class HistoryReport {
                   UnknownInterval.Reason.SOURCE_NOT_FED,
                   source + " had not completed its first resync");
           case SOURCE_SILENT ->
-              interval(UnknownInterval.Reason.SOURCE_SILENT, source + " was silent");
+              interval(
+                  UnknownInterval.Reason.SOURCE_SILENT,
+                  unknown.feeder().isEmpty()
+                      ? source + " was silent"
+                      : feeder + " is down, or may be missing updates");
           case SOURCE_GAP ->
               interval(
                   UnknownInterval.Reason.SOURCE_GAP,
                   "updates of " + source + " may have been missed");
           case FUTURE -> interval(UnknownInterval.Reason.FUTURE, "in the future");
+          case NO_LIVE_FEEDER ->
+              interval(UnknownInterval.Reason.NO_LIVE_FEEDER, source + " had no running feeder");
+          case NO_SOURCE ->
+              interval(UnknownInterval.Reason.NO_SOURCE, "no source served this address");
+          case NOT_CONFIRMED ->
+              interval(
+                  UnknownInterval.Reason.NOT_CONFIRMED,
+                  feeder + " has not confirmed this time yet");
+          case END_UNKNOWN ->
+              interval(
+                  UnknownInterval.Reason.END_UNKNOWN,
+                  "the lease ended at an unknown time in between");
+          case LATE_UPDATE ->
+              interval(UnknownInterval.Reason.LATE_UPDATE, "an update arrived after a newer one");
         };
     return interval
-        .setFrom(DhcpTime.toUnixSeconds(from))
+        .setFrom(DhcpTime.toUnixSeconds(unknown.since()))
         .setUntil(DhcpTime.toUnixSeconds(unknown.until()))
         .setSource(unknown.source())
         .build();
@@ -221,25 +273,19 @@ final class HistoryReport {
     return UnknownInterval.newBuilder().setReason(reason).setDescription(text);
   }
 
-  private LookupSummary summary(Ipv6Prefix target, LeaseTimeline timeline) {
+  private LookupSummary summary(LeaseTimeline timeline) {
     LookupSummary.Builder summary =
         snapshot
             .summary()
             .setResults(timeline.periods().size())
             .setTruncated(timeline.isTruncated());
-    if (!snapshot.view().rules().storesTimeline()) {
+    if (!snapshot.view().rules().provesHistory()) {
       summary.addWarnings(
           "the cluster is at level "
               + snapshot.view().level()
               + " and keeps complete history only from level "
-              + LevelRules.LEVEL_OF_TIMELINE
+              + LevelRules.LEVEL_OF_COVERAGE
               + " on; run bindery upgrade finalize");
-    }
-    if (target.length() < 128 && timeline.periods().isEmpty()) {
-      summary.addWarnings(
-          "addresses and longer prefixes inside "
-              + target
-              + " were not searched; ask for each of them");
     }
     return summary.build();
   }

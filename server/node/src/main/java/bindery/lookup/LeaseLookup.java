@@ -14,6 +14,7 @@ import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
 import bindery.v1.ListRelaysResponse;
 import bindery.v1.ScanProgress;
+import bindery.v1.UnknownInterval;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * wait before they pin a snapshot. Thread-safe.
  */
 public final class LeaseLookup implements AutoCloseable {
+  /** Longer than the interval at which the feeders confirm that they have missed nothing. */
+  public static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(15);
+
+  private static final long CONFIRMATION_POLL_MILLIS = 500;
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
   private static final int SCANS_MAX = 2;
@@ -216,11 +221,42 @@ public final class LeaseLookup implements AutoCloseable {
         LookupAudit.describe(request),
         response::getPeriodsCount,
         () -> {
-          try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
-            response.mergeFrom(new HistoryReport(snapshot).build(request));
-          }
+          response.mergeFrom(confirmedHistory(request, caller));
         });
     return response.build();
+  }
+
+  // Feeders confirm every few seconds, so a short wait turns "unknown" into an answer.
+  private LeaseHistoryResponse confirmedHistory(LeaseHistoryRequest request, LookupCaller caller) {
+    LeaseHistoryResponse history = readHistory(request);
+    // "now" must not move on while the lookup waits.
+    LeaseHistoryRequest fixed =
+        request.getAt().isEmpty()
+            ? request.toBuilder()
+                .setFrom(request.getFrom().isEmpty() ? "" : "@" + history.getFrom())
+                .setTo("@" + history.getTo())
+                .build()
+            : request.toBuilder().setAt("@" + history.getTo()).build();
+    long deadline = System.nanoTime() + context.confirmationWait().toNanos();
+    while (history.getUnknownList().stream()
+            .anyMatch(part -> part.getReason() == UnknownInterval.Reason.NOT_CONFIRMED)
+        && System.nanoTime() - deadline < 0
+        && !isClosed
+        && !caller.isCancelled().getAsBoolean()) {
+      try {
+        Thread.sleep(CONFIRMATION_POLL_MILLIS);
+      } catch (InterruptedException e) {
+        throw LookupException.interrupted();
+      }
+      history = readHistory(fixed);
+    }
+    return history;
+  }
+
+  private LeaseHistoryResponse readHistory(LeaseHistoryRequest request) {
+    try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
+      return new HistoryReport(snapshot).build(request);
+    }
   }
 
   /** Runs the reader on a new snapshot, while it holds one of the permits if there are any. */

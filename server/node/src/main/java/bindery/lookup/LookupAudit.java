@@ -1,8 +1,10 @@
 package bindery.lookup;
 
+import bindery.model.LineLimit;
 import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -10,18 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one line per lookup, successful or not, to the {@code bindery.audit} logger.
+ * Writes to the {@code bindery.audit} logger when a lookup starts, so that a killed node leaves a
+ * record, and when it ends or is refused.
  *
  * <p>{@code event=lookup by=grpc from=[2001:db8::9]:49152 who="viewer alice" call=find
  * search="value 02:00:00:00:00:01" results=2 ms=412 outcome=complete}
  */
-final class LookupAudit {
+public final class LookupAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
+  private static final LineLimit REFUSALS =
+      new LineLimit(60, Duration.ofMinutes(1), System::nanoTime);
 
   private LookupAudit() {}
 
   /**
-   * Runs a lookup and logs it when it ends.
+   * Runs a lookup and logs its start and end.
    *
    * @param search what the caller typed
    * @param results returns the number of results sent, also after a failure
@@ -29,6 +34,7 @@ final class LookupAudit {
   static void run(
       LookupCaller caller, String call, String search, LongSupplier results, Runnable lookup) {
     long startNanos = System.nanoTime();
+    LOG.info("event=lookup_started {}", fields(caller, call, search));
     String outcome = "failed";
     try {
       lookup.run();
@@ -38,16 +44,39 @@ final class LookupAudit {
       throw e;
     } finally {
       LOG.info(
-          "event=lookup by={} from={} who={} call={} search={} results={} ms={} outcome={}",
-          caller.via(),
-          caller.address(),
-          quote(caller.principal().isEmpty() ? "anonymous" : caller.principal()),
-          call,
-          quote(search),
+          "event=lookup {} results={} ms={} outcome={}",
+          fields(caller, call, search),
           results.getAsLong(),
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
           outcome);
     }
+  }
+
+  /**
+   * Logs a request that the caller may not make. Anyone can send those, so their rate is limited.
+   */
+  public static void refused(LookupCaller caller, String path, String query) {
+    if (REFUSALS.admits()) {
+      LOG.info(
+          "event=lookup_refused {} path={} query={}{}",
+          who(caller),
+          quote(path),
+          quote(query),
+          REFUSALS.countedOnly());
+    }
+  }
+
+  private static String fields(LookupCaller caller, String call, String search) {
+    return who(caller) + " call=" + call + " search=" + quote(search);
+  }
+
+  private static String who(LookupCaller caller) {
+    return "by="
+        + caller.via()
+        + " from="
+        + caller.address()
+        + " who="
+        + quote(caller.principal().isEmpty() ? "anonymous" : caller.principal());
   }
 
   static String describe(FindLeasesRequest request) {

@@ -4,6 +4,7 @@ import bindery.log.v1.Source;
 import bindery.query.ReadBarrier;
 import bindery.store.StoreView;
 import bindery.v1.RequestorQuery;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param views pins a store snapshot, which the lookup closes
  * @param isBusy whether leasequery answers or log entries are waiting for a CPU; must not block
  * @param isDisconnected whether all long-running feeders of a source are gone
+ * @param confirmationWait how long a history lookup waits for feeders to confirm its time
  * @param lastQueries requests the last queries of every node, including this one, and returns the
  *     replies by node name; each reply must complete or fail within a few seconds
  */
@@ -27,4 +29,5 @@ public record LookupContext(
     ReadBarrier barrier,
     BooleanSupplier isBusy,
     Predicate<Source> isDisconnected,
+    Duration confirmationWait,
     Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> lastQueries) {}

@@ -5,18 +5,14 @@ import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.DhcpTime;
 import bindery.model.FutureFailure;
-import bindery.model.Ipv6Prefix;
 import bindery.query.ReadRefusedException;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
-import bindery.store.history.LeaseTimeline;
-import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.Topology;
 import bindery.v1.LookupSummary;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,28 +96,6 @@ final class LookupSnapshot implements AutoCloseable {
   /** Returns the cluster time in seconds since 2000. */
   long now() {
     return now;
-  }
-
-  /**
-   * Returns the store's timeline. A disconnected source counts as silent at once, where the store
-   * waits for {@code source-silent-after}.
-   */
-  LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
-    LeaseTimeline stored = view.timeline(target, from, to);
-    List<Unknown> unknown = new ArrayList<>(stored.unknown());
-    for (Source source : disconnected) {
-      Unknown silent =
-          new Unknown(
-              Unknown.Reason.SOURCE_SILENT,
-              source.getName(),
-              Math.max(from, DhcpTime.ofUnixMillis(source.getLastItemMillis())),
-              Math.min(to, now));
-      if (silent.since() <= silent.until() && !view.isIdle(source) && source.getFed()) {
-        unknown.add(silent);
-      }
-    }
-    unknown.sort(Comparator.comparingLong(Unknown::since));
-    return new LeaseTimeline(stored.periods(), unknown, stored.isTruncated());
   }
 
   /** Returns the link's name; empty if the link is unknown. */

@@ -78,11 +78,19 @@ final class TimeParser {
       throw invalid(text, problem);
     }
     try {
-      return ZoneId.of(zone.group("region") == null ? name.toUpperCase(Locale.ROOT) : name)
+      return ZoneId.of(zone.group("region") == null ? name.toUpperCase(Locale.ROOT) : region(name))
           .getRules();
     } catch (DateTimeException e) {
       throw invalid(text, problem);
     }
+  }
+
+  // Java knows each region in one letter case only.
+  private static String region(String typed) {
+    return ZoneId.getAvailableZoneIds().stream()
+        .filter(typed::equalsIgnoreCase)
+        .findFirst()
+        .orElse(typed);
   }
 
   private static LookupException invalid(String text, String problem) {

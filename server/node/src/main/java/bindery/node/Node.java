@@ -264,6 +264,7 @@ public final class Node implements AutoCloseable {
             new ReplicaReadBarrier(replica),
             () -> stats.answersInProgress() > 0 || replica.applyLag().entries() > 0,
             source -> FeederActivity.of(replica).isDisconnected(source),
+            LeaseLookup.CONFIRMATION_WAIT,
             replica::collectLastQueries));
   }
 

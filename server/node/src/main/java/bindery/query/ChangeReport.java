@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which binding updates to send to an active leasequery subscriber for one changed binding.
  *
  * <p>A lost lease gets zero lifetimes, unless it is now live in another binding of the answer: the
- * relay must not withdraw a route that the other binding replaces. If that binding is another
- * client's, it is reported first, from the same snapshot. Otherwise it could lose the lease before
- * its own turn, and the subscriber would keep the lease under the first client forever.
+ * relay must not withdraw a route that the other binding replaces. That binding is reported first,
+ * from the same snapshot. Otherwise the lease could end or expire there before its turn, and the
+ * subscriber would keep the lease as it was.
  *
  * <p>Not thread-safe.
  */
@@ -70,7 +70,7 @@ final class ChangeReport {
       }
       lost.remove(lease);
       boolean isKnown = previous != null && previous.hasLive(holder.key(), lease);
-      if (!isKnown && !holder.key().client().equals(item.key().client())) {
+      if (!isKnown && !holder.key().equals(item.key())) {
         return report(holder.key(), Set.of(), 0, view, reachedMillis);
       }
     }

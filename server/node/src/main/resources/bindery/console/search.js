@@ -1,26 +1,27 @@
-// Runs the search form, and shows its progress and results. Nothing is stored in the URL or in the
-// browser.
+// Runs the search form, and shows its progress and results.
 
 import { badge, byId, detail, element, errorNotice, link, note, notice, table, update, warningNotice } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
 import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
+import { readUrl, writeUrl } from "./search-url.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
 
 const form = byId("search-form");
-const keyInput = byId("search-key");
 const valueInput = byId("search-value");
 const progress = byId("search-progress");
 const statusArea = byId("search-status");
 const results = byId("search-results");
 
 let running = new AbortController();
+let searched = "";
+let hasReadUrl = false;
 
 function historyButton(lease) {
   const button = element("button", "small", "History");
   button.ariaLabel = `History of ${lease.lease}`;
   button.addEventListener("click", () => {
-    openTimeline(lease.lease);
+    openTimeline({ find: searched, history: lease.lease });
     byId("timeline-title").focus();
   });
   return button;
@@ -70,12 +71,14 @@ function showSummary(summary, count, interpretations) {
     ...summary.warnings.map(warningNotice));
 }
 
-// An address that nobody holds now can still have a history.
-function timelineSubject(key, value, leases) {
-  const isAddressOrPrefix = key === "value" && URL.canParse(`http://[${value.split("/")[0]}]`);
-  if (leases.length === 0) return isAddressOrPrefix ? value : null;
+// A typed address can have been in another prefix than today, or be held by nobody now.
+function timelineSubject(value, leases, interpretations) {
+  const isAddressOrPrefix = interpretations.some((reading) => /^(address|prefix) /.test(reading));
   const isOneClient = leases.every((lease) => lease.holder.client === leases[0].holder.client);
-  return isOneClient ? leases[0].lease : null;
+  if (isAddressOrPrefix && (interpretations.length === 1 || leases.length === 0)) {
+    return isOneClient || !value.includes("/") ? value : "";
+  }
+  return isOneClient && leases.length > 0 ? leases[0].lease : "";
 }
 
 function clear() {
@@ -85,15 +88,19 @@ function clear() {
   closeTimeline();
 }
 
-async function search(key, value) {
+// Takes the fields of the URL.
+async function search(fields) {
+  const value = fields.find;
   clear();
+  searched = value;
+  writeUrl(fields);
   const request = new AbortController();
   running = request;
   const leases = [];
   const interpretations = [];
   showProgress();
   try {
-    const parameters = { [key]: value, include_expired: true };
+    const parameters = { any: value, include_expired: true };
     const { summary } = await lookup("leases", parameters, request.signal, (message) => {
       interpretations.push(...message.interpretations);
       if (message.progress) showProgress(message.progress);
@@ -102,8 +109,8 @@ async function search(key, value) {
       results.replaceChildren(table(COLUMNS, leases));
     });
     showSummary(summary, leases.length, interpretations);
-    const subject = timelineSubject(key, value, leases);
-    if (subject) openTimeline(subject);
+    const subject = fields.history || timelineSubject(value, leases, interpretations);
+    if (subject) openTimeline({ ...fields, history: subject });
   } catch (error) {
     if (!request.signal.aborted) statusArea.replaceChildren(errorNotice(error));
   } finally {
@@ -111,35 +118,41 @@ async function search(key, value) {
   }
 }
 
-function showExample() {
-  valueInput.placeholder = keyInput.selectedOptions[0].dataset.example;
+function searchFromUrl() {
+  const fields = readUrl();
+  if (fields.find === "" || form.querySelector("fieldset").disabled) return;
+  valueInput.value = fields.find;
+  search(fields);
 }
 
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  search(keyInput.value, valueInput.value.trim());
+  search({ find: valueInput.value.trim() });
 });
 byId("search-cancel").addEventListener("click", () => {
   running.abort();
   statusArea.replaceChildren(notice("warn", "Search cancelled. The results are incomplete."));
   valueInput.focus();
 });
-keyInput.addEventListener("change", showExample);
+addEventListener("hashchange", searchFromUrl);
 // The browser may keep the page in memory for its Back button.
 addEventListener("pagehide", () => {
   clear();
   form.reset();
-  showExample();
+  hasReadUrl = false;
 });
-showExample();
 
 export function showSearchAccess({ search: access }) {
   const denial = byId("search-denial");
   form.querySelector("fieldset").disabled = !access.allowed;
   denial.hidden = access.allowed;
-  if (access.allowed) return;
+  if (access.allowed) {
+    if (!hasReadUrl) searchFromUrl();
+    hasReadUrl = true;
+    return;
+  }
   clear();
-  const httpsUrl = `https://${location.host}${location.pathname}`;
+  const httpsUrl = `https://${location.host}${location.pathname}${location.hash}`;
   update(denial, element("strong", "", "Search is off, and client identifiers are hidden. "), `${access.reason} `,
     access.needs_https ? link(httpsUrl, httpsUrl) : "");
 }

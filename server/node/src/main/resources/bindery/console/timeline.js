@@ -4,6 +4,7 @@ import { badge, byId, detail, element, errorNotice, identifier, note, notice, ta
 import { dateTime } from "./format.js";
 import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
+import { writeUrl } from "./search-url.js";
 import { timelineChart } from "./timeline-chart.js";
 
 const ENDINGS = {
@@ -24,6 +25,7 @@ const section = byId("timeline");
 const statusArea = byId("timeline-status");
 
 let address = "";
+let searched = "";
 let running = new AbortController();
 
 const time = (seconds) => element("time", "", dateTime(seconds));
@@ -45,10 +47,33 @@ function intervals(history) {
   ].sort((a, b) => a.from - b.from);
 }
 
+// Returns the rows of the table. An unknown time within a period becomes a note of that period, and
+// adjacent unknown times share a row.
+function rows(all) {
+  const periods = all.filter(({ kind }) => kind === "held").map((period) => ({ ...period, notes: [] }));
+  const outside = [];
+  function addOutside(from, until, description) {
+    const last = outside.at(-1);
+    if (from > until) return;
+    if (last?.until === from - 1) Object.assign(last, { until, reasons: last.reasons.add(description) });
+    else outside.push({ kind: "unknown", from, until, reasons: new Set([description]) });
+  }
+  for (const { from, until, description } of all.filter(({ kind }) => kind === "unknown")) {
+    let next = from;
+    for (const period of periods.filter((one) => one.from <= until && one.until >= from)) {
+      period.notes.push({ from: Math.max(from, period.from), until: Math.min(until, period.until), description });
+      addOutside(next, period.from - 1, description);
+      next = Math.max(next, period.until + 1);
+    }
+    addOutside(next, until, description);
+  }
+  return [...periods, ...outside, ...all.filter(({ kind }) => kind === "vacant")].sort((a, b) => a.from - b.from);
+}
+
 function state(interval) {
   if (interval.kind === "vacant") return badge("neutral", "nobody");
   if (interval.kind === "unknown") return badge("warn", "unknown");
-  return [badge("accent", "held"), detail(leaseName(interval.lease))];
+  return [interval.uncertain ? badge("warn", "unknown") : badge("accent", "held"), detail(leaseName(interval.lease))];
 }
 
 function until(interval) {
@@ -58,7 +83,15 @@ function until(interval) {
   return [time(interval.until), detail(interval.may_end_earlier ? `or earlier, ${ending}` : ending)];
 }
 
-const holder = (interval) => (interval.description ? detail(interval.description) : clientCell(interval));
+function holder(row) {
+  if (row.kind !== "held") return [...(row.reasons ?? [])].map((reason) => detail(reason));
+  return [
+    row.uncertain ? detail("Last known holder:") : "",
+    clientCell(row),
+    row.line_assumed ? detail("The server reported no line. The last known one is shown.") : "",
+    row.notes.map((part) => detail("Unknown from ", time(part.from), " to ", time(part.until), `: ${part.description}`)),
+  ].flat();
+}
 
 function columns(history) {
   return [
@@ -76,11 +109,10 @@ function columns(history) {
 // Says "nobody" only if the node reports the time as vacant.
 function answer(history) {
   const when = `At ${dateTime(history.from)} UTC, `;
-  const holders = new Set(history.periods.map((period) => period.holder.client));
+  const certain = history.periods.filter((period) => !period.uncertain);
+  const holders = new Set((certain.length > 0 ? certain : history.periods).map((period) => period.holder.client));
   const clients = identifier([...holders].join(" and "));
-  if (history.unknown.length === 0 && history.periods.length > 0) {
-    return notice("accent", when, "it was held by ", clients, ".");
-  }
+  if (certain.length > 0) return notice("accent", when, "it was held by ", clients, ".");
   if (history.vacant.length > 0) return notice("", when, "nobody held it.");
   const reasons = history.unknown.map((interval) => interval.description).join("; ");
   return notice("warn", when, `the holder is unknown: ${reasons}.`,
@@ -103,6 +135,7 @@ async function load() {
   const { signal } = running;
   const from = readTime("timeline-from");
   const to = readTime("timeline-to");
+  writeUrl({ find: searched, history: address, from, to });
   const isSingleTime = from !== "" && to === "";
   try {
     const history = await lookup("history", isSingleTime ? { address, at: from } : { address, from, to }, signal);
@@ -114,7 +147,7 @@ async function load() {
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
       ...warnings.map(warningNotice));
     if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
-    byId("timeline-table").append(table(columns(history), all.reverse()));
+    byId("timeline-table").append(table(columns(history), rows(all).reverse()));
   } catch (error) {
     if (!signal.aborted) statusArea.replaceChildren(errorNotice(error));
   }
@@ -125,8 +158,11 @@ byId("timeline-form").addEventListener("submit", (event) => {
   load();
 });
 
-export function openTimeline(addressOrPrefix) {
-  address = addressOrPrefix;
+// Takes the fields of the URL. Without times, it keeps those in the form.
+export function openTimeline({ find, history, from, to }) {
+  searched = find;
+  address = history;
+  if (from || to) [byId("timeline-from").value, byId("timeline-to").value] = [from, to];
   section.querySelector("h3 .id").textContent = address;
   section.hidden = false;
   load();

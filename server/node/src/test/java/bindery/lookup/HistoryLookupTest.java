@@ -17,10 +17,12 @@ import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,7 @@ final class HistoryLookupTest {
   static void feed(@TempDir Path directory) {
     fixture =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 5)
+            QueryStoreFixture.open(directory, 6)
                 .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")));
     fixture.store.feed(grant("00020000abcd09", "2001:db8:a::9")).heartbeat();
     fixture
@@ -83,10 +85,10 @@ final class HistoryLookupTest {
   }
 
   @Test
-  void disconnectedSource_isUnknownSinceItsLastUpdate_andSearchesWarn(@TempDir Path directory) {
+  void disconnectedSource_isUnknownSinceItsLastHeartbeat_andSearchesWarn(@TempDir Path directory) {
     try (LookupFixture own =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 5)
+            QueryStoreFixture.open(directory, 6)
                 .link("a", List.of("2001:db8:a::/64"), List.of()))) {
       own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat();
       own.store.at(START + 10).heartbeat();
@@ -96,13 +98,12 @@ final class HistoryLookupTest {
               .setAddress("2001:db8:a::7")
               .setAt("@" + (START + 30))
               .build();
-      assertThat(own.lookup.history(request, LookupFixture.CALLER).getVacantList()).hasSize(1);
 
       own.isDisconnected = true;
 
       LeaseHistoryResponse history = own.lookup.history(request, LookupFixture.CALLER);
       assertThat(history.getVacantList()).isEmpty();
-      assertThat(history.getUnknown(0).getReason()).isEqualTo(UnknownInterval.Reason.SOURCE_SILENT);
+      assertThat(history.getUnknown(0).getReason()).isEqualTo(UnknownInterval.Reason.NOT_CONFIRMED);
       List<String> warnings = new ArrayList<>();
       own.lookup.find(
           FindLeasesRequest.newBuilder().setValue("2001:db8:a::7").build(),
@@ -117,7 +118,7 @@ final class HistoryLookupTest {
     LeaseHistoryResponse history = history(request());
 
     assertThat(history.getFrom()).isBetween(START, START + 1);
-    assertThat(history.getTo()).isEqualTo(START + END);
+    assertThat(history.getTo()).isEqualTo(START + END - 1);
     assertThat(history.getPeriodsList())
         .extracting(
             period -> period.getHolder().getClient(),
@@ -132,7 +133,7 @@ final class HistoryLookupTest {
     assertThat(history.getPeriods(0).getSourcesList()).containsExactly("kea");
     assertThat(history.getUnknownList())
         .extracting(UnknownInterval::getDescription)
-        .contains("source kea was silent");
+        .contains("updates of source kea may have been missed");
     assertThat(history.getVacantList())
         .extracting(part -> part.getFrom() - START, part -> part.getUntil() - START)
         .contains(tuple(41L, 59L));
@@ -147,7 +148,8 @@ final class HistoryLookupTest {
     "200, held unknown",
     "4000, unknown",
     "5020, nobody",
-    "5053, nobody",
+    "5049, nobody",
+    "5053, unknown",
     "6000, unknown"
   })
   void history_atOneTime_saysNobodyOnlyIfThatIsKnown(long second, String expected) {
@@ -188,11 +190,41 @@ final class HistoryLookupTest {
   }
 
   @Test
-  void history_ofAPool_warnsThatItsLeasesWereNotSearched() {
-    assertThat(history(request().setAddress("3fff::/32")).getSummary().getWarningsList())
-        .singleElement()
-        .asString()
-        .contains("inside 3fff::/32 were not searched");
+  void history_ofAPool_listsTheLeasesInside() {
+    assertThat(history(request().setAddress("3fff::/32")).getPeriodsList())
+        .extracting(period -> period.getHolder().getClient())
+        .containsExactly(ALICE, BOB);
+  }
+
+  @Test
+  void history_holderOnlyWithinAGap_isUncertain() {
+    assertThat(history(request().setAt(time(200))).getPeriods(0).getUncertain()).isTrue();
+    assertThat(history(request().setFrom(time(99)).setTo(time(200))).getPeriods(0).getUncertain())
+        .isFalse();
+  }
+
+  @Test
+  void history_ofAnUnconfirmedTime_waitsForTheFeeder(@TempDir Path directory) throws Exception {
+    try (LookupFixture own =
+        new LookupFixture(
+            QueryStoreFixture.open(directory, 6).link("a", List.of("2001:db8:a::/64"), List.of()),
+            Duration.ofMinutes(2))) {
+      own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat().at(START + 10).tick();
+      AtomicInteger reads = new AtomicInteger();
+      own.barrier =
+          () -> {
+            if (reads.incrementAndGet() == 2) {
+              own.store.at(START + 12).heartbeat();
+            }
+            return own.store.barrier();
+          };
+
+      LeaseHistoryResponse history =
+          own.lookup.history(request().setAt("now").build(), LookupFixture.CALLER);
+
+      assertThat(history.getTo()).isEqualTo(START + 10);
+      assertThat(history.getVacantList()).hasSize(1);
+    }
   }
 
   @Test

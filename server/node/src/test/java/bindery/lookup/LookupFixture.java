@@ -13,6 +13,7 @@ import bindery.v1.ListRelaysResponse;
 import bindery.v1.RequestorQuery;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,6 +33,10 @@ final class LookupFixture implements AutoCloseable {
   volatile boolean isDisconnected;
 
   LookupFixture(QueryStoreFixture store) {
+    this(store, Duration.ZERO);
+  }
+
+  LookupFixture(QueryStoreFixture store, Duration confirmationWait) {
     this.store = store;
     barrier = store::barrier;
     lookup =
@@ -42,6 +47,7 @@ final class LookupFixture implements AutoCloseable {
                 () -> barrier.barrier(),
                 () -> false,
                 source -> isDisconnected,
+                confirmationWait,
                 () -> lastQueries));
   }
 

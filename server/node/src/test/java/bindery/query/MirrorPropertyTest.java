@@ -34,7 +34,9 @@ final class MirrorPropertyTest {
   private static final int UPGRADE_ROUND = 12;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("mirror.seeds", 18));
+    // With seed 91, a lease moves to its client's other line and expires before it is reported.
+    return IntStream.concat(
+        IntStream.range(0, Integer.getInteger("mirror.seeds", 18)), IntStream.of(91));
   }
 
   private static List<RequestorMirror> mirrors(boolean isLarge) {

@@ -49,19 +49,21 @@ final class LogPurgeTest {
       throws Exception {
     try (TestCluster cluster = start(directory, 3)) {
       TestCluster.propose(cluster.get("n1"), TestCluster.link("before"));
-      cluster.awaitApplied(feed(cluster.get("n1"), KEPT_ENTRIES, 60 << 10));
+      long last = feed(cluster.get("n1"), KEPT_ENTRIES, 60 << 10);
+      cluster.awaitApplied(last);
       String restarted = "n3";
       for (String node : new String[] {"n1", "n2", "n3"}) {
         cluster.makeLeader(restarted);
         long stoppedAt = cluster.get(node).status().applied().index();
+        long lastLargeEntry = last; // a leader change appends small ones
         cluster.stop(node);
         // The leader keeps more than a starting node does, also across a snapshot.
         Replica leader = cluster.get(restarted);
-        long last = feed(leader, KEPT_ENTRIES / 2, 60 << 10);
+        last = feed(leader, KEPT_ENTRIES / 2, 60 << 10);
         snapshot(leader);
 
         Replica restartedNode = cluster.start(node);
-        long keptOfOldLog = (stoppedAt - restartedNode.status().logStartIndex()) * (60 << 10);
+        long keptOfOldLog = (lastLargeEntry - restartedNode.status().logStartIndex()) * (60 << 10);
         assertThat(keptOfOldLog).as(node).isBetween(0L, STARTING_BYTES + SEGMENT_BYTES);
         cluster.awaitApplied(last);
         assertThat(restartedNode.status().logStartIndex())

@@ -300,7 +300,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Returns who held an address or prefix, or a delegated prefix that contains it, between two
+   * Returns who held an address or prefix, or a lease that contains it or is inside it, between two
    * times. Blocks while it reads the records of these leases.
    *
    * @param target an address as a /128

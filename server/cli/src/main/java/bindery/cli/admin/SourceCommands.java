@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code bindery source accept-sweep} and {@code bindery source remove}, which approve a
- * held sweep or remove a source.
+ * Implements the commands of {@code bindery source} that approve a held sweep, or remove a source
+ * or a feeder.
  */
 public abstract sealed class SourceCommands implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -80,6 +80,25 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
     @Override
     long send(SourceClient client, String source) throws ApiException, InterruptedException {
       return client.remove(source).getJob();
+    }
+  }
+
+  @Command(
+      name = "remove-feeder",
+      description = {
+        "Removes a feeder that will not return, such as one that was renamed. Until then, the lease"
+            + " history of its source is unknown from the time at which it stopped. No lease is removed."
+      },
+      footer = {"", "Example: bindery source remove-feeder kea1 kea-csv"},
+      mixinStandardHelpOptions = true)
+  public static final class RemoveFeeder extends SourceCommands {
+    @Parameters(index = "1", paramLabel = "FEEDER", description = "Name of the feeder.")
+    private Name feeder = new Name("");
+
+    @Override
+    long send(SourceClient client, String source) throws ApiException, InterruptedException {
+      client.removeFeeder(source, feeder.text());
+      return 0;
     }
   }
 }

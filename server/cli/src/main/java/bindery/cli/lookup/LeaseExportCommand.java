@@ -10,7 +10,9 @@ import bindery.model.FutureFailure;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.LookupSummary;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -18,7 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import org.dhatim.fastexcel.Worksheet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,11 +32,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description = {
-      "Exports all leases from one consistent snapshot, as CSV or JSON lines. Times are in UTC.",
+      "Exports all leases from one consistent snapshot, as CSV, JSON lines or an Excel workbook. Times are in UTC. Use xlsx for spreadsheets, which change some values in CSV.",
       "FILE appears only when the export is complete, and only its owner can read it. On standard"
           + " output, a failed export ends with a line that is not valid CSV or JSON."
     },
-    footer = {"", "Example: bindery lease export leases.csv --server n2"})
+    footer = {
+      "",
+      "Exit codes: 0 complete, 6 leases may be missing because a source is silent or in its first resync.",
+      "",
+      "Example: bindery lease export leases.csv --server n2"
+    })
 final class LeaseExportCommand extends LookupCommand {
   /** Ends a failed export. The unclosed quote makes CSV and JSON parsers fail. */
   static final String INCOMPLETE_MARKER = "\"INCOMPLETE EXPORT: leases are missing";
@@ -41,7 +50,12 @@ final class LeaseExportCommand extends LookupCommand {
 
   enum Format {
     csv,
-    json
+    json,
+    xlsx
+  }
+
+  private interface LeaseSink {
+    void add(List<FoundLease> leases) throws IOException;
   }
 
   @Parameters(
@@ -52,8 +66,9 @@ final class LeaseExportCommand extends LookupCommand {
 
   @Option(
       names = {"-o", "--output"},
-      paramLabel = "csv|json",
-      description = "Output format. Default: json if FILE ends in .json or .jsonl, otherwise csv.")
+      paramLabel = "csv|json|xlsx",
+      description =
+          "Output format. Default: json if FILE ends in .json or .jsonl, xlsx if it ends in .xlsx, otherwise csv.")
   private @Nullable Format format;
 
   @Option(names = "--expired", description = "Also exports expired leases that are still stored.")
@@ -65,6 +80,9 @@ final class LeaseExportCommand extends LookupCommand {
 
   @Override
   ExitCode run() throws CommandException, IOException, InterruptedException {
+    if (format() == Format.xlsx && file.toString().equals("-")) {
+      throw usageError("-o xlsx cannot write to standard output (expected a FILE)");
+    }
     // After a signal, the command still has to remove its file or write the marker.
     try (StopHook hook = new StopHook(Thread.currentThread()::interrupt, STOP_TIMEOUT, ok -> {})) {
       hook.start();
@@ -75,7 +93,7 @@ final class LeaseExportCommand extends LookupCommand {
   private ExitCode exportToStandardOutput() throws CommandException, InterruptedException {
     boolean isComplete = false;
     try {
-      LookupSummary summary = export(out(), !isOutputTerminal());
+      LookupSummary summary = exportText(out(), !isOutputTerminal());
       isComplete = true;
       return report(summary);
     } catch (IOException e) {
@@ -98,8 +116,8 @@ final class LeaseExportCommand extends LookupCommand {
     Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
     try {
       LookupSummary summary;
-      try (Writer writer = Files.newBufferedWriter(partial, StandardCharsets.UTF_8)) {
-        summary = export(writer, true);
+      try {
+        summary = format() == Format.xlsx ? exportWorkbook(partial) : exportText(partial);
       } catch (IOException e) {
         throw new CommandException(
             ExitCode.ERROR, "cannot write " + file + ": " + FutureFailure.rootText(e), e);
@@ -121,14 +139,56 @@ final class LeaseExportCommand extends LookupCommand {
     }
   }
 
-  private LookupSummary export(Writer writer, boolean showsProgress)
+  private Format format() {
+    if (format != null) {
+      return format;
+    }
+    if (file.toString().matches("(?is).*\\.xlsx")) {
+      return Format.xlsx;
+    }
+    return file.toString().matches("(?is).*\\.jsonl?") ? Format.json : Format.csv;
+  }
+
+  private LookupSummary exportWorkbook(Path target)
       throws CommandException, IOException, InterruptedException {
-    boolean isJson =
-        format == null ? file.toString().matches("(?is).*\\.jsonl?") : format == Format.json;
-    ExportLeasesRequest request =
-        ExportLeasesRequest.newBuilder().setIncludeExpired(includesExpired).build();
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
+      LeaseWorkbook workbook = new LeaseWorkbook(out, Worksheet.MAX_ROWS);
+      LookupSummary summary = export(workbook::add, true);
+      workbook.finish();
+      return summary;
+    }
+  }
+
+  private LookupSummary exportText(Path target)
+      throws CommandException, IOException, InterruptedException {
+    try (Writer writer = Files.newBufferedWriter(target, StandardCharsets.UTF_8)) {
+      return exportText(writer, true);
+    }
+  }
+
+  private LookupSummary exportText(Writer writer, boolean showsProgress)
+      throws CommandException, IOException, InterruptedException {
+    boolean isJson = format() == Format.json;
     // The header is written with the first response, so that a refused export has none.
     StringBuilder text = new StringBuilder(isJson ? "" : LeaseFields.CSV_HEADER + "\n");
+    return export(
+        leases -> {
+          for (FoundLease lease : leases) {
+            text.append(isJson ? LeaseFields.json(lease) : LeaseFields.csv(lease)).append('\n');
+          }
+          writer.write(text.toString());
+          text.setLength(0);
+          if (writer instanceof PrintWriter printer && printer.checkError()) {
+            throw new IOException("cannot write to standard output");
+          }
+        },
+        showsProgress);
+  }
+
+  private LookupSummary export(LeaseSink sink, boolean showsProgress)
+      throws CommandException, IOException, InterruptedException {
+    ExportLeasesRequest request =
+        ExportLeasesRequest.newBuilder().setIncludeExpired(includesExpired).build();
     try {
       return request(
           showsProgress,
@@ -139,26 +199,14 @@ final class LeaseExportCommand extends LookupCommand {
                     if (response.hasProgress()) {
                       onProgress.accept(response.getProgress());
                     }
-                    for (FoundLease lease : response.getLeasesList()) {
-                      text.append(isJson ? LeaseFields.json(lease) : LeaseFields.csv(lease));
-                      text.append('\n');
+                    try {
+                      sink.add(response.getLeasesList());
+                    } catch (IOException e) {
+                      throw new UncheckedIOException(e);
                     }
-                    drain(text, writer);
                   }));
     } catch (UncheckedIOException e) {
       throw e.getCause();
-    }
-  }
-
-  private static void drain(StringBuilder text, Writer writer) {
-    try {
-      writer.write(text.toString());
-      text.setLength(0);
-      if (writer instanceof PrintWriter printer && printer.checkError()) {
-        throw new IOException("cannot write to standard output");
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -175,8 +223,6 @@ final class LeaseExportCommand extends LookupCommand {
                 + summary.getNode()
                 + ")");
     printWarnings(summary);
-    return summary.getResults() == 0 && summary.getWarningsCount() > 0
-        ? ExitCode.INCOMPLETE
-        : ExitCode.OK;
+    return summary.getWarningsCount() > 0 ? ExitCode.INCOMPLETE : ExitCode.OK;
   }
 }

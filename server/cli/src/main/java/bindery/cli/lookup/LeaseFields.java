@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Formats leases and their holders as CSV, JSON and table details. The fields are stable. */
@@ -37,36 +38,33 @@ final class LeaseFields {
 
   /** Returns one line without control characters, in which no field is a spreadsheet formula. */
   static String csv(FoundLease lease) {
-    LeaseHolder holder = lease.getHolder();
     return BindingCsvWriter.formatLine(
-        List.of(
-            lease.getLease(),
-            kind(lease.getKind()),
-            holder.getClient(),
-            holder.getHardwareAddress(),
-            csvText(holder.getHostname()),
-            csvText(holder.getLink()),
-            holder.getLinkAddress(),
-            csvList(holder.getRelayIdsList()),
-            csvList(holder.getRemoteIdsList()),
-            csvList(holder.getInterfaceIdsList()),
-            csvList(holder.getSubscriberIdsList()),
-            Integer.toUnsignedString(lease.getIaid()),
-            time(lease.getCltt()),
-            lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : "",
-            lease.hasValidEnd() ? time(lease.getValidEnd()) : "",
-            Boolean.toString(lease.getExpired()),
-            csvList(lease.getSourcesList()),
-            holder.getModemAddress(),
-            Boolean.toString(lease.getRegistered())));
+        cells(lease, text -> BindingCsvWriter.escapeFormulas(VisibleText.of(text))));
   }
 
-  private static String csvList(List<String> values) {
-    return csvText(String.join(";", values));
-  }
-
-  private static String csvText(String text) {
-    return BindingCsvWriter.escapeFormulas(VisibleText.of(text));
+  /** Returns the fields of {@link #CSV_HEADER}, and escapes those that can hold any text. */
+  static List<String> cells(FoundLease lease, UnaryOperator<String> escape) {
+    LeaseHolder holder = lease.getHolder();
+    return List.of(
+        lease.getLease(),
+        kind(lease.getKind()),
+        holder.getClient(),
+        holder.getHardwareAddress(),
+        escape.apply(holder.getHostname()),
+        escape.apply(holder.getLink()),
+        holder.getLinkAddress(),
+        escape.apply(String.join(";", holder.getRelayIdsList())),
+        escape.apply(String.join(";", holder.getRemoteIdsList())),
+        escape.apply(String.join(";", holder.getInterfaceIdsList())),
+        escape.apply(String.join(";", holder.getSubscriberIdsList())),
+        Integer.toUnsignedString(lease.getIaid()),
+        time(lease.getCltt()),
+        lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : "",
+        lease.hasValidEnd() ? time(lease.getValidEnd()) : "",
+        Boolean.toString(lease.getExpired()),
+        escape.apply(String.join(";", lease.getSourcesList())),
+        holder.getModemAddress(),
+        Boolean.toString(lease.getRegistered()));
   }
 
   /** Returns one line without control characters. */

@@ -151,9 +151,9 @@ final class LinkCommandsTest {
     assertThat(link("list", "-o", "json").lines())
         .containsExactly(
             "{\"name\":\"a\",\"id\":0,\"prefixes\":[\"2001:db8:a::/64\"],\"pools\":[],"
-                + "\"aliases\":[],\"subnets\":[{\"source\":\"kea\",\"subnet_id\":1}],\"version\":1}",
+                + "\"aliases\":[],\"subnets\":[{\"source\":\"kea\",\"subnet_id\":1}],\"interface_ids\":[],\"version\":1}",
             "{\"name\":\"b\",\"id\":0,\"prefixes\":[\"2001:db8:b::/64\"],\"pools\":[],"
-                + "\"aliases\":[],\"subnets\":[],\"version\":1}");
+                + "\"aliases\":[],\"subnets\":[],\"interface_ids\":[],\"version\":1}");
   }
 
   @Test

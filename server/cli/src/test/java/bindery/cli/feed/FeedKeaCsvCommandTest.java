@@ -65,8 +65,7 @@ final class FeedKeaCsvCommandTest {
     assertThat(run.exit()).isEqualTo(8);
     assertThat(run.err())
         .contains(file + ":3: the row has 1 column (expected 18")
-        .contains(
-            "read 4 lines, accepted 1, already known 0, rejected 1, left out IA_TA 1, left out registered 1");
+        .contains("read 4 lines, accepted 2, already known 0, rejected 1, left out IA_TA 1");
     assertThat(node.exchanges).hasSize(1);
   }
 

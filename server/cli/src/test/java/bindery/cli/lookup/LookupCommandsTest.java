@@ -7,6 +7,7 @@ import bindery.cli.CommandRun;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
+import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeaseHolder;
@@ -23,13 +24,17 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,7 +133,7 @@ final class LookupCommandsTest {
             LeaseFields.CSV_HEADER,
             "2001:db8::1,address,00030001020000000001,,'=cmd|' /c calc'!A1\\n\\u001b[2J,,,,,"
                 + "\"a,\"\"b\"\";'@sum(1)\",,4294967295,2026-03-17T14:00:00Z,2026-03-17T14:01:00Z,,"
-                + "false,kea");
+                + "false,kea,,false");
     JsonNode json = new ObjectMapper().readTree(run("lease", "export", "-o", "json").out());
     assertThat(json.get("hostname").asText()).isEqualTo(HOLDER.getHostname());
     assertThat(json.get("valid_until").isNull()).isTrue();
@@ -248,5 +253,102 @@ final class LookupCommandsTest {
     assertThat(vacant.exit()).isEqualTo(4);
     assertThat(vacant.err()).contains("nobody held 2001:db8::1 at 2026-03-17T14:00:00Z");
     assertThat(run("lease", "history", "2001:db8::1", "--at", "").exit()).isEqualTo(2);
+  }
+
+  private static UnknownInterval.Builder unknown(long from, long until, String reason) {
+    return UnknownInterval.newBuilder()
+        .setFrom(TIME + from)
+        .setUntil(TIME + until)
+        .setDescription(reason);
+  }
+
+  @Test
+  void history_unknownTimes_areNotesOfTheirHolderOrShareARow() {
+    HoldingPeriod.Builder period =
+        HoldingPeriod.newBuilder()
+            .setHolder(LEASE.getHolder())
+            .setSince(TIME + 20)
+            .setUntil(TIME + 40)
+            .setEnd(HoldingPeriod.End.RELEASED);
+    history =
+        LeaseHistoryResponse.newBuilder()
+            .addPeriods(period)
+            .addUnknown(unknown(0, 9, "first"))
+            .addUnknown(unknown(10, 25, "second"))
+            .addUnknown(unknown(30, 31, "third"))
+            .build();
+
+    CommandRun range = run("lease", "history", "2001:db8::1");
+
+    assertThat(range.exit()).isZero();
+    assertThat(
+            range.lines().stream()
+                .map(line -> line.replace("2026-03-17T14:00:", "").replaceAll(" +", " ")))
+        .containsSequence(
+            "00Z 19Z unknown -",
+            " first",
+            " second",
+            "20Z 40Z " + LEASE.getHolder().getClient() + " released",
+            " unknown from 20Z to 25Z: second",
+            " unknown from 30Z to 31Z: third");
+
+    history = history.toBuilder().setPeriods(0, period.setUncertain(true)).build();
+    CommandRun uncertain = run("lease", "history", "2001:db8::1");
+    assertThat(uncertain.exit()).isEqualTo(6);
+    assertThat(uncertain.out()).contains("last known holder " + LEASE.getHolder().getClient());
+  }
+
+  @Test
+  void export_duringAFirstResync_exits6() {
+    answer(
+        LookupSummary.newBuilder().setResults(1).addWarnings("source kea is in its first resync"));
+
+    assertThat(run("lease", "export").exit()).isEqualTo(6);
+  }
+
+  @Test
+  void export_xlsx_needsAFile(@TempDir Path directory) throws IOException {
+    answer(LookupSummary.newBuilder().setResults(1));
+    Path file = directory.resolve("leases.XLSX");
+
+    assertThat(run("lease", "export", "-o", "xlsx").exit()).isEqualTo(2);
+    assertThat(run("lease", "export", file.toString()).exit()).isZero();
+    assertThat(sheet(file, 1)).contains(";@sum(1)</t>").doesNotContain("<f>", "<v>");
+  }
+
+  @Test
+  void workbook_keepsEveryValueAsText_andContinuesInANewSheet(@TempDir Path directory)
+      throws IOException {
+    FoundLease lease =
+        LEASE.toBuilder()
+            .setHolder(
+                LeaseHolder.newBuilder()
+                    .setClient("0003000102005e200001")
+                    .addInterfaceIds("1/1/3")
+                    .setHostname("<_x0041_"))
+            .build();
+    Path file = directory.resolve("leases.xlsx");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      LeaseWorkbook workbook = new LeaseWorkbook(out, 3);
+      workbook.add(List.of(lease));
+      workbook.add(List.of(lease, lease));
+      workbook.finish();
+    }
+
+    assertThat(sheet(file, 1).split("<row ", -1)).hasSize(4);
+    assertThat(sheet(file, 2))
+        .contains(
+            "<t>lease</t>",
+            "<t>0003000102005e200001</t>",
+            "<t>1/1/3</t>",
+            "<t>&lt;_x005F_x0041_</t>");
+  }
+
+  private static String sheet(Path workbook, int number) throws IOException {
+    try (ZipFile zip = new ZipFile(workbook.toFile())) {
+      return new String(
+          zip.getInputStream(zip.getEntry("xl/worksheets/sheet" + number + ".xml")).readAllBytes(),
+          StandardCharsets.UTF_8);
+    }
   }
 }

@@ -131,6 +131,7 @@ final class HaCommandHandler {
     List<Item> items =
         update.exchanges().stream()
             .map(rollbackDetector::recordUpdate)
+            .map(arrivalDelay::withEndTimes)
             .map(exchange -> Item.newBuilder().setExchange(exchange).build())
             .toList();
     if (items.stream().anyMatch(item -> item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX)) {

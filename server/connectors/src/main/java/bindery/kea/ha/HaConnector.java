@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.feeder.ArrivalDelay;
+import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.HeartbeatInterval;
 import bindery.feeder.SweepCount;
@@ -164,6 +165,8 @@ public final class HaConnector implements AutoCloseable {
             new KeaServerMonitor(
                 new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock),
             new HeartbeatSender(feed, gaps, trackers.unreported(), new HeartbeatInterval(admin)),
+            new CoverageSender(
+                feed, gaps, trackers.unreported(), arrivalDelay, new CoverageSupport(admin), clock),
             new LeaseRechecker(trackers, feed, gaps, metrics, clock),
             new KeaReconciler(
                 feed, options.pageLeases(), limits.ended(), clock, reporter, trackers),

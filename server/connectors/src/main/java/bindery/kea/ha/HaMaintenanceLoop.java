@@ -26,6 +26,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
 
   private final KeaServerMonitor monitor;
   private final HeartbeatSender heartbeats;
+  private final CoverageSender coverage;
   private final LeaseRechecker rechecker;
   private final KeaReconciler reconciler;
   private final GapTracker gaps;
@@ -55,6 +56,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
   HaMaintenanceLoop(
       KeaServerMonitor monitor,
       HeartbeatSender heartbeats,
+      CoverageSender coverage,
       LeaseRechecker rechecker,
       KeaReconciler reconciler,
       GapTracker gaps,
@@ -63,6 +65,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
       BooleanSupplier isReady) {
     this.monitor = monitor;
     this.heartbeats = heartbeats;
+    this.coverage = coverage;
     this.rechecker = rechecker;
     this.reconciler = reconciler;
     this.gaps = gaps;
@@ -121,7 +124,9 @@ final class HaMaintenanceLoop implements AutoCloseable {
 
   private void tick() throws InterruptedException {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
-    if (isPollRequested.getAndSet(false) || isDue(lastPollNanos, POLL_INTERVAL)) {
+    long pollMillis = coverage.now();
+    boolean polls = isPollRequested.getAndSet(false) || isDue(lastPollNanos, POLL_INTERVAL);
+    if (polls) {
       lastPollNanos = System.nanoTime();
       if (monitor.poll()) {
         retryDelay = RETRY_DELAY_MIN;
@@ -136,6 +141,9 @@ final class HaMaintenanceLoop implements AutoCloseable {
       heartbeats.sendIfDue();
     }
     rechecker.run(pollResult);
+    if (polls && pollResult.incompleteReasons().isEmpty()) {
+      coverage.confirm(pollMillis);
+    }
     boolean isNeeded =
         gaps.currentGap().isPresent() || isDue(lastSuccessNanos, reconciler.interval());
     // If leases were refused or a server is unreachable, retrying early is useless until something
@@ -156,6 +164,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
   private void reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = System.nanoTime();
     long causeCount = gaps.causeCount();
+    long startMillis = coverage.now();
     KeaReconciler.Outcome outcome;
     long now;
     isRunning = true;
@@ -172,6 +181,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
     switch (outcome) {
       case WHOLE -> {
         gaps.closeIfReconciled(causeCount);
+        coverage.onReconciled(startMillis, causeCount);
         lastSuccessNanos = now;
         retryDelay = RETRY_DELAY_MIN;
       }

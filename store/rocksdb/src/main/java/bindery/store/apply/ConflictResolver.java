@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param now cluster time, in seconds since 2000
  */
 record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
+  private static final long SAME_SECOND_SLACK = 2;
+
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
   private boolean isNewerThan(long storedCltt) {
     return cltt > storedCltt || (!copy && storedCltt > now);
@@ -37,7 +39,21 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
         || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
         || (cltt == tombstone.cltt()
             && !copy
-            && (tombstone.feeder() == origin.feeder() || isOtherClient));
+            && ((tombstone.feeder() == origin.feeder() && !isReplayedEnd(tombstone))
+                || isOtherClient));
+  }
+
+  /**
+   * Returns true if the journal that is being replayed has yet to reach the end that left this
+   * tombstone. Kea's release keeps the CLT, so only the order shows which of the two is later. An
+   * end in the very second of the CLT may have been followed by a new grant.
+   */
+  private boolean isReplayedEnd(Tombstone tombstone) {
+    long began = origin.state().replayBegan();
+    boolean isFromThisReplay = tombstone.end() >= began && tombstone.sequence() < origin.sequence();
+    return began != 0
+        && !isFromThisReplay
+        && tombstone.end() > tombstone.cltt() + SAME_SECOND_SLACK;
   }
 
   /**
@@ -64,7 +80,11 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   }
 
   boolean endBeats(Tombstone tombstone) {
-    return !copy && isNewerThan(tombstone.cltt());
+    boolean isReached =
+        cltt == tombstone.cltt()
+            && tombstone.feeder() == origin.feeder()
+            && isReplayedEnd(tombstone);
+    return !copy && (isNewerThan(tombstone.cltt()) || isReached);
   }
 
   boolean attributesBeat(long bindingCltt) {

@@ -143,7 +143,8 @@ final class ExchangeApplier {
               .chooseWithoutLease(new BindingKey(link.getAsInt(), client), exchange);
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
-        LeasePeriodTracker periods = new LeasePeriodTracker(overlay, exchange.cltt(), now);
+        LeasePeriodTracker periods =
+            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange.cltt(), now);
         new AttributeUpdater(overlay, exchange, periods, now).update(binding);
         overlay.history().finishChange();
         return null;
@@ -270,12 +271,14 @@ final class ExchangeApplier {
       ExchangeSizeCheck sizeCheck) {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
-    LeasePeriodTracker periods = new LeasePeriodTracker(overlay, exchange.cltt(), now);
+    LeasePeriodTracker periods =
+        new LeasePeriodTracker(overlay, origin.state(), exchange.cltt(), now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies) {
         stale.addStaleLeases(i);
+        periods.recordStale(decision, exchange);
         markHolder(decision, exchange.client(), origin);
         continue;
       }

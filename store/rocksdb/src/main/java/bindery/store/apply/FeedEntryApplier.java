@@ -14,9 +14,12 @@ import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
+import bindery.store.history.CoverageTracker;
+import bindery.store.history.ServerClock;
 import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.FeederState;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
@@ -25,6 +28,7 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
 import bindery.store.row.EntryProgress;
+import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import bindery.v1.RejectReason;
 import java.util.Optional;
@@ -48,6 +52,7 @@ final class FeedEntryApplier {
   private final LinkResolver links;
   private final SourceObserver observer;
   private final SourceGapLog gaps;
+  private final CoverageTracker coverage;
   private final SyncMarks marks;
   private Part part;
   private boolean isSplit;
@@ -59,7 +64,8 @@ final class FeedEntryApplier {
     this.entry = entry;
     this.time = time;
     this.rules = rules;
-    sessions = new FeederSessions(reader, rules, time);
+    gaps = new SourceGapLog(reader, rules, time);
+    sessions = new FeederSessions(reader, rules, gaps, time);
     jobs = new PendingJobs(reader);
     links =
         new LinkResolver(
@@ -67,7 +73,7 @@ final class FeedEntryApplier {
             () -> FeederSessions.readSources(reader),
             rules);
     observer = SourceObserver.attachedTo(reader.database());
-    gaps = new SourceGapLog(reader, rules, time);
+    coverage = new CoverageTracker(gaps, time);
     marks = new SyncMarks(reader);
     part = newPart();
   }
@@ -81,7 +87,13 @@ final class FeedEntryApplier {
             .orElse(null);
     return new Part(
         overlay,
-        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, marks, now));
+        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, this::mark, now));
+  }
+
+  private void mark(ItemOrigin origin, LeaseKey lease) {
+    if (marks.mark(origin, lease)) {
+      part.overlay().counts().onMarked(origin.source());
+    }
   }
 
   /**
@@ -114,7 +126,6 @@ final class FeedEntryApplier {
     carried.writeTo(batch);
     sessions.writeTo(batch);
     jobs.writeTo(batch);
-    gaps.writeTo(batch);
     marks.writeTo(batch);
   }
 
@@ -170,6 +181,9 @@ final class FeedEntryApplier {
               + source.getName()
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
+    if (first == 0 && rules.provesHistory() && group.getSourceClockMillis() != 0) {
+      ServerClock.observe(feeder, group.getSourceClockMillis(), time);
+    }
     startMarkingIfNeeded(source);
     links.registerSource(source.getId(), source.getName());
     ExchangePrefetcher prefetcher =
@@ -184,10 +198,17 @@ final class FeedEntryApplier {
       if (sequence <= feeder.getLastSequence()) {
         result = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.SEEN_BEFORE);
       } else {
-        gaps.beforeItem(source, feeder, group.getItems(i));
-        result = applyItem(group.getItems(i), prefetcher, i, source, feeder, sequence);
+        Item item = group.getItems(i);
+        gaps.beforeItem(source, feeder, item);
+        if (rules.provesHistory() && !item.hasExchange() && !item.hasUnchanged()) {
+          coverage.beforeItem(source, feeder, item, isSweeping(source));
+        }
+        result = applyItem(item, prefetcher, i, source, feeder, sequence);
         feeder.setLastSequence(sequence);
-        source.setLastItemMillis(time.unixMillis());
+        if (!item.hasCoverage()
+            || !rules.provesHistory()) { // it does not show that the server runs
+          source.setLastItemMillis(time.unixMillis());
+        }
         sessions.markSeen(feeder);
       }
       if (result != null) {
@@ -199,6 +220,13 @@ final class FeedEntryApplier {
       observer.recordClockSkew(source.getId(), source.getSkewMillis());
     }
     return results.setLastSequence(feeder.getLastSequence()).build();
+  }
+
+  private boolean isSweeping(Source.Builder source) {
+    return jobs.find(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId())
+        .map(Job::getSweep)
+        .filter(sweep -> sweep.getPhase() != Sweep.Phase.SWEEPING || !sweep.getIsEmpty())
+        .isPresent();
   }
 
   private static GroupResult resendAfter(long lastSequence, String message) {
@@ -250,6 +278,7 @@ final class FeedEntryApplier {
           applyUnchanged(item.getUnchanged(), source, origin(source, feeder, sequence));
       case BEGIN_SYNC -> {
         source.setSyncGeneration(source.getSyncGeneration() + 1);
+        part.overlay().counts().onResyncBegun(source.getId());
         feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
         startMarkingIfNeeded(source);
         yield null;
@@ -260,13 +289,19 @@ final class FeedEntryApplier {
         observer.recordHeartbeat(source.getId(), feeder.getId(), item.getAlive(), time.second());
         yield null;
       }
+      case COVERAGE -> rules.provesHistory() ? null : rejectedAsEmpty();
       case VOID -> null;
       case KIND_NOT_SET -> rejectedAsEmpty();
     };
   }
 
-  private static ItemOrigin origin(Source.Builder source, Feeder.Builder feeder, long sequence) {
-    return new ItemOrigin(source.getId(), source.getSyncGeneration(), feeder.getId(), sequence);
+  private ItemOrigin origin(Source.Builder source, Feeder.Builder feeder, long sequence) {
+    return new ItemOrigin(
+        source.getId(),
+        source.getSyncGeneration(),
+        feeder.getId(),
+        sequence,
+        rules.provesHistory() ? CoverageTracker.stateOf(feeder) : FeederState.UNKNOWN);
   }
 
   private ItemResult.@Nullable Builder applyUnchanged(
@@ -276,7 +311,9 @@ final class FeedEntryApplier {
     }
     try {
       for (LeaseKey lease : CompactLeaseList.decode(item.getLeases().toByteArray())) {
-        marks.mark(origin, lease);
+        if (marks.mark(origin, lease) && isCountable(item, source, lease)) {
+          part.overlay().counts().onMarked(source.getId());
+        }
       }
     } catch (IllegalArgumentException e) {
       return rejected(RejectReason.MALFORMED_ITEM, String.valueOf(e.getMessage()));
@@ -287,6 +324,15 @@ final class FeedEntryApplier {
         : ItemResult.newBuilder()
             .setOutcome(ItemResult.Outcome.STALE)
             .addAllStaleLeases(item.getStaleLeasesList());
+  }
+
+  // A lease that ended between the comparison and the start of the resync must not count as marked.
+  private boolean isCountable(Unchanged item, Source.Builder source, LeaseKey lease) {
+    if (!rules.countsLeases() || item.getSyncGeneration() == source.getSyncGeneration()) {
+      return true;
+    }
+    LeaseOwnerRow row = part.overlay().lease(lease);
+    return row != null && row.source() == source.getId();
   }
 
   private static ItemResult.Builder rejectedAsEmpty() {
@@ -329,8 +375,10 @@ final class FeedEntryApplier {
       }
       return null;
     }
-    // A new source cannot have omitted a lease, so there is nothing to count.
-    boolean isCounted = rules.storesMarks() && FeederSessions.isNew(source);
+    // There is nothing to count if the source is new, or has marked all its leases.
+    boolean isCounted =
+        (rules.storesMarks() && FeederSessions.isNew(source))
+            || (rules.countsLeases() && part.overlay().counts().areAllMarked(source.getId()));
     markFed(source);
     jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
     var unused =

@@ -8,6 +8,8 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
+import bindery.store.history.CoverageTracker;
+import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
@@ -49,16 +51,20 @@ public final class FeederSessions {
   private final LevelRules rules;
   private final ClusterTime time;
   private final Map<String, Source.Builder> sources = new LinkedHashMap<>();
+  private final SourceGapLog gaps;
+  private final CoverageTracker coverage;
   private long sourceId;
   private long feederId;
   private boolean isSourceIdAssigned;
   private boolean isFeederIdAssigned;
 
-  FeederSessions(RowReader reader, LevelRules rules, ClusterTime time) {
+  FeederSessions(RowReader reader, LevelRules rules, SourceGapLog gaps, ClusterTime time) {
     this.reader = reader;
     this.rules = rules;
     limits = rules.limits();
     this.time = time;
+    this.gaps = gaps;
+    coverage = new CoverageTracker(gaps, time);
   }
 
   /** Reads all stored sources, sorted by name. */
@@ -117,8 +123,12 @@ public final class FeederSessions {
       feeder = addFeeder(source, request.getFeeder());
     }
     markSeen(feeder);
-    if (request.getEpoch() > feeder.getEpoch()) {
+    boolean isNewEpoch = request.getEpoch() > feeder.getEpoch();
+    if (isNewEpoch) {
       feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
+    }
+    if (rules.provesHistory()) {
+      coverage.onOpen(source, feeder, request.getLongRunning(), isNewEpoch);
     }
     feeder.setSession(index);
     if (request.getLongRunning() && rules.storesLongRunning()) {
@@ -158,8 +168,15 @@ public final class FeederSessions {
       boolean mustEvict =
           source.getFeedersCount() >= limits.feeders() && silence >= SILENT_MILLIS_MIN;
       if (mustEvict || silence >= SILENT_MILLIS_MAX) {
-        source.removeFeeders(source.getFeedersList().indexOf(feeder));
+        remove(source, feeder);
       }
+    }
+  }
+
+  void remove(Source.Builder source, Feeder feeder) {
+    source.removeFeeders(source.getFeedersList().indexOf(feeder));
+    if (rules.provesHistory()) {
+      coverage.onFeederRemoved(source, feeder);
     }
   }
 
@@ -212,6 +229,9 @@ public final class FeederSessions {
       isSourceIdAssigned = true;
     }
     Source.Builder source = Source.newBuilder().setName(name).setId((int) ++sourceId);
+    if (rules.provesHistory()) {
+      coverage.onSourceAdded(source);
+    }
     sources.put(name, source);
     return source;
   }
@@ -243,6 +263,10 @@ public final class FeederSessions {
                 ColumnFamily.SOURCE,
                 Keys.source(name),
                 MetaRowCodec.encodeMessage(source.build())));
+    gaps.writeTo(batch);
+    if (isSourceIdAssigned && rules.countsLeases()) {
+      LeaseCounts.create(batch, (int) sourceId);
+    }
     if (isSourceIdAssigned) {
       batch.put(
           ColumnFamily.META, MetaKey.SOURCE_ID.toBytes(), MetaRowCodec.encodeNumber(sourceId));

@@ -61,7 +61,9 @@ final class LeaseHolderRemover {
   private int end(BindingRecord binding, LeaseRecord lease) {
     LeasePeriod.Reason reason =
         omittedBy == null ? LeasePeriod.Reason.SOURCE_REMOVED : LeasePeriod.Reason.SWEPT;
-    overlay.history().endPeriod(binding, lease, now, lease.cltt(), reason);
+    // A resync omits an expired lease anyway, which shows no earlier end.
+    long earliest = omittedBy != null && lease.isLive(now) ? lease.cltt() : now;
+    overlay.history().endPeriod(binding, lease, earliest, now, lease.cltt(), reason);
     overlay.history().finishChange();
     overlay.remove(binding, lease.key());
     if (omittedBy != null) {

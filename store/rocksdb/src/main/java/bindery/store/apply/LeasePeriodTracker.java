@@ -1,12 +1,16 @@
 package bindery.store.apply;
 
+import bindery.log.v1.Lease.EndReason;
+import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.history.ClientLine;
 import bindery.store.history.HistoryWriter;
+import bindery.store.model.FeederState;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import java.util.HashSet;
@@ -22,16 +26,22 @@ final class LeasePeriodTracker {
   private final HistoryWriter history;
   private final long cltt;
   private final long now;
+  private final FeederState feeder;
   private final long effectiveTime;
   private final Set<LeaseKey> started = new HashSet<>();
 
   /** Both times are seconds since 2000: the exchange's CLT and cluster time. */
-  LeasePeriodTracker(Overlay overlay, long cltt, long now) {
+  LeasePeriodTracker(Overlay overlay, FeederState feeder, long cltt, long now) {
     this.overlay = overlay;
     history = overlay.history();
     this.cltt = cltt;
     this.now = now;
-    effectiveTime = Math.min(cltt, now); // the source's clock may be ahead
+    this.feeder = feeder;
+    effectiveTime = toClusterTime(cltt);
+  }
+
+  private long toClusterTime(long serverTime) {
+    return Math.min(serverTime - feeder.clockAhead(), now);
   }
 
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
@@ -84,8 +94,44 @@ final class LeasePeriodTracker {
           case EXPIRED -> Reason.EXPIRED;
           case REMOVED, UNRECOGNIZED -> Reason.REMOVED;
         };
-    // If the server ended it, the CLT is that of an earlier exchange.
-    history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    if (!overlay.rules().provesHistory()) {
+      history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    } else if (end.endedAt() != 0) {
+      history.endPeriod(holder, existing, toClusterTime(end.endedAt()), cltt, reason);
+    } else if (end.involvesClient() && cltt > existing.cltt()) {
+      history.endPeriod(holder, existing, effectiveTime, cltt, reason);
+    } else if (reason == Reason.EXPIRED && !existing.isLive(now)) {
+      history.endPeriod(holder, existing, now, cltt, reason);
+    } else {
+      // The CLT is that of the last renewal. The feeder would have delivered an earlier end before
+      // its last confirmation.
+      long earliest = Math.max(effectiveTime, feeder.coveredUntil() - 1);
+      history.endPeriod(holder, existing, earliest, now, cltt, reason);
+    }
+  }
+
+  /**
+   * Records a stale update that may contradict the history. Most only repeat another feeder's
+   * update, which a lookup finds out.
+   */
+  void recordStale(LeaseDecision decision, DecodedExchange exchange) {
+    DecodedLease update = decision.update;
+    if (!feeder.isLive() || exchange.copy() || update.operation() == Operation.SEEN) {
+      return;
+    }
+    LeaseRecord existing = decision.existing;
+    boolean isEnd = update.operation() == Operation.END;
+    long since = isEnd && update.endedAt() != 0 ? toClusterTime(update.endedAt()) : effectiveTime;
+    long until = since;
+    if (existing != null && decision.holder != null) {
+      boolean isHolder = decision.holder.client().equals(exchange.client());
+      until = isEnd && isHolder ? toClusterTime(existing.cltt()) : existing.since();
+    } else if (!isEnd && decision.tombstone != null) {
+      until = decision.tombstone.end();
+    }
+    if (since < until - 1 && !(isEnd && update.reason() == EndReason.EXPIRED)) {
+      history.addLate(update.key(), exchange.client(), isEnd, effectiveTime, since, until);
+    }
   }
 
   /** Restarts the periods of a binding whose relay-IDs, remote-IDs or line are about to change. */

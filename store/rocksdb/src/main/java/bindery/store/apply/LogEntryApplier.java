@@ -2,10 +2,12 @@ package bindery.store.apply;
 
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Link;
 import bindery.log.v1.LinkResult;
 import bindery.log.v1.Refusal;
+import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
@@ -14,6 +16,7 @@ import bindery.log.v1.Source;
 import bindery.log.v1.SourceResult;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
+import bindery.store.history.CoverageTracker;
 import bindery.store.history.HistoryBuffer;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.history.SourceGapLog;
@@ -101,6 +104,8 @@ public final class LogEntryApplier {
           acceptSweep(reader, rules, batch, command.getAcceptSweep(), time, result);
       case REMOVE_SOURCE ->
           removeSource(reader, rules, batch, command.getRemoveSource(), time, result);
+      case REMOVE_FEEDER ->
+          removeFeeder(reader, rules, batch, command.getRemoveFeeder(), time, result);
       case SKIPPED -> skip(reader, batch, position, result);
       case KIND_NOT_SET ->
           result.setRefusal(
@@ -144,7 +149,7 @@ public final class LogEntryApplier {
         identity == null
             ? Optional.empty()
             : Optional.of(MetaRowCodec.parseIdentity(identity).getIncarnation());
-    FeederSessions sessions = new FeederSessions(reader, rules, time);
+    FeederSessions sessions = newSessions(reader, rules, time);
     FeederSessions.OpenOutcome outcome =
         sessions.open(command.getOpenSession(), position.index(), incarnation);
     if (outcome.refusal() != null) {
@@ -156,6 +161,40 @@ public final class LogEntryApplier {
       result.setOpen(outcome.result());
       sessions.writeTo(batch);
     }
+  }
+
+  private static FeederSessions newSessions(RowReader reader, LevelRules rules, ClusterTime time) {
+    return new FeederSessions(reader, rules, new SourceGapLog(reader, rules, time), time);
+  }
+
+  private static void removeFeeder(
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      RemoveFeeder request,
+      ClusterTime time,
+      Result.Builder result) {
+    if (!rules.provesHistory()) {
+      result.setRefusal(
+          Refusal.newBuilder()
+              .setCode(Refusal.Code.NOT_SUPPORTED)
+              .setMessage(
+                  "removing a feeder needs cluster level "
+                      + LevelRules.LEVEL_OF_COVERAGE
+                      + "; run bindery upgrade finalize"));
+      return;
+    }
+    FeederSessions sessions = newSessions(reader, rules, time);
+    Source.Builder source = sessions.findSource(request.getSource());
+    Feeder.Builder feeder =
+        source == null ? null : FeederSessions.findFeeder(source, request.getFeeder());
+    if (source == null || feeder == null) {
+      result.setRefusal(
+          notFound("no feeder named " + request.getFeeder() + " in source " + request.getSource()));
+      return;
+    }
+    sessions.remove(source, feeder.build());
+    sessions.writeTo(batch);
   }
 
   private void changeLink(
@@ -250,11 +289,18 @@ public final class LogEntryApplier {
     batch.delete(ColumnFamily.SOURCE, key);
     Source source = MetaRowCodec.parseSource(row);
     SourceGapLog gaps = new SourceGapLog(reader, rules, time);
-    gaps.onRemoved(source);
+    if (rules.provesHistory()) {
+      new CoverageTracker(gaps, time).onSourceRemoved(source);
+    } else {
+      gaps.onRemoved(source);
+    }
     gaps.writeTo(batch);
     SyncMarks.deleteAll(reader, batch, source.getId());
     JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
     writeSourceResult(jobApplier.startRemoval(source), jobApplier, batch, result);
+    if (rules.countsLeases()) {
+      LeaseCounts.delete(batch, source.getId());
+    }
   }
 
   private static void writeSourceResult(
@@ -305,7 +351,8 @@ public final class LogEntryApplier {
     if (!before.resetsCarriedIds() && after.resetsCarriedIds()) {
       resetIdsOfRemovedSources(reader, batch);
     }
-    if (!before.storesTimeline() && after.storesTimeline()) {
+    if (before.storesTimeline() != after.storesTimeline()
+        || before.provesHistory() != after.provesHistory()) {
       HistoryCoverage.startTimeline(reader, batch, time);
     }
     batch.put(ColumnFamily.META, MetaKey.LEVEL.toBytes(), MetaRowCodec.encodeNumber(after.level()));

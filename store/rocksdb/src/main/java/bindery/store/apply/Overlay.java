@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.history.HistoryWriter;
+import bindery.store.history.SourceLinks;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
@@ -64,6 +65,7 @@ final class Overlay {
   private final SortedSet<Integer> prefixLengths;
   private final ChangeCollector changes;
   private final HistoryWriter history;
+  private final LeaseCounts counts;
   private final LevelRules rules;
   private long bytes;
   private long modifications;
@@ -100,6 +102,7 @@ final class Overlay {
   Overlay(RowReader reader, LevelRules rules, ClusterTime time) {
     history = new HistoryWriter(reader, rules, time);
     this.reader = reader;
+    counts = new LeaseCounts(reader);
     this.rules = rules;
     limits = rules.limits();
     prefixLengths = new TreeSet<>(reader.database().bounds().prefixLengths());
@@ -122,6 +125,10 @@ final class Overlay {
 
   LevelRules rules() {
     return rules;
+  }
+
+  LeaseCounts counts() {
+    return counts;
   }
 
   HistoryWriter history() {
@@ -256,6 +263,7 @@ final class Overlay {
    */
   void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
     LeaseRecord previous = isNew ? null : binding.leases().get(lease.key());
+    counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
     binding.put(lease);
     markChanged(binding);
     if (previous == null || sourceInRow(previous) != sourceInRow(lease)) {
@@ -289,6 +297,8 @@ final class Overlay {
 
   /** Removes a lease from a binding. The caller must set its lease row in the same write. */
   void remove(BindingRecord binding, LeaseKey lease) {
+    LeaseRecord removed = binding.leases().get(lease);
+    counts.onHolders(removed == null ? List.of() : removed.holders(), List.of());
     binding.remove(lease);
     markChanged(binding);
   }
@@ -350,6 +360,13 @@ final class Overlay {
             .toList();
     for (Entry entry : changed) {
       writeBinding(batch, entry, format, carried);
+    }
+    if (rules.provesHistory()) {
+      SourceLinks links = SourceLinks.attachedTo(reader);
+      changed.forEach(entry -> links.track(entry.record, batch));
+    }
+    if (rules.countsLeases()) {
+      counts.writeTo(batch);
     }
     history.writeTo(batch);
     // Listeners get the changes in the order of the updates.

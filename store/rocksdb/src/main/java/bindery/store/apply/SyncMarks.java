@@ -21,7 +21,7 @@ import java.util.Set;
  * only while it has an open resync or a sweep. Any later resync has a higher generation than all of
  * them, so they are deleted together then.
  */
-final class SyncMarks implements ExchangeApplier.Marker {
+final class SyncMarks {
   private final RowReader reader;
   private final Map<MarkPage.Id, MarkPage> pages = new HashMap<>();
   private final Set<MarkPage.Id> changed = new HashSet<>();
@@ -52,13 +52,17 @@ final class SyncMarks implements ExchangeApplier.Marker {
     changed.removeIf(id -> id.source() == source);
   }
 
-  @Override
-  public void mark(ItemOrigin origin, LeaseKey lease) {
-    if (marking.contains(origin.source())) {
-      MarkPage.Id id = MarkPage.Id.of(origin.source(), lease);
-      page(id).mark(lease, origin.generation());
-      changed.add(id);
+  /** Marks a lease, and returns true if it had no mark of this generation. */
+  boolean mark(ItemOrigin origin, LeaseKey lease) {
+    if (!marking.contains(origin.source())) {
+      return false;
     }
+    MarkPage.Id id = MarkPage.Id.of(origin.source(), lease);
+    MarkPage page = page(id);
+    boolean isFirst = page.generation(lease) < origin.generation();
+    page.mark(lease, origin.generation());
+    changed.add(id);
+    return isFirst;
   }
 
   /** Returns the generation of a lease's mark; 0 if it has none. */

@@ -180,6 +180,7 @@ public final class UnchangedDetector {
             Unchanged.newBuilder()
                 .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
                 .addAllStaleLeases(staleLeases)
+                .setSyncGeneration(source.getSyncGeneration())
                 .setSweepSteps(source.getSweepSteps()))
         .build();
   }

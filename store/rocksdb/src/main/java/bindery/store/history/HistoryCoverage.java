@@ -49,7 +49,7 @@ public final class HistoryCoverage {
    */
   static List<Unknown> unknownTimes(RowReader reader, long now) {
     long start =
-        reader.get(MetaKey.TIMELINE_FROM) == null
+        !MetaRowCodec.readRules(reader).provesHistory()
             ? now + 1
             : MetaRowCodec.readNumber(reader, MetaKey.TIMELINE_FROM);
     long keptFrom = keptFrom(reader, now);

@@ -2,6 +2,7 @@ package bindery.store.history;
 
 import bindery.log.v1.EndedPeriods;
 import bindery.log.v1.HistoryRecord;
+import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
@@ -12,6 +13,8 @@ import bindery.store.model.StoreException;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.row.BindingKey;
+import bindery.store.row.HistoryKeys;
+import bindery.store.row.KeyRange;
 import bindery.store.scan.BindingSelector;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -26,7 +29,7 @@ public record HistoryEntry(HistoryRecord record) {
     return new HistoryEntry(MetaRowCodec.parse("history row", HistoryRecord.parser(), row));
   }
 
-  /** Returns the binding as it was, with only the leases that left it; empty for a link record. */
+  /** Returns the binding as it was, with only the leases that left it; empty for other records. */
   public Optional<BindingSelector.MatchFields> formerBinding() {
     if (!record.hasPeriods()) {
       return Optional.empty();
@@ -60,8 +63,19 @@ public record HistoryEntry(HistoryRecord record) {
             .orElse(0));
   }
 
+  /** Returns the keys of the index rows that this record has under its key. */
+  public List<byte[]> indexKeys(byte[] key) {
+    KeyRange index = record.hasLate() ? HistoryKeys.LATE_INDEX_ROWS : HistoryKeys.INDEX_ROWS;
+    return leases().stream().map(lease -> HistoryKeys.index(index, lease, key)).toList();
+  }
+
   public List<LeaseKey> leases() {
     try {
+      if (record.hasLate()) {
+        LateUpdate late = record.getLate();
+        return List.of(
+            new LeaseKey(LeaseKey.Kind.of(late.getKind()), Topology.of(late.getPrefix())));
+      }
       return record.getPeriods().getPeriodsList().stream()
           .map(
               period ->

@@ -2,11 +2,13 @@ package bindery.store.history;
 
 import bindery.log.v1.EndedPeriods;
 import bindery.log.v1.HistoryRecord;
+import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
+import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
@@ -76,24 +78,66 @@ public final class HistoryWriter {
       long endTime,
       long cltt,
       LeasePeriod.Reason reason) {
+    endPeriod(binding, lease, endTime, endTime, cltt, reason);
+  }
+
+  /**
+   * Ends the current period of a lease at an unknown time between two others.
+   *
+   * @param earliest ignored below level 6
+   */
+  public void endPeriod(
+      BindingRecord binding,
+      LeaseRecord lease,
+      long earliest,
+      long endTime,
+      long cltt,
+      LeasePeriod.Reason reason) {
     if (!lease.hasOpenPeriod(now)) {
       return;
     }
     long until = Math.max(lease.since(), Math.min(endTime, lease.validEnd()));
-    LeaseKey key = lease.key();
-    open.computeIfAbsent(binding.key(), unused -> newRecord(binding))
-        .addPeriodsBuilder()
-        .setKind(key.kind().code())
-        .setPrefix(
-            Prefix.newBuilder()
-                .setAddress(ByteString.copyFrom(key.prefix().address().toArray()))
-                .setLength(key.prefix().length()))
-        .setSince(DhcpTime.toUnixSeconds(lease.since()))
-        .setUntil(DhcpTime.toUnixSeconds(until))
-        .setCltt(DhcpTime.toUnixSeconds(cltt))
-        .setReason(lease.validEnd() < endTime ? LeasePeriod.Reason.EXPIRED : reason)
-        .setHostname(lease.hostname())
-        .setSource(rules.storesTimeline() ? lease.firstSource() : 0);
+    // Times have whole seconds, so a range of one second is exact.
+    boolean isUncertain = rules.provesHistory() && earliest < until - 1;
+    LeasePeriod.Builder period =
+        open.computeIfAbsent(binding.key(), unused -> newRecord(binding))
+            .addPeriodsBuilder()
+            .setKind(lease.key().kind().code())
+            .setPrefix(prefix(lease.key()))
+            .setSince(DhcpTime.toUnixSeconds(lease.since()))
+            .setUntil(DhcpTime.toUnixSeconds(until))
+            .setCltt(DhcpTime.toUnixSeconds(cltt))
+            .setReason(
+                lease.validEnd() < endTime && !isUncertain ? LeasePeriod.Reason.EXPIRED : reason)
+            .setHostname(lease.hostname())
+            .setSource(rules.storesTimeline() ? lease.firstSource() : 0)
+            .setLineAssumed(lease.isLineAssumed());
+    if (isUncertain) {
+      period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
+    }
+  }
+
+  private static Prefix.Builder prefix(LeaseKey lease) {
+    return Prefix.newBuilder()
+        .setAddress(ByteString.copyFrom(lease.prefix().address().toArray()))
+        .setLength(lease.prefix().length());
+  }
+
+  /**
+   * Records an update that came too late to change the lease, and the time that it puts in doubt.
+   */
+  public void addLate(
+      LeaseKey lease, @Nullable Duid client, boolean isEnd, long cltt, long since, long until) {
+    LateUpdate.Builder late =
+        LateUpdate.newBuilder()
+            .setKind(lease.kind().code())
+            .setPrefix(prefix(lease))
+            .setClient(client == null ? ByteString.EMPTY : bytes(client.octets()))
+            .setIsEnd(isEnd)
+            .setCltt(DhcpTime.toUnixSeconds(cltt))
+            .setSince(DhcpTime.toUnixSeconds(since))
+            .setUntil(DhcpTime.toUnixSeconds(until));
+    add(now, HistoryRecord.newBuilder().setLate(late).build());
   }
 
   /**
@@ -163,10 +207,10 @@ public final class HistoryWriter {
 
   /** Deletes a stored record and its index rows, and returns the number of deleted rows. */
   public int purge(byte[] key, byte[] row) {
-    List<LeaseKey> leases = HistoryEntry.decode(row).leases();
+    List<byte[]> index = HistoryEntry.decode(row).indexKeys(key);
     purged.add(key);
-    leases.forEach(lease -> purged.add(HistoryKeys.index(lease, key)));
-    return 1 + leases.size();
+    purged.addAll(index);
+    return 1 + index.size();
   }
 
   public void purgedBefore(long time) {
@@ -197,9 +241,9 @@ public final class HistoryWriter {
       HistoryRecord record = each.record();
       byte[] key = HistoryKeys.record(each.time(), ++serial);
       batch.put(ColumnFamily.HISTORY, key, MetaRowCodec.encodeMessage(record));
-      for (LeaseKey lease : new HistoryEntry(record).leases()) {
-        batch.put(ColumnFamily.HISTORY, HistoryKeys.index(lease, key));
-      }
+      new HistoryEntry(record)
+          .indexKeys(key)
+          .forEach(index -> batch.put(ColumnFamily.HISTORY, index));
     }
     batch.put(
         ColumnFamily.META, MetaKey.HISTORY_SERIAL.toBytes(), MetaRowCodec.encodeNumber(serial));

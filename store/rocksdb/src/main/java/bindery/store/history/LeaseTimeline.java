@@ -6,7 +6,11 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.row.BindingKey;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lists who held an address during a range of time, and for which parts of that range the list may
@@ -15,28 +19,45 @@ import java.util.List;
  *
  * @param periods those that overlap the range, oldest first. Two can overlap if the end of the
  *     first was only inferred
- * @param unknown limited to the range, oldest first. They can overlap each other and the periods
+ * @param unknown limited to the range, oldest first. They can overlap the periods, but not each
+ *     other
  * @param isTruncated true if the lease has more periods than one lookup reads, so that later ones
  *     are missing
+ * @param recordedFrom the time at which complete records begin
+ * @param unknownBeforeStarts the unknown seconds that directly precede a period, in the range or
+ *     not
  */
-public record LeaseTimeline(List<Period> periods, List<Unknown> unknown, boolean isTruncated) {
+public record LeaseTimeline(
+    List<Period> periods,
+    List<Unknown> unknown,
+    boolean isTruncated,
+    long recordedFrom,
+    Set<Long> unknownBeforeStarts) {
 
   public LeaseTimeline {
     periods = List.copyOf(periods);
     unknown = List.copyOf(unknown);
+    unknownBeforeStarts = Set.copyOf(unknownBeforeStarts);
+  }
+
+  /** Returns true if the client may have held the lease before its period. */
+  public boolean mayStartEarlier(Period period) {
+    return unknownBeforeStarts.contains(period.since() - 1);
   }
 
   /**
    * Describes the time during which one client held a lease at one location.
    *
-   * @param relayData the data of OPTION_LQ_RELAY_DATA from the last exchange; empty if it was
-   *     direct
-   * @param source empty if it was not recorded, or the source has been removed
+   * @param relayData the data of OPTION_LQ_RELAY_DATA from the last relayed exchange; empty if
+   *     there was none
+   * @param source empty if it was not recorded
    * @param since the first exchange that the cluster knows; the client may have had the lease
    *     earlier
    * @param until the expiry if the lease is still held; {@link Long#MAX_VALUE} for never
    * @param cltt the client's last exchange about the lease
    * @param end {@code REASON_UNSPECIFIED} if the lease is still held
+   * @param certainUntil before {@code until} if the lease ended at an unknown time between them
+   * @param isLineAssumed true if no exchange of the period had relay data
    */
   public record Period(
       LeaseKey lease,
@@ -50,7 +71,9 @@ public record LeaseTimeline(List<Period> periods, List<Unknown> unknown, boolean
       long since,
       long until,
       long cltt,
-      LeasePeriod.Reason end) {
+      LeasePeriod.Reason end,
+      long certainUntil,
+      boolean isLineAssumed) {
 
     public Period {
       relayIds = List.copyOf(relayIds);
@@ -62,8 +85,47 @@ public record LeaseTimeline(List<Period> periods, List<Unknown> unknown, boolean
    * Describes a time in which a lease may have had a holder that the cluster does not know.
    *
    * @param source empty if the reason concerns the whole cluster
+   * @param feeder empty unless the time lasts until this feeder confirms it
    */
-  public record Unknown(Reason reason, String source, long since, long until) {
+  public record Unknown(Reason reason, String source, String feeder, long since, long until) {
+    public Unknown(Reason reason, String source, long since, long until) {
+      this(reason, source, "", since, until);
+    }
+
+    Unknown ofFeeder(String name) {
+      return new Unknown(reason, source, name, since, until);
+    }
+
+    /** Returns the part in a range; empty if there is none. */
+    public Optional<Unknown> within(long from, long to) {
+      long first = Math.max(since, from);
+      long last = Math.min(until, to);
+      return first <= last
+          ? Optional.of(new Unknown(reason, source, feeder, first, last))
+          : Optional.empty();
+    }
+
+    /** Sorts intervals and removes their overlaps. The one that began first gives the reason. */
+    static List<Unknown> merge(List<Unknown> intervals) {
+      List<Unknown> sorted = new ArrayList<>(intervals);
+      sorted.removeIf(each -> each.since > each.until);
+      sorted.sort(Comparator.comparingLong(Unknown::since).thenComparing(Unknown::reason));
+      List<Unknown> merged = new ArrayList<>();
+      for (Unknown next : sorted) {
+        Unknown last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+        if (last == null || (next.since > last.until && next.since - 1 > last.until)) {
+          merged.add(next);
+        } else if (next.until > last.until) {
+          boolean isSame = next.reason == last.reason && next.source.equals(last.source);
+          if (isSame) {
+            merged.remove(merged.size() - 1);
+          }
+          long first = isSame ? last.since : last.until + 1;
+          merged.add(new Unknown(next.reason, next.source, next.feeder, first, next.until));
+        }
+      }
+      return merged;
+    }
 
     /** Lists why the history can be incomplete. */
     public enum Reason {
@@ -75,10 +137,20 @@ public record LeaseTimeline(List<Period> periods, List<Unknown> unknown, boolean
       RESTORED,
       /** The source had not completed its first resync. */
       SOURCE_NOT_FED,
+      /** A live feeder has stopped confirming. */
       SOURCE_SILENT,
       /** A feeder of the source may have missed updates. */
       SOURCE_GAP,
-      FUTURE
+      FUTURE,
+      NO_LIVE_FEEDER,
+      /** No source served the address. */
+      NO_SOURCE,
+      /** A feeder's next confirmation is due within seconds. */
+      NOT_CONFIRMED,
+      /** A lease ended at some time in the interval. */
+      END_UNKNOWN,
+      /** An update arrived after a newer one. */
+      LATE_UPDATE
     }
   }
 }

@@ -9,6 +9,7 @@ import bindery.log.v1.SourceGap;
 import bindery.log.v1.SourceGap.Reason;
 import bindery.log.v1.SourceGaps;
 import bindery.log.v1.SourceOrBuilder;
+import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
@@ -26,6 +27,9 @@ import java.util.List;
  * that a lookup can report them instead of "nobody". Records nothing below {@link
  * Schema#LEVEL_OF_TIMELINE}.
  *
+ * <p>Level 5 derives gaps from silence. From level 6 on, {@link CoverageTracker} supplies them, and
+ * {@link SourceCoverage} reads them.
+ *
  * <p>An open gap follows from the source's row. It moves to one row of {@code meta} when it closes.
  * Above {@value #GAPS_MAX} gaps, the nearest two of a source are joined, which only makes lookups
  * more cautious. Times are seconds since 1970. Serves one log entry or one lookup.
@@ -39,6 +43,7 @@ public final class SourceGapLog {
   private final RowReader reader;
   private final ClusterTime time;
   private final long now;
+  private final LevelRules rules;
   private final boolean isEnabled;
   private final Settings settings;
   private final List<SourceGap> closed = new ArrayList<>();
@@ -47,6 +52,7 @@ public final class SourceGapLog {
     this.reader = reader;
     this.time = time;
     now = time.unixMillis() / 1_000;
+    this.rules = rules;
     isEnabled = rules.storesTimeline();
     settings = isEnabled ? StoreSettings.read(reader) : Settings.getDefaultInstance();
   }
@@ -56,11 +62,8 @@ public final class SourceGapLog {
     if (!isEnabled) {
       return;
     }
-    if (isSilent(source)) {
-      closed.add(gap(source, Reason.SILENT, source.getLastItemMillis() / 1_000));
-    } else if (source.getFed() && item.hasBeginSync() && feeder.getLastSequence() == 0) {
-      // The feeder could not resume, so it sends only the leases that exist now.
-      closed.add(gap(source, Reason.MISSED, source.getLastItemMillis() / 1_000));
+    if (!rules.provesHistory()) {
+      closeSilence(source, feeder, item);
     }
     if (item.hasAlive()) {
       onHeartbeat(source, feeder, item.getAlive());
@@ -71,6 +74,15 @@ public final class SourceGapLog {
           closeReported(source, other);
         }
       }
+    }
+  }
+
+  private void closeSilence(Source.Builder source, Feeder.Builder feeder, Item item) {
+    if (isSilent(source)) {
+      closed.add(gap(source, Reason.SILENT, source.getLastItemMillis() / 1_000));
+    } else if (source.getFed() && item.hasBeginSync() && feeder.getLastSequence() == 0) {
+      // The feeder could not resume, so it sends only the leases that exist now.
+      closed.add(gap(source, Reason.MISSED, source.getLastItemMillis() / 1_000));
     }
   }
 
@@ -96,23 +108,39 @@ public final class SourceGapLog {
   /** Closes the gap before the first complete resync. Call it before the source is marked fed. */
   public void onFed(Source.Builder source) {
     if (isEnabled && !source.getFed()) {
-      closed.add(gap(source, Reason.NOT_FED, source.getRestoredUntil()));
+      if (!rules.provesHistory()) {
+        closed.add(gap(source, Reason.NOT_FED, source.getRestoredUntil()));
+      }
       source.clearRestoredUntil();
     }
   }
 
-  /** Closes all gaps of a source that is being removed. */
+  /** Closes all gaps of a source that is being removed, below level 6. */
   public void onRemoved(Source source) {
     if (isEnabled) {
       closed.addAll(open(source));
     }
   }
 
-  /** Returns the stored gaps, and the open gaps of these sources as if they closed now. */
-  List<SourceGap> closedAndOpen(List<Source> sources) {
-    List<SourceGap> gaps = read();
-    sources.forEach(source -> gaps.addAll(open(source)));
-    return gaps;
+  void add(SourceOrBuilder source, Reason reason, long since, long until) {
+    closed.add(gap(source, reason, since).toBuilder().setUntil(until).build());
+  }
+
+  void addRemoval(Source source) {
+    closed.add(gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId()).build());
+  }
+
+  /** Returns when a source of this name was last removed; 0 if that is not recorded. */
+  long lastRemoval(String name) {
+    return read(reader).stream()
+        .filter(gap -> gap.getReason() == Reason.REMOVED && gap.getSource().equals(name))
+        .mapToLong(SourceGap::getUntil)
+        .max()
+        .orElse(0);
+  }
+
+  boolean isSilentSince(long seconds) {
+    return StoreSettings.isSilentSince(seconds * 1_000, settings, time);
   }
 
   private List<SourceGap> open(Source source) {
@@ -145,7 +173,7 @@ public final class SourceGapLog {
         .build();
   }
 
-  private List<SourceGap> read() {
+  static List<SourceGap> read(RowReader reader) {
     byte[] row = reader.get(MetaKey.SOURCE_GAPS);
     return row == null
         ? new ArrayList<>()
@@ -158,15 +186,25 @@ public final class SourceGapLog {
     if (closed.isEmpty()) {
       return;
     }
-    List<SourceGap> gaps = read();
-    gaps.removeIf(gap -> gap.getUntil() < now - StoreSettings.retainHistorySeconds(settings));
+    List<SourceGap> gaps = read(reader);
+    // The retention time can be raised again, so only the purge shows that a gap is not needed.
+    long keptFrom =
+        rules.provesHistory()
+            ? DhcpTime.toUnixSeconds(MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM))
+            : now - StoreSettings.retainHistorySeconds(settings);
+    gaps.removeIf(gap -> gap.getUntil() < keptFrom);
     for (SourceGap gap : closed) {
+      if (gap.getReason() == Reason.REMOVED) {
+        gaps.replaceAll(
+            earlier -> isFirstGapOf(gap.getSource(), earlier) ? absent(earlier) : earlier);
+      }
       gaps.add(gap);
       int last = gaps.size() - 1;
       int previous = previousOfSource(gaps, last);
       if (previous >= 0
           && gaps.get(previous).getReason() == gap.getReason()
-          && distance(gaps, previous, last) <= JOIN_SECONDS) {
+          && gap.getReason() != Reason.REMOVED
+          && distance(gaps, previous, last) <= (rules.provesHistory() ? 1 : JOIN_SECONDS)) {
         join(gaps, previous, last);
       } else if (gaps.size() > GAPS_MAX) {
         joinNearest(gaps);
@@ -177,6 +215,14 @@ public final class SourceGapLog {
         ColumnFamily.META,
         MetaKey.SOURCE_GAPS.toBytes(),
         MetaRowCodec.encodeMessage(SourceGaps.newBuilder().addAllGaps(gaps).build()));
+  }
+
+  private static boolean isFirstGapOf(String source, SourceGap gap) {
+    return gap.getReason() == Reason.NOT_FED && gap.getSource().equals(source);
+  }
+
+  private static SourceGap absent(SourceGap gap) {
+    return gap.toBuilder().setReason(Reason.ABSENT).build();
   }
 
   /** Returns the index of the previous gap of the same source, or -1. */
@@ -193,7 +239,7 @@ public final class SourceGapLog {
   }
 
   // Joins the oldest two if every gap has another source.
-  private static void joinNearest(List<SourceGap> gaps) {
+  private void joinNearest(List<SourceGap> gaps) {
     int earlier = 0;
     int later = 1;
     long nearest = Long.MAX_VALUE;
@@ -208,15 +254,21 @@ public final class SourceGapLog {
     join(gaps, earlier, later);
   }
 
-  private static void join(List<SourceGap> gaps, int earlier, int later) {
+  private void join(List<SourceGap> gaps, int earlier, int later) {
     SourceGap first = gaps.get(earlier);
     SourceGap second = gaps.get(later);
-    gaps.set(
-        later,
+    SourceGap.Builder joined =
         second.toBuilder()
             .setSince(Math.min(first.getSince(), second.getSince()))
-            .setReason(first.getReason() == second.getReason() ? second.getReason() : Reason.MISSED)
-            .build());
+            .setReason(
+                first.getReason() == second.getReason() ? second.getReason() : Reason.MISSED);
+    if (rules.provesHistory()) { // a gap can close late, and only counts for its source's links
+      joined.setUntil(Math.max(first.getUntil(), second.getUntil()));
+      if (!first.getSource().equals(second.getSource())) {
+        joined.clearSource().setReason(Reason.MISSED);
+      }
+    }
+    gaps.set(later, joined.build());
     gaps.remove(earlier);
   }
 }

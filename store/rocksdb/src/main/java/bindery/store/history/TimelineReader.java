@@ -1,9 +1,9 @@
 package bindery.store.history;
 
 import bindery.log.v1.EndedPeriods;
+import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Source;
-import bindery.log.v1.SourceGap;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
@@ -11,7 +11,6 @@ import bindery.model.LeaseKey;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.ClusterTime;
-import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
@@ -20,23 +19,24 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
+import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.scan.BindingSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Builds one {@link LeaseTimeline} from the history records and current bindings of a snapshot.
  *
- * <p>Seeks the index twice for each prefix length that occurs, and reads only the records of the
- * matching leases. Times are seconds since 2000. Methods throw {@code StoreException} if a row is
- * corrupt.
+ * <p>Reads only the records of the matching leases, and seeks to the start of the range. Times are
+ * seconds since 2000. Methods throw {@code StoreException} if a row is corrupt.
  */
 public final class TimelineReader {
   /** Allows a lease that changes hands every hour for a year. */
@@ -44,13 +44,14 @@ public final class TimelineReader {
 
   private static final int RECORDS_MAX = 200_000;
   private static final long BYTES_MAX = 64 << 20;
-  private static final int ADDRESS_LENGTH = 128;
+  private static final Set<LeasePeriod.Reason> REPORTED_ENDS =
+      Set.of(LeasePeriod.Reason.RELEASED, LeasePeriod.Reason.DECLINED, LeasePeriod.Reason.REMOVED);
 
   private final RowReader reader;
-  private final List<Source> sources;
-  private final ClusterTime time;
+  private final SourceCoverage coverage;
   private final long now;
   private final List<Period> periods = new ArrayList<>();
+  private final List<Unknown> doubts = new ArrayList<>();
   private int recordsRead;
   private long periodBytes;
   private boolean isTruncated;
@@ -58,84 +59,147 @@ public final class TimelineReader {
   /** Reads from a snapshot that the caller holds, with that snapshot's sources and cluster time. */
   public TimelineReader(RowReader reader, List<Source> sources, ClusterTime time) {
     this.reader = reader;
-    this.sources = sources;
-    this.time = time;
     now = time.second();
+    coverage = new SourceCoverage(reader, sources, now);
   }
 
-  /** Returns the timeline of all leases that contain the target. Call it once. */
+  /** Returns the timeline of all leases that contain the target or are inside it. Call it once. */
   public LeaseTimeline read(Ipv6Prefix target, long from, long to) {
     // The purge may not have run yet, and an expired lease stays in its binding for retain-ended.
     long first =
         Math.max(from, now - StoreSettings.retainHistorySeconds(StoreSettings.read(reader)));
-    for (LeaseKey lease : containing(target)) {
-      if (first <= to) {
-        readRecords(lease, first, to);
-        current(lease).filter(period -> overlaps(period, first, to)).ifPresent(periods::add);
+    Set<LeaseKey> leases = first <= to ? RelatedLeaseFinder.find(reader, target) : Set.of();
+    // A lease of a server whose clock is behind expires later than its record says.
+    long earliestEnd = first - coverage.secondsBehind();
+    for (LeaseKey lease : leases) {
+      for (Period period : readPeriods(lease, earliestEnd, to)) {
+        addDoubts(period);
+        if (period.since() <= to && period.until() >= first) {
+          periods.add(period);
+        }
       }
+      readLateUpdates(lease, first, to);
     }
+    isTruncated |= leases.size() > RelatedLeaseFinder.LEASES_MAX;
     periods.sort(Comparator.comparingLong(Period::since));
-    return new LeaseTimeline(periods, unknownTimes(from, to), isTruncated);
+    List<Unknown> unknown = new ArrayList<>(HistoryCoverage.unknownTimes(reader, now));
+    long recordedFrom = unknown.get(0).until() + 1;
+    unknown.addAll(coverage.unknownTimes(target, periods));
+    unknown.addAll(doubts);
+    List<Unknown> merged = Unknown.merge(unknown);
+    return new LeaseTimeline(
+        periods,
+        merged.stream().flatMap(each -> each.within(from, to).stream()).toList(),
+        isTruncated,
+        recordedFrom,
+        periods.stream()
+            .map(period -> period.since() - 1)
+            .filter(
+                time ->
+                    merged.stream().anyMatch(each -> each.since() <= time && time <= each.until()))
+            .collect(Collectors.toSet()));
   }
 
-  /** Returns the leases that contain the target and may be stored, most specific first. */
-  private List<LeaseKey> containing(Ipv6Prefix target) {
-    List<LeaseKey> leases = new ArrayList<>();
-    if (target.length() == ADDRESS_LENGTH) {
-      leases.add(LeaseKey.ofAddress(target.address()));
+  private void addDoubts(Period period) {
+    if (period.certainUntil() < period.until()) {
+      doubts.add(
+          new Unknown(Unknown.Reason.END_UNKNOWN, "", period.certainUntil() + 1, period.until()));
     }
-    NavigableSet<Integer> lengths = new TreeSet<>(reader.database().bounds().prefixLengths());
-    for (int length = nextRecordedLength(0); length > 0; length = nextRecordedLength(length)) {
-      lengths.add(length);
-    }
-    for (int length : lengths.headSet(target.length(), true).descendingSet()) {
-      leases.add(LeaseKey.ofPrefix(new Ipv6Prefix(target.address().masked(length), length)));
-    }
-    return leases;
-  }
-
-  /** Returns the next longer prefix length that a record has; 0 if there is none. */
-  private int nextRecordedLength(int after) {
-    try (RowIterator index =
-        reader.range(
-            ColumnFamily.HISTORY,
-            HistoryKeys.indexFromLength(after + 1),
-            HistoryKeys.INDEX_ROWS.to())) {
-      return index.next() ? HistoryKeys.prefixLength(index.key()) : 0;
+    if (period.end() == LeasePeriod.Reason.EXPIRED) {
+      long latest = Math.min(now, period.until() + coverage.secondsBehind(period.source()));
+      doubts.add(new Unknown(Unknown.Reason.END_UNKNOWN, "", period.until() + 1, latest));
     }
   }
 
-  private static boolean overlaps(Period period, long from, long to) {
-    return period.since() <= to && period.until() >= from;
-  }
-
-  // A record is never older than the end of its periods. But a late update can make it much newer
-  // than their start, so the scan cannot stop at the end of the range.
-  private void readRecords(LeaseKey lease, long from, long to) {
-    try (RowIterator index =
-        reader.range(
-            ColumnFamily.HISTORY,
-            HistoryKeys.index(lease, HistoryKeys.record(from, 0)),
-            Keys.upperBound(HistoryKeys.indexPrefix(lease)))) {
-      while (index.next()) {
-        if (++recordsRead > RECORDS_MAX
-            || periods.size() >= PERIODS_MAX
-            || periodBytes > BYTES_MAX) {
-          isTruncated = true;
-          return;
-        }
-        byte[] row = reader.get(ColumnFamily.HISTORY, HistoryKeys.recordOf(index.key()));
-        if (row == null) {
-          throw Keys.corrupt("history index row", index.key(), "a history record for it");
-        }
+  /**
+   * Returns the periods of a lease that overlap the range, or put a part of it in doubt.
+   *
+   * <p>A record is never older than the end of its periods, and a lease's periods follow each
+   * other. So the scan stops at the first one whose client was seen after the range.
+   */
+  private List<Period> readPeriods(LeaseKey lease, long from, long to) {
+    List<Period> found = new ArrayList<>();
+    Set<List<Object>> starts = new HashSet<>();
+    try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
+      while (index.next() && hasBudget(found.size())) {
+        byte[] row = record(index.key());
         for (Period period : recorded(HistoryEntry.decode(row), lease)) {
-          if (overlaps(period, from, to)) {
-            periods.add(period);
+          if (Math.min(period.since(), period.cltt()) > to) {
+            return found;
+          }
+          // Below level 6, each import of a file recorded its ended periods again.
+          if (overlaps(period, from, to)
+              && starts.add(
+                  List.of(
+                      period.binding(),
+                      period.since(),
+                      period.cltt(),
+                      period.relayData(),
+                      period.end()))) {
+            found.add(period);
             periodBytes += row.length;
           }
         }
       }
     }
+    current(lease).filter(period -> overlaps(period, from, to)).ifPresent(found::add);
+    return found;
+  }
+
+  private static boolean overlaps(Period period, long from, long to) {
+    return Math.min(period.since(), period.certainUntil()) <= to && period.until() >= from;
+  }
+
+  private boolean hasBudget(int pending) {
+    isTruncated |=
+        ++recordsRead > RECORDS_MAX
+            || periods.size() + pending >= PERIODS_MAX
+            || periodBytes > BYTES_MAX;
+    return !isTruncated;
+  }
+
+  private RowIterator records(KeyRange index, LeaseKey lease, long from) {
+    return reader.range(
+        ColumnFamily.HISTORY,
+        HistoryKeys.index(index, lease, HistoryKeys.record(from, 0)),
+        Keys.upperBound(HistoryKeys.indexPrefix(index, lease)));
+  }
+
+  private byte[] record(byte[] indexKey) {
+    byte[] row = reader.get(ColumnFamily.HISTORY, HistoryKeys.recordOf(indexKey));
+    if (row == null) {
+      throw Keys.corrupt("history index row", indexKey, "a history record for it");
+    }
+    return row;
+  }
+
+  private void readLateUpdates(LeaseKey lease, long from, long to) {
+    try (RowIterator index = records(HistoryKeys.LATE_INDEX_ROWS, lease, from)) {
+      while (index.next() && hasBudget(0)) {
+        LateUpdate late = HistoryEntry.decode(record(index.key())).record().getLate();
+        new Unknown(
+                Unknown.Reason.LATE_UPDATE,
+                "",
+                DhcpTime.ofUnixSeconds(late.getSince()),
+                DhcpTime.ofUnixSeconds(late.getUntil()))
+            .within(from, to)
+            .filter(doubt -> contradictsHistory(late, lease))
+            .ifPresent(doubts::add);
+      }
+    }
+  }
+
+  // A late grant must be inside a period of its client. A late end must have ended one.
+  private boolean contradictsHistory(LateUpdate late, LeaseKey lease) {
+    long cltt = DhcpTime.ofUnixSeconds(late.getCltt());
+    Bytes client = Bytes.wrap(late.getClient().toByteArray());
+    List<Period> own =
+        readPeriods(lease, cltt - 1, cltt + 1).stream()
+            .filter(period -> client.isEmpty() || period.binding().client().octets().equals(client))
+            .toList();
+    return late.getIsEnd()
+        ? !own.isEmpty() && own.stream().noneMatch(period -> REPORTED_ENDS.contains(period.end()))
+        : own.isEmpty();
   }
 
   private List<Period> recorded(HistoryEntry entry, LeaseKey lease) {
@@ -155,11 +219,14 @@ public final class TimelineReader {
                 Bytes.wrap(record.getRelayData().toByteArray()),
                 Bytes.wrap(record.getHardwareAddress().toByteArray()),
                 period.getHostname(),
-                sourceName(period.getSource()),
+                coverage.name(period.getSource()),
                 DhcpTime.ofUnixSeconds(period.getSince()),
                 DhcpTime.ofUnixSeconds(period.getUntil()),
                 DhcpTime.ofUnixSeconds(period.getCltt()),
-                period.getReason()));
+                period.getReason(),
+                DhcpTime.ofUnixSeconds(
+                    period.hasCertainUntil() ? period.getCertainUntil() : period.getUntil()),
+                period.getLineAssumed()));
       }
     }
     return found;
@@ -192,56 +259,12 @@ public final class TimelineReader {
             binding.relayData(),
             binding.hardwareAddress(),
             lease.hostname(),
-            sourceName(lease.firstSource()),
+            coverage.name(lease.firstSource()),
             lease.since(),
             lease.validEnd(),
             lease.cltt(),
-            lease.isLive(now)
-                ? LeasePeriod.Reason.REASON_UNSPECIFIED
-                : LeasePeriod.Reason.EXPIRED));
-  }
-
-  private String sourceName(int id) {
-    return sources.stream()
-        .filter(source -> source.getId() == id)
-        .map(Source::getName)
-        .findFirst()
-        .orElse("");
-  }
-
-  private List<Unknown> unknownTimes(long from, long to) {
-    List<Unknown> ofCluster = HistoryCoverage.unknownTimes(reader, now);
-    List<Unknown> unknown = new ArrayList<>();
-    ofCluster.forEach(each -> addClipped(unknown, each, from, to));
-    // Before the records begin, the state of a source adds nothing.
-    long recordedFrom = Math.max(from, ofCluster.get(0).until() + 1);
-    for (SourceGap gap :
-        new SourceGapLog(reader, MetaRowCodec.readRules(reader), time).closedAndOpen(sources)) {
-      Unknown.Reason reason =
-          switch (gap.getReason()) {
-            case NOT_FED -> Unknown.Reason.SOURCE_NOT_FED;
-            case SILENT -> Unknown.Reason.SOURCE_SILENT;
-            case MISSED, REASON_UNSPECIFIED, UNRECOGNIZED -> Unknown.Reason.SOURCE_GAP;
-          };
-      addClipped(
-          unknown,
-          new Unknown(
-              reason,
-              gap.getSource(),
-              DhcpTime.ofUnixSeconds(gap.getSince()),
-              DhcpTime.ofUnixSeconds(gap.getUntil())),
-          recordedFrom,
-          to);
-    }
-    unknown.sort(Comparator.comparingLong(Unknown::since));
-    return unknown;
-  }
-
-  private static void addClipped(List<Unknown> list, Unknown unknown, long from, long to) {
-    long since = Math.max(from, unknown.since());
-    long until = Math.min(to, unknown.until());
-    if (since <= until) {
-      list.add(new Unknown(unknown.reason(), unknown.source(), since, until));
-    }
+            lease.isLive(now) ? LeasePeriod.Reason.REASON_UNSPECIFIED : LeasePeriod.Reason.EXPIRED,
+            lease.validEnd(),
+            lease.isLineAssumed()));
   }
 }

@@ -16,6 +16,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_TIMELINE = 5;
   public static final int LEVEL_OF_MARKS = 5;
   public static final int LEVEL_OF_LINES = 6;
+  public static final int LEVEL_OF_COVERAGE = 6;
 
   public LevelRules {
     limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
@@ -93,6 +94,19 @@ public record LevelRules(long level, EntryLimits limits) {
   /** An exchange can declare that its prefixes replace those of other lengths. */
   public boolean replacesOtherLengths() {
     return level >= LEVEL_OF_LINES;
+  }
+
+  /**
+   * History is certain only for the times that live feeders have confirmed. It records the true or
+   * uncertain end of each period, late updates, and the links on which each source has leases.
+   */
+  public boolean provesHistory() {
+    return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** The store counts the leases of each new source, so that a sweep can skip its scan. */
+  public boolean countsLeases() {
+    return level >= LEVEL_OF_COVERAGE;
   }
 
   /** The interface-ids of links select a lease's link before the link-address does. */

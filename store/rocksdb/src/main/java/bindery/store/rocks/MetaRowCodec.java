@@ -74,10 +74,11 @@ public final class MetaRowCodec {
   /** Reads a list of numbers; empty if the row does not exist. */
   public static List<Long> readNumbers(RowReader reader, MetaKey key) {
     byte[] row = reader.get(key);
-    if (row == null) {
-      return List.of();
-    }
-    RowDecoder in = new RowDecoder("meta row " + key.label(), row);
+    return row == null ? List.of() : decodeNumbers("meta row " + key.label(), row);
+  }
+
+  public static List<Long> decodeNumbers(String rowName, byte[] row) {
+    RowDecoder in = new RowDecoder(rowName, row);
     in.expectFormat(FORMAT);
     List<Long> values = new ArrayList<>();
     while (in.remaining() > 0) {

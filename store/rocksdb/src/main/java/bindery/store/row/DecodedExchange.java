@@ -60,6 +60,7 @@ public record DecodedExchange(
    * @param preferred lifetime in seconds from {@code granted}; 4294967295 for infinity
    * @param valid likewise
    * @param granted seconds since 2000
+   * @param endedAt likewise; 0 if unknown
    */
   public record DecodedLease(
       Lease.Operation operation,
@@ -72,7 +73,8 @@ public record DecodedExchange(
       Lease.EndReason reason,
       long poolId,
       String hostname,
-      boolean isRegistered) {
+      boolean isRegistered,
+      long endedAt) {
     public boolean isDecline() {
       return operation == Lease.Operation.END && reason == Lease.EndReason.DECLINED;
     }
@@ -210,7 +212,8 @@ public record DecodedExchange(
         lease.getEndReason(),
         lease.getPoolId(),
         lease.getHostname(),
-        lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS);
+        lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS,
+        lease.getEndedAt() == 0 ? 0 : DhcpTime.ofUnixSeconds(lease.getEndedAt()));
   }
 
   private static Bytes bytes(ByteString value) {

@@ -7,11 +7,13 @@ import java.util.Arrays;
 public final class HistoryKeys {
   private static final int RECORD = 1;
   private static final int INDEX = 2;
+  private static final int LATE_INDEX = 3;
   private static final int RECORD_SIZE = 17;
 
   public static final KeyRange RECORDS = KeyRange.of(new byte[] {RECORD});
 
   public static final KeyRange INDEX_ROWS = KeyRange.of(new byte[] {INDEX});
+  public static final KeyRange LATE_INDEX_ROWS = KeyRange.of(new byte[] {LATE_INDEX});
 
   private HistoryKeys() {}
 
@@ -28,22 +30,17 @@ public final class HistoryKeys {
     return new byte[] {INDEX};
   }
 
-  /** Returns the start of all index keys of a lease. */
-  public static byte[] indexPrefix(LeaseKey lease) {
-    return index(lease, new byte[] {RECORD});
-  }
-
-  /** Returns the start of the index keys of delegated prefixes with this length or a longer one. */
-  public static byte[] indexFromLength(int length) {
-    return new RowEncoder(5)
-        .u8(INDEX)
-        .bytes(Keys.delegatedPrefixRange(Keys.GLOBAL_SPACE, length))
+  /** Returns the start of an index's keys for the leases from this one on. */
+  public static byte[] indexPrefix(KeyRange index, LeaseKey lease) {
+    return new RowEncoder(1 + Keys.LEASE_SIZE)
+        .bytes(index.from())
+        .bytes(Keys.lease(Keys.GLOBAL_SPACE, lease))
         .toArray();
   }
 
-  /** Returns the length of the delegated prefix in an index key, or 0 for an address. */
-  public static int prefixLength(byte[] index) {
-    return Keys.prefixLength(Arrays.copyOfRange(index, 1, 1 + Keys.LEASE_SIZE));
+  /** Returns the lease in an index key. */
+  public static LeaseKey lease(byte[] index) {
+    return Keys.parseLease(Arrays.copyOfRange(index, 1, 1 + Keys.LEASE_SIZE));
   }
 
   /** Returns the key of the record that an index key refers to. */
@@ -53,10 +50,14 @@ public final class HistoryKeys {
     return record;
   }
 
-  public static byte[] index(LeaseKey lease, byte[] record) {
+  /**
+   * Returns the key of an index row.
+   *
+   * @param index {@link #INDEX_ROWS} or {@link #LATE_INDEX_ROWS}
+   */
+  public static byte[] index(KeyRange index, LeaseKey lease, byte[] record) {
     return new RowEncoder(RECORD_SIZE + Keys.LEASE_SIZE)
-        .u8(INDEX)
-        .bytes(Keys.lease(Keys.GLOBAL_SPACE, lease))
+        .bytes(indexPrefix(index, lease))
         .bytes(Arrays.copyOfRange(record, 1, record.length))
         .toArray();
   }

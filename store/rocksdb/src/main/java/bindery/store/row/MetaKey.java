@@ -27,7 +27,7 @@ public enum MetaKey {
   HISTORY_FROM("history-from"),
   /** The first and last second of each gap in the history. */
   HISTORY_GAPS("history-gaps"),
-  /** The time at which the cluster reached level 5. */
+  /** The time at which the cluster reached level 5, and later level 6. */
   TIMELINE_FROM("timeline-from"),
   /** The times in which sources may have missed updates; see {@code SourceGapLog}. */
   SOURCE_GAPS("source-gaps"),

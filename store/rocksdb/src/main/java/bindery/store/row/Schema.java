@@ -21,8 +21,11 @@ package bindery.store.row;
  * source  = name                                                   => {@code MetaRowCodec}
  * meta    = name                                                   => {@code MetaRowCodec}
  *         / 00 source(4) space(2) kind(1) length(1) prefix(16)     => {@link MarkPage}
+ *         / 01 link(4) source(4)                                   => {@code SourceLinks}
+ *         / 02 source(4)                                           => {@code LeaseCounts}
  * history = 01 time(8) serial(8)                                   => {@code MetaRowCodec}
  *         / 02 space(2) kind(1) length(1) prefix(16) time(8) serial(8)
+ *         / 03 space(2) kind(1) length(1) prefix(16) time(8) serial(8)    ; of a late update
  *
  * link    = link id, never reused; 0 if unknown
  * client  = DUID, 3..130 octets; likewise relay-ID

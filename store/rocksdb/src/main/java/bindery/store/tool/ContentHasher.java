@@ -8,7 +8,9 @@ import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
+import bindery.store.apply.LeaseCounts;
 import bindery.store.apply.PendingJobs;
+import bindery.store.history.SourceLinks;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
@@ -126,10 +128,16 @@ final class ContentHasher {
       out.bytes(sourceGaps);
     }
     updateDigest();
-    try (RowIterator marks = reader.prefix(ColumnFamily.META, MarkPage.keyPrefix())) {
-      while (marks.next()) {
-        out.u8(MARKS).bytes(marks.key()).lengthPrefixed(marks.value());
-        updateDigest();
+    for (byte[] prefix :
+        List.of(
+            MarkPage.keyPrefix(),
+            new byte[] {SourceLinks.KEY_TYPE},
+            new byte[] {LeaseCounts.KEY_TYPE})) {
+      try (RowIterator rows = reader.prefix(ColumnFamily.META, prefix)) {
+        while (rows.next()) {
+          out.u8(MARKS).bytes(rows.key()).lengthPrefixed(rows.value());
+          updateDigest();
+        }
       }
     }
   }

@@ -2,7 +2,6 @@ package bindery.store.tool;
 
 import bindery.base.Plural;
 import bindery.model.Bytes;
-import bindery.model.LeaseKey;
 import bindery.store.history.HistoryEntry;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.PinnedSnapshot;
@@ -30,9 +29,11 @@ final class HistoryVerifier {
       }
     }
     long indexRows = 0;
-    try (RangeScan scan = scan(pinned, HistoryKeys.INDEX_ROWS)) {
-      while (scan.next()) {
-        indexRows++;
+    for (KeyRange index : List.of(HistoryKeys.INDEX_ROWS, HistoryKeys.LATE_INDEX_ROWS)) {
+      try (RangeScan scan = scan(pinned, index)) {
+        while (scan.next()) {
+          indexRows++;
+        }
       }
     }
     if (indexRows != indexed) {
@@ -50,12 +51,15 @@ final class HistoryVerifier {
     try {
       HistoryEntry entry = HistoryEntry.decode(row);
       var unused = entry.formerBinding(); // decodes every field
-      for (LeaseKey lease : entry.leases()) {
-        if (reader.get(ColumnFamily.HISTORY, HistoryKeys.index(lease, key)) != null) {
+      for (byte[] index : entry.indexKeys(key)) {
+        if (reader.get(ColumnFamily.HISTORY, index) != null) {
           indexed++;
         } else {
           errors.add(
-              "history row " + Bytes.wrap(key) + ": missing from the history index for " + lease);
+              "history row "
+                  + Bytes.wrap(key)
+                  + ": missing from the history index for "
+                  + HistoryKeys.lease(index));
         }
       }
     } catch (StoreException e) {

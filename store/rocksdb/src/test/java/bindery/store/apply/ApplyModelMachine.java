@@ -152,7 +152,7 @@ final class ApplyModelMachine {
       // otherwise it carries settings()
       case SET_CLUSTER -> setLevel(command.getSetCluster().getLevel());
       case REMOVE_SOURCE -> removeSource(command.getRemoveSource().getSource(), result);
-      case KIND_NOT_SET -> throw new IllegalStateException();
+      case REMOVE_FEEDER, KIND_NOT_SET -> throw new IllegalStateException();
     }
     return result.build();
   }
@@ -251,7 +251,7 @@ final class ApplyModelMachine {
         jobs.sweep(sourceState.id, existing.syncGeneration());
       }
       case ALIVE -> sourceState.follows = true;
-      case VOID, UNCHANGED, KIND_NOT_SET -> {}
+      case VOID, UNCHANGED, COVERAGE, KIND_NOT_SET -> {}
     }
     return null;
   }

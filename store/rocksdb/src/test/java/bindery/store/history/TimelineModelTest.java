@@ -60,7 +60,7 @@ final class TimelineModelTest {
 
   TimelineModelTest(@TempDir Path directory) {
     cluster = new ApplyFixture(directory);
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_TIMELINE));
+    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
     cluster.settings(
         Settings.newBuilder()
             .setRetainEndedSeconds(RETAIN_ENDED)
@@ -168,16 +168,6 @@ final class TimelineModelTest {
     } else {
       end(before, now, before.client().equals(client) ? Reason.MOVED : Reason.REASSIGNED);
       list.add(granted);
-    }
-    // The line belongs to the client's binding, so its other leases on that link move too.
-    for (Held other : List.copyOf(list)) {
-      if (isHeld(other)
-          && other.client().equals(client)
-          && other.link() == link
-          && !other.line().equals(line)) {
-        end(other, now, Reason.MOVED);
-        list.add(new Held(other.lease(), client, link, line, now, other.until(), other.end()));
-      }
     }
   }
 

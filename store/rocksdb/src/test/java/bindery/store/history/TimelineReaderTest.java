@@ -1,134 +1,27 @@
 package bindery.store.history;
 
-import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
-import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.log.v1.Alive;
-import bindery.log.v1.Barrier;
-import bindery.log.v1.Command;
+import bindery.log.v1.BeginSync;
 import bindery.log.v1.Item;
-import bindery.log.v1.RemoveSource;
+import bindery.log.v1.Lease;
 import bindery.log.v1.Settings;
 import bindery.model.Bytes;
-import bindery.model.Duid;
-import bindery.model.Ipv6Prefix;
-import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
-import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.apply.ExchangeBuilder;
 import bindery.store.model.LevelRules;
-import bindery.store.rocks.PinnedSnapshot;
-import bindery.store.rocks.RowIterator;
-import bindery.store.row.ColumnFamily;
-import bindery.store.row.MetaKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests whom a timeline lists, and which times it calls unknown. Times count from {@code NOW}. */
-final class TimelineReaderTest {
-  private static final LeaseKey P = StoreSamples.prefix("3fff:0:100::/56");
-  private static final String IN_P = "3fff:0:100:7::1/128";
-  private static final Duid X = StoreSamples.client(1);
-  private static final Duid Y = StoreSamples.client(2);
-  private static final long DAY = 86_400;
-
-  private final ApplyFixture cluster;
-
+/** Tests whom a timeline lists, and when their periods end. */
+final class TimelineReaderTest extends TimelineTestBase {
   TimelineReaderTest(@TempDir Path directory) {
-    cluster = new ApplyFixture(directory);
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
-  }
-
-  /** Bootstraps a cluster whose source is fed at time 0, and may then be quiet for a year. */
-  private ApplyFixture.Feed start(int level) {
-    var unused = cluster.apply(ApplyFixture.level(level));
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(365 * DAY));
-    ApplyFixture.Feed kea = cluster.feed("kea", "one");
-    send(kea, 0, BEGIN_SYNC);
-    send(kea, 0, END_SYNC);
-    return kea;
-  }
-
-  private ApplyFixture.Feed start() {
-    return start(LevelRules.LEVEL_OF_TIMELINE);
-  }
-
-  private void send(ApplyFixture.Feed feed, long time, Item item) {
-    cluster.setNow(NOW + time);
-    assertThat(feed.send(item).getMessage()).isEmpty();
-  }
-
-  private static ExchangeBuilder at(long time, Duid client) {
-    return ExchangeBuilder.of(client, NOW + time);
-  }
-
-  private static Item alive(long missingSince) {
-    return Item.newBuilder().setAlive(Alive.newBuilder().setMissingSince(missingSince)).build();
-  }
-
-  private void tick(long time) {
-    cluster.setNow(NOW + time);
-    var unused = cluster.apply(Command.newBuilder().setBarrier(Barrier.getDefaultInstance()));
-  }
-
-  private void purgeAt(long time) {
-    cluster.setNow(NOW + time);
-    assertThat(cluster.purge().getDone()).isTrue();
-    assertThat(cluster.verify().errors()).isEmpty();
-  }
-
-  private LeaseTimeline timeline(String target, long from, long to) {
-    try (StoreView view = cluster.view()) {
-      return view.timeline(Ipv6Prefix.parse(target), storeTime(NOW + from), storeTime(NOW + to));
-    }
-  }
-
-  private static String range(long since, long until) {
-    return (since - storeTime(NOW)) + ".." + (until - storeTime(NOW));
-  }
-
-  private List<String> periods(long from, long to) {
-    return timeline(IN_P, from, to).periods().stream()
-        .map(
-            period ->
-                (period.binding().client().equals(X) ? "X " : "Y ")
-                    + range(period.since(), period.until())
-                    + " "
-                    + period.end())
-        .toList();
-  }
-
-  private List<String> unknown(long from, long to) {
-    return timeline(IN_P, from, to).unknown().stream()
-        .map(
-            each ->
-                (each.reason() + " " + range(each.since(), each.until()) + " " + each.source())
-                    .trim())
-        .toList();
-  }
-
-  private boolean hasRecords() {
-    try (StoreView view = cluster.view()) {
-      PinnedSnapshot pinned = view.pin();
-      try (RowIterator rows = pinned.reader().all(ColumnFamily.HISTORY)) {
-        return rows.next();
-      } finally {
-        pinned.release();
-      }
-    }
+    super(directory);
   }
 
   @Test
@@ -138,6 +31,7 @@ final class TimelineReaderTest {
     send(kea, 50, at(50, X).put(P, 100, 100).item());
     send(kea, 70, at(70, X).end(P).item());
     send(kea, 90, at(90, Y).put(P, 100, 100).item());
+    confirm(kea, 0, 91);
 
     assertThat(periods(1, 90)).containsExactly("X 10..70 RELEASED", "Y 90..190 REASON_UNSPECIFIED");
     assertThat(periods(60, 60)).containsExactly("X 10..70 RELEASED");
@@ -145,7 +39,9 @@ final class TimelineReaderTest {
     assertThat(unknown(1, 90)).isEmpty();
     assertThat(timeline(IN_P, 1, 90).periods()).allMatch(period -> period.source().equals("kea"));
     assertThat(timeline("3fff:0:100::/56", 1, 90).periods()).hasSize(2);
-    assertThat(timeline("3fff:0:100::/48", 1, 90).periods()).isEmpty();
+    assertThat(timeline("3fff:0:100::/48", 1, 90).periods()).hasSize(2);
+    assertThat(timeline("3fff:0:100::/48", 60, 60).periods()).hasSize(1);
+    assertThat(timeline("3fff:0:200::/48", 1, 90).periods()).isEmpty();
     assertThat(timeline("3fff:0:100:100::/128", 1, 90).periods()).isEmpty();
   }
 
@@ -182,9 +78,8 @@ final class TimelineReaderTest {
     assertThat(hasRecords()).isFalse();
     assertThat(unknown(1, 30)).containsExactly("BEFORE_RECORDS 1..30");
 
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_TIMELINE));
-    tick(40);
-
+    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
+    confirm(kea, 0, 41);
     assertThat(unknown(1, 40)).containsExactly("BEFORE_RECORDS 1..30");
     assertThat(periods(1, 40)).containsExactly("X 10..130 REASON_UNSPECIFIED");
   }
@@ -202,6 +97,7 @@ final class TimelineReaderTest {
     purgeAt(110 + 10 * DAY);
     assertThat(periods(1, 200)).containsExactly("X 10..110 EXPIRED");
 
+    confirm(kea, 0, 111 + 10 * DAY);
     purgeAt(111 + 10 * DAY);
     assertThat(hasRecords()).isFalse();
     assertThat(periods(1, 200)).isEmpty();
@@ -212,6 +108,7 @@ final class TimelineReaderTest {
   void byDefault_nothingOutlivesRetainEnded_andRaisingTheSettingInventsNothing() {
     ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 100, 100).item());
+    confirm(kea, 0, 400);
     purgeAt(200 + DAY);
     assertThat(hasRecords()).isFalse();
 
@@ -225,147 +122,166 @@ final class TimelineReaderTest {
     ApplyFixture.Feed kea = start();
     cluster.settings(Settings.newBuilder().setRetainHistorySeconds(60));
     send(kea, 10, at(10, X).put(P, 100, 100).item());
-    tick(200);
+    confirm(kea, 0, 201);
 
     assertThat(periods(1, 200)).isEmpty();
-    assertThat(unknown(1, 200)).containsExactly("PAST_RETENTION 1..139");
+    assertThat(unknown(1, 200)).containsExactly("PAST_RETENTION 1..140");
   }
 
   @Test
   void timesBeforeTheClusterAndInTheFuture_areUnknown() {
-    var unused = start();
-    tick(10);
+    confirm(start(), 0, 10);
 
     assertThat(unknown(-5, 20))
-        .containsExactly("BEFORE_RECORDS -5..-1", "SOURCE_NOT_FED 0..0 kea", "FUTURE 11..20");
+        .containsExactly(
+            "BEFORE_RECORDS -5..-1",
+            "SOURCE_NOT_FED 0..0 kea",
+            "NOT_CONFIRMED 10..10 kea",
+            "FUTURE 11..20");
   }
 
   @Test
-  void laterSource_makesAllTimesBeforeItsFirstResyncUnknown() {
-    var unused = start();
-    ApplyFixture.Feed other = cluster.feed("other", "one");
-    send(other, 10, BEGIN_SYNC);
-    tick(15);
-    assertThat(unknown(1, 15)).containsExactly("SOURCE_NOT_FED 1..15 other");
-
-    send(other, 20, END_SYNC);
-    tick(30);
-
-    assertThat(unknown(1, 30)).containsExactly("SOURCE_NOT_FED 1..20 other");
-  }
-
-  @Test
-  void silence_isUnknownWhileItLastsAndAfterwards() {
+  void releaseWithTheLastRenewalsTime_endsWhenTheFeederSawIt() {
     ApplyFixture.Feed kea = start();
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
-    send(kea, 100, alive(0));
-    tick(200);
-    assertThat(unknown(1, 200)).isEmpty();
-    tick(201);
-    assertThat(unknown(1, 201)).containsExactly("SOURCE_SILENT 100..201 kea");
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 75, endedAt(70, at(10, X).end(P)));
+    confirm(kea, 0, 80);
 
-    send(kea, 500, alive(0));
-    cluster.restart();
-    tick(550);
-
-    assertThat(unknown(1, 550)).containsExactly("SOURCE_SILENT 100..500 kea");
+    assertThat(periods(1, 79)).containsExactly("X 10..70 RELEASED");
+    assertThat(unknown(1, 79)).isEmpty();
   }
 
   @Test
-  void removedSource_keepsItsSilence() {
-    var unused = start();
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
-    cluster.setNow(NOW + 300);
-    var unused1 =
-        cluster.apply(
-            Command.newBuilder().setRemoveSource(RemoveSource.newBuilder().setSource("kea")));
-    tick(400);
-
-    assertThat(unknown(1, 400)).containsExactly("SOURCE_SILENT 1..300 kea");
-  }
-
-  @Test
-  void reportedGap_lastsUntilThatFeederClosesIt() {
+  void endSeenAfterTheExpiry_endsAtTheExpiry() {
     ApplyFixture.Feed kea = start();
-    ApplyFixture.Feed partner = cluster.feed("kea", "two");
-    send(kea, 50, alive(START + NOW + 40));
-    send(partner, 60, alive(0));
-    assertThat(unknown(1, 60)).containsExactly("SOURCE_GAP 40..60 kea");
+    send(kea, 10, at(10, X).put(P, 20, 20).item());
+    send(kea, 40, endedAt(40, at(10, X).end(P, Lease.EndReason.REMOVED)));
 
-    send(kea, 70, alive(0));
-    tick(90);
-
-    assertThat(unknown(1, 90)).containsExactly("SOURCE_GAP 40..70 kea");
+    assertThat(periods(1, 40)).containsExactly("X 10..30 EXPIRED");
   }
 
   @Test
-  void gapOfADeadFeeder_isClosedByItsPartnersResync() {
+  void endWithoutATime_isUnknownSinceTheLastConfirmation() {
     ApplyFixture.Feed kea = start();
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
-    ApplyFixture.Feed partner = cluster.feed("kea", "two");
-    send(kea, 50, alive(START + NOW + 40));
-    send(partner, 140, alive(0));
-    send(partner, 200, BEGIN_SYNC);
-    send(partner, 210, END_SYNC);
-    tick(250);
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    confirm(kea, 0, 40);
+    send(kea, 60, at(10, X).end(P).item());
+    confirm(kea, 0, 80);
 
-    assertThat(unknown(1, 250)).containsExactly("SOURCE_GAP 40..210 kea");
+    assertThat(periods(1, 79)).containsExactly("X 10..60 RELEASED");
+    assertThat(unknown(1, 79)).containsExactly("END_UNKNOWN 40..60");
   }
 
   @Test
-  void repeatedImports_leaveOneGap() {
-    var unused = start();
+  void releaseRecordedAtLevel5_isNoProofOfNobodyAfterTheUpgrade() {
+    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE);
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 60, at(10, X).end(P).item());
+    cluster.setNow(NOW + 70);
+    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
+    confirm(kea, 0, 90);
+
+    assertThat(periods(1, 89)).containsExactly("X 10..10 RELEASED");
+    assertThat(unknown(1, 89)).containsExactly("BEFORE_RECORDS 1..70");
+  }
+
+  @Test
+  void moveBeforeASweep_isUnknownSinceTheLastExchange() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).line("port 1", "fe80::1").put(P, 100, 100).item());
+    send(kea, 20, at(20, X).line("port 2", "fe80::1").put(P, 100, 100).item());
+    resync(kea, 50, at(50, Y).put(StoreSamples.address("2001:db8::1")));
+    confirm(kea, 0, 60);
+
+    assertThat(periods(1, 59)).containsExactly("X 10..20 MOVED", "X 20..50 SWEPT");
+    assertThat(unknown(1, 59)).containsExactly("END_UNKNOWN 21..50");
+  }
+
+  @Test
+  void renewalWithoutRelayData_keepsTheLineUntilAMove() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).line("port 7", "fe80::1").put(P, 100, 100).item());
+    send(kea, 12, at(12, X).put(P, 100, 100).item());
+    send(kea, 14, at(14, X).line("port 9", "fe80::1").put(P, 100, 100).item());
+
+    assertThat(periods(1, 14)).containsExactly("X 10..14 MOVED", "X 14..114 REASON_UNSPECIFIED");
+    assertThat(timeline(IN_P, 11, 13).periods().get(0).relayData().hex())
+        .endsWith(Bytes.of("port 7".getBytes(StandardCharsets.US_ASCII)).hex());
+  }
+
+  @Test
+  void lateRelease_putsTheRestOfThePeriodInDoubt() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 40, at(40, Y).put(P, 100, 100).item());
+    send(kea, 41, at(20, X).end(P).item());
+    confirm(kea, 0, 50);
+
+    assertThat(unknown(1, 49)).containsExactly("LATE_UPDATE 20..40");
+  }
+
+  @Test
+  void lateGrant_isUnknown_unlessItRepeatsAnotherFeeder() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 20, at(20, X).end(P).item());
+    send(kea, 40, at(40, Y).put(P, 100, 100).item());
+    send(kea, 41, at(10, X).put(P, 100, 100).item());
+    send(kea, 41, at(20, X).end(P).item());
+    confirm(kea, 0, 50);
+    assertThat(unknown(1, 49)).isEmpty();
+
+    send(kea, 50, at(30, X).put(P, 100, 100).item());
+
+    assertThat(unknown(1, 49)).containsExactly("LATE_UPDATE 30..40");
+    purgeAt(2 * DAY);
+  }
+
+  @Test
+  void serverClockBehind_isCorrected() {
+    ApplyFixture.Feed kea = start();
+    for (long time : new long[] {100, 150}) {
+      cluster.setNow(NOW + time);
+      Item grant = at(time - 30, time == 100 ? X : Y).put(P, 1_000, 1_000).item();
+      var unused =
+          cluster.group(
+              kea.group(time == 100 ? 4 : 5, grant)
+                  .setSourceClockMillis((START + NOW + time - 30) * 1_000));
+    }
+
+    assertThat(periods(1, 150))
+        .containsExactly("X 100..150 REASSIGNED", "Y 150..1120 REASON_UNSPECIFIED");
+  }
+
+  @Test
+  void sameJournalAgain_addsNoPeriod_andRestoresNoLease() {
+    ApplyFixture.Feed kea = start();
+    Item replay =
+        Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build();
     for (int run = 1; run <= 3; run++) {
-      ApplyFixture.Feed cron = cluster.feed("kea", "run" + run);
-      send(cron, run * 300L, BEGIN_SYNC);
-      send(cron, run * 300L + 5, END_SYNC);
+      send(kea, 100L * run, replay);
+      send(kea, 100L * run, at(10, X).put(P, 7_200, 7_200).item());
+      send(kea, 100L * run, at(20, X).put(P, 7_200, 7_200).item());
+      assertThat(cluster.binding(0, X).isPresent()).as("run %d", run).isEqualTo(run == 1);
+      send(kea, 100L * run, at(20, X).end(P).item());
+      send(kea, 100L * run, END_SYNC);
+      var unused = cluster.stepAll();
     }
 
-    assertThat(unknown(1, 905)).containsExactly("SOURCE_GAP 1..900 kea");
+    assertThat(periods(1, 300)).hasSize(1);
   }
 
   @Test
-  void moreGapsThanTheLimit_areJoinedButNotLost() {
+  void singleTime_amongMorePeriodsThanALookupReads_isFound() {
     ApplyFixture.Feed kea = start();
-    cluster.settings(Settings.newBuilder().setRetainHistorySeconds(30 * DAY));
-    int count = SourceGapLog.GAPS_MAX + 20;
-    for (long gap = 1; gap <= count; gap++) {
-      send(kea, gap * 200, alive(START + NOW + gap * 200));
-      send(kea, gap * 200 + 5, alive(0));
+    int count = TimelineReader.PERIODS_MAX + 100;
+    for (long time = 1; time <= count; time++) {
+      send(kea, time * 2, at(time * 2, time % 2 == 0 ? X : Y).put(P, 100, 100).item());
     }
 
-    List<LeaseTimeline.Unknown> gaps = timeline(IN_P, 0, count * 200L).unknown();
-    assertThat(gaps).hasSize(SourceGapLog.GAPS_MAX);
-    for (long gap = 1; gap <= count; gap++) {
-      long time = storeTime(NOW + gap * 200);
-      assertThat(gaps.stream().anyMatch(each -> each.since() <= time && time <= each.until()))
-          .isTrue();
-    }
-  }
-
-  @Test
-  void gap_changesTheHash() {
-    ApplyFixture.Feed kea = start();
-    send(kea, 50, alive(START + NOW + 40));
-    send(kea, 50, alive(0));
-    Bytes withGap = cluster.verify().contentHash();
-
-    StoreView view = cluster.view();
-    PinnedSnapshot pinned = view.pin();
-    try (view) {
-      pinned
-          .reader()
-          .database()
-          .write(
-              pinned
-                  .reader()
-                  .database()
-                  .newBatch()
-                  .delete(ColumnFamily.META, MetaKey.SOURCE_GAPS.toBytes()));
-    } finally {
-      pinned.release();
-    }
-
-    assertThat(cluster.verify().contentHash()).isNotEqualTo(withGap);
+    assertThat(timeline(IN_P, 1, count * 2L).isTruncated()).isTrue();
+    assertThat(timeline(IN_P, 5, 5).isTruncated()).isFalse();
+    assertThat(periods(5, 5)).containsExactly("X 4..6 REASSIGNED");
+    assertThat(periods(20_101, 20_101)).containsExactly("X 20100..20102 REASSIGNED");
   }
 }

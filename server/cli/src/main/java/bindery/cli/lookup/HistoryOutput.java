@@ -1,0 +1,181 @@
+package bindery.cli.lookup;
+
+import bindery.command.TableWriter;
+import bindery.v1.HoldingPeriod;
+import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.UnknownInterval;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Formats a lease's history as one timeline, oldest first. In the table, an unknown time within a
+ * holder's period is a note below that holder, and adjacent unknown times share a row.
+ */
+final class HistoryOutput {
+  private HistoryOutput() {}
+
+  private record Line<T>(long from, T content) {}
+
+  /** An unknown time outside all periods, with its reasons. */
+  private record UnknownRow(long from, long until, List<String> reasons) {}
+
+  static void printTable(LeaseHistoryResponse history, TableWriter table) {
+    List<Line<Runnable>> lines = new ArrayList<>();
+    for (HoldingPeriod period : history.getPeriodsList()) {
+      lines.add(new Line<>(period.getSince(), () -> printPeriod(period, history, table)));
+    }
+    for (UnknownRow row : unknownRows(history)) {
+      lines.add(
+          new Line<>(
+              row.from(),
+              () -> {
+                table.row(cells("unknown", row.from(), row.until()));
+                row.reasons().stream().distinct().forEach(reason -> table.detail(List.of(reason)));
+              }));
+    }
+    history
+        .getVacantList()
+        .forEach(
+            vacant ->
+                lines.add(
+                    new Line<>(
+                        vacant.getFrom(),
+                        () -> table.row(cells("nobody", vacant.getFrom(), vacant.getUntil())))));
+    sorted(lines).forEach(Runnable::run);
+  }
+
+  private static <T> List<T> sorted(List<Line<T>> lines) {
+    return lines.stream().sorted(Comparator.comparingLong(Line::from)).map(Line::content).toList();
+  }
+
+  private static List<UnknownRow> unknownRows(LeaseHistoryResponse history) {
+    List<UnknownRow> rows = new ArrayList<>();
+    for (UnknownInterval unknown : history.getUnknownList()) {
+      long next = unknown.getFrom();
+      for (HoldingPeriod period : history.getPeriodsList()) {
+        if (period.getSince() <= unknown.getUntil() && end(period) >= next) {
+          addUnknown(rows, next, period.getSince() - 1, unknown.getDescription());
+          next = Math.min(end(period), unknown.getUntil()) + 1;
+        }
+      }
+      addUnknown(rows, next, unknown.getUntil(), unknown.getDescription());
+    }
+    return rows;
+  }
+
+  private static void addUnknown(List<UnknownRow> rows, long from, long until, String reason) {
+    if (from > until) {
+      return;
+    }
+    boolean isAdjacent = !rows.isEmpty() && rows.get(rows.size() - 1).until() + 1 == from;
+    UnknownRow start =
+        isAdjacent ? rows.remove(rows.size() - 1) : new UnknownRow(from, until, new ArrayList<>());
+    start.reasons().add(reason);
+    rows.add(new UnknownRow(start.from(), until, start.reasons()));
+  }
+
+  private static long end(HoldingPeriod period) {
+    return period.hasUntil() ? period.getUntil() : Long.MAX_VALUE;
+  }
+
+  private static String endReason(HoldingPeriod period) {
+    return period.getEnd().name().toLowerCase(Locale.ROOT);
+  }
+
+  private static void printPeriod(
+      HoldingPeriod period, LeaseHistoryResponse history, TableWriter table) {
+    String client = period.getHolder().getClient();
+    table.row(
+        List.of(
+            LeaseFields.time(period.getSince())
+                + (period.getMayStartEarlier() ? " or earlier" : ""),
+            period.hasUntil()
+                ? LeaseFields.time(period.getUntil())
+                    + (period.getMayEndEarlier() ? " or earlier" : "")
+                : "forever",
+            period.getUncertain() ? "unknown" : client,
+            period.getUncertain() ? "-" : endReason(period).replace('_', ' ')));
+    for (UnknownInterval unknown : history.getUnknownList()) {
+      long from = Math.max(unknown.getFrom(), period.getSince());
+      long until = Math.min(unknown.getUntil(), end(period));
+      if (from <= until) {
+        String when =
+            (from == until ? "at " : "from " + LeaseFields.time(from) + " to ")
+                + LeaseFields.time(until);
+        table.detail(List.of("unknown " + when + ":", unknown.getDescription()));
+      }
+    }
+    if (period.getUncertain()) {
+      table.detail(List.of("last known holder " + client));
+    }
+    List<String> about =
+        List.of(
+            LeaseFields.kind(period.getKind()) + " " + period.getLease(),
+            "link " + LeaseFields.orDash(period.getHolder().getLink()));
+    LeaseFields.printDetails(table, about, period.getHolder(), period.getSourcesList());
+    if (period.getLineAssumed()) {
+      table.detail(List.of("the server reported no line; this is the client's last known one"));
+    }
+  }
+
+  private static List<String> cells(String client, long from, long until) {
+    return List.of(LeaseFields.time(from), LeaseFields.time(until), client, "-");
+  }
+
+  /** Returns one object for each period, unknown time and vacant time. */
+  static List<ObjectNode> json(LeaseHistoryResponse history) {
+    List<Line<ObjectNode>> lines = new ArrayList<>();
+    history
+        .getPeriodsList()
+        .forEach(period -> lines.add(new Line<>(period.getSince(), json(period))));
+    history
+        .getUnknownList()
+        .forEach(unknown -> lines.add(new Line<>(unknown.getFrom(), json(unknown))));
+    history
+        .getVacantList()
+        .forEach(
+            vacant ->
+                lines.add(
+                    new Line<>(
+                        vacant.getFrom(),
+                        json("nobody", vacant.getFrom(), LeaseFields.time(vacant.getUntil())))));
+    return sorted(lines);
+  }
+
+  private static ObjectNode json(HoldingPeriod period) {
+    ObjectNode json =
+        json(
+                "held",
+                period.getSince(),
+                period.hasUntil() ? LeaseFields.time(period.getUntil()) : null)
+            .put("may_start_earlier", period.getMayStartEarlier())
+            .put("may_end_earlier", period.getMayEndEarlier())
+            .put("end", endReason(period))
+            .put("lease", period.getLease())
+            .put("kind", LeaseFields.kind(period.getKind()));
+    LeaseFields.put(json, period.getHolder());
+    LeaseFields.putList(json, "sources", period.getSourcesList());
+    return json.put("uncertain", period.getUncertain())
+        .put("line_assumed", period.getLineAssumed());
+  }
+
+  private static ObjectNode json(UnknownInterval unknown) {
+    return json("unknown", unknown.getFrom(), LeaseFields.time(unknown.getUntil()))
+        .put("reason", unknown.getReason().name().toLowerCase(Locale.ROOT))
+        .put("source", unknown.getSource())
+        .put("description", unknown.getDescription());
+  }
+
+  private static ObjectNode json(String type, long from, @Nullable String until) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("type", type)
+        .put("from", LeaseFields.time(from))
+        .put("until", until);
+  }
+}

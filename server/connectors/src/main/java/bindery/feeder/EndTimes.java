@@ -1,0 +1,34 @@
+package bindery.feeder;
+
+import bindery.v1.Exchange;
+import bindery.v1.LeaseUpdate;
+import java.time.Duration;
+
+/**
+ * Adds the time of their arrival to the ends of leases. Kea's release, deletion and expiry keep the
+ * time of the last renewal, so nothing else shows when they happened.
+ */
+final class EndTimes {
+  /** An end that may have waited longer than this gets no time. */
+  static final Duration DELAY_MAX = Duration.ofSeconds(1);
+
+  private EndTimes() {}
+
+  static boolean hasEnd(Exchange exchange) {
+    return exchange.getLeasesList().stream().anyMatch(EndTimes::isEnd);
+  }
+
+  private static boolean isEnd(LeaseUpdate lease) {
+    return lease.getOperation() == LeaseUpdate.Operation.END;
+  }
+
+  static Exchange stamp(Exchange exchange, long unixMillis) {
+    Exchange.Builder stamped = exchange.toBuilder();
+    for (int i = 0; i < exchange.getLeasesCount(); i++) {
+      if (isEnd(exchange.getLeases(i))) {
+        stamped.getLeasesBuilder(i).setEndedAt(unixMillis / 1_000);
+      }
+    }
+    return stamped.build();
+  }
+}

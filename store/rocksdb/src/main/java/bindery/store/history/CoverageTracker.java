@@ -1,0 +1,155 @@
+package bindery.store.history;
+
+import bindery.log.v1.Coverage;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederCoverage;
+import bindery.log.v1.Item;
+import bindery.log.v1.Source;
+import bindery.log.v1.SourceGap.Reason;
+import bindery.model.DhcpTime;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.FeederState;
+
+/**
+ * Advances the time up to which each live feeder has confirmed its server's changes, and stores
+ * each interruption in the {@link SourceGapLog}. The time after a feeder's last confirmation is
+ * unknown, so a feeder that dies or freezes needs no detection.
+ *
+ * <p>For level 6 and above. Times are seconds since 1970. Serves one log entry.
+ */
+public final class CoverageTracker {
+  // Further behind, a server's short leases are expired on arrival and leave no period.
+  private static final long CLOCK_BEHIND_SECONDS_MAX = 300;
+
+  private final SourceGapLog gaps;
+  private final long now;
+
+  public CoverageTracker(SourceGapLog gaps, ClusterTime time) {
+    this.gaps = gaps;
+    now = time.unixMillis() / 1_000;
+  }
+
+  public static FeederState stateOf(Feeder.Builder feeder) {
+    FeederCoverage coverage = feeder.getCoverage();
+    return new FeederState(
+        ServerClock.secondsAhead(feeder),
+        coverage.getConfirmed() ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil()) : 0,
+        feeder.getSyncOpen() && feeder.getReplayBegan() != 0
+            ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())
+            : 0,
+        feeder.hasCoverage() && !feeder.getSyncOpen());
+  }
+
+  /** Notes a new session, after its epoch was stored. */
+  public void onOpen(
+      Source.Builder source, Feeder.Builder feeder, boolean isLive, boolean isNewEpoch) {
+    if (isLive) {
+      markLive(source, feeder);
+    }
+    if (isNewEpoch && feeder.hasCoverage()) {
+      feeder.getCoverageBuilder().setInterrupted(true).setExplicit(false);
+    }
+  }
+
+  // The first live feeder must account for the source's past. A later one answers only for its own
+  // time.
+  private void markLive(Source.Builder source, Feeder.Builder feeder) {
+    if (!feeder.hasCoverage()) {
+      boolean isFirst =
+          source.getFeedersBuilderList().stream().noneMatch(Feeder.Builder::hasCoverage);
+      feeder
+          .getCoverageBuilder()
+          .setAccountedUntil(isFirst ? source.getUncoveredSince() : now)
+          .setInterrupted(true);
+    }
+  }
+
+  /**
+   * Notes an item before it is applied.
+   *
+   * @param isSweeping true while the source may have leases that its last resync omitted
+   */
+  public void beforeItem(
+      Source.Builder source, Feeder.Builder feeder, Item item, boolean isSweeping) {
+    if (item.hasBeginSync()) {
+      feeder.setReplayBegan(item.getBeginSync().getReplaysJournal() ? now : 0);
+    } else if (item.hasAlive() || item.hasCoverage()) {
+      markLive(source, feeder);
+    }
+    if (!feeder.hasCoverage()) {
+      return;
+    }
+    FeederCoverage.Builder coverage = feeder.getCoverageBuilder();
+    boolean canConfirm = source.getFed() && !isSweeping;
+    if (item.hasBeginSync()) {
+      coverage.setInterrupted(true);
+    } else if (item.hasEndSync()) {
+      coverage.setIncomplete(item.getEndSync().getIncomplete());
+    } else if (item.hasCoverage()) {
+      coverage.setExplicit(true);
+      if (canConfirm) {
+        confirm(source, feeder, item.getCoverage());
+      }
+    } else if (item.hasAlive() && !coverage.getExplicit()) {
+      if (canConfirm && !feeder.getSyncOpen() && !coverage.getIncomplete()) {
+        boolean isUnbroken =
+            !coverage.getInterrupted() && !gaps.isSilentSince(coverage.getAccountedUntil());
+        advance(source, coverage, isUnbroken ? 0 : now, now);
+      }
+    }
+  }
+
+  private void confirm(Source.Builder source, Feeder.Builder feeder, Coverage report) {
+    long ahead = ServerClock.secondsAhead(feeder);
+    long until = Math.min(now, report.getUntil() - ahead);
+    long since = report.getSince() == 0 ? 0 : report.getSince() - ahead;
+    if (ahead < -CLOCK_BEHIND_SECONDS_MAX
+        || (since == 0 && feeder.getCoverage().getInterrupted())) {
+      since = until;
+    }
+    advance(source, feeder.getCoverageBuilder(), since, until);
+  }
+
+  /** Covers the time from {@code since}, or from the last confirmation if that is 0. */
+  private void advance(
+      Source.Builder source, FeederCoverage.Builder coverage, long since, long until) {
+    long from = coverage.getAccountedUntil();
+    if (until < from || since > until) {
+      return;
+    }
+    if (since >= from) {
+      gaps.add(source, reason(from), from, since);
+    }
+    coverage.setAccountedUntil(until).setConfirmed(true).setInterrupted(false);
+  }
+
+  private static Reason reason(long gapStart) {
+    return gapStart == 0 ? Reason.NOT_FED : Reason.MISSED;
+  }
+
+  /** Stores the open gaps of a feeder that has just been removed from its source. */
+  public void onFeederRemoved(Source.Builder source, Feeder feeder) {
+    if (feeder.hasCoverage()) {
+      long from = feeder.getCoverage().getAccountedUntil();
+      gaps.add(source, reason(from), from, now);
+      source.setUncoveredSince(now);
+    }
+    if (feeder.getMissingSince() != 0) {
+      gaps.add(source, Reason.MISSED, feeder.getMissingSince(), now);
+    }
+  }
+
+  /** Stores the open gaps of a source that is being removed, and its removal. */
+  public void onSourceRemoved(Source source) {
+    if (source.getFeedersList().stream().noneMatch(Feeder::hasCoverage)) {
+      gaps.add(source, reason(source.getUncoveredSince()), source.getUncoveredSince(), now);
+    }
+    source.getFeedersList().forEach(feeder -> onFeederRemoved(source.toBuilder(), feeder));
+    gaps.addRemoval(source);
+  }
+
+  /** Lets a new source continue the history of a removed one with its name. */
+  public void onSourceAdded(Source.Builder source) {
+    source.setUncoveredSince(gaps.lastRemoval(source.getName()));
+  }
+}

@@ -1,0 +1,200 @@
+package bindery.store.history;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederCoverage;
+import bindery.log.v1.Link;
+import bindery.log.v1.Source;
+import bindery.log.v1.SourceGap;
+import bindery.log.v1.SourceSubnet;
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Prefix;
+import bindery.store.history.LeaseTimeline.Period;
+import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.store.history.LeaseTimeline.Unknown.Reason;
+import bindery.store.model.Topology;
+import bindery.store.rocks.RowReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the times for which the sources do not prove the history of an address.
+ *
+ * <p>Only the sources that can serve the address count: those with a subnet or a lease on its
+ * links, or all if it is on no link. A time is known if none of them has a gap then, and one of
+ * them existed. Times are seconds since 2000. Serves one lookup.
+ */
+final class SourceCoverage {
+  // Several times the longest interval of a feeder's confirmations, and more than that of
+  // heartbeats.
+  private static final long CONFIRMATION_SECONDS_MAX = 25;
+  private static final long HEARTBEAT_SECONDS_MAX = 75;
+
+  private final RowReader reader;
+  private final List<Source> sources;
+  private final long now;
+  private final List<SourceGap> gaps;
+  private final Map<Integer, String> names = new HashMap<>();
+
+  SourceCoverage(RowReader reader, List<Source> sources, long now) {
+    this.reader = reader;
+    this.sources = sources;
+    this.now = now;
+    gaps = SourceGapLog.read(reader);
+    gaps.stream()
+        .filter(gap -> gap.getReason() == SourceGap.Reason.REMOVED)
+        .forEach(gap -> names.put(gap.getSourceId(), gap.getSource()));
+    sources.forEach(source -> names.put(source.getId(), source.getName()));
+  }
+
+  /** Returns the unknown times up to now, which can overlap. */
+  List<Unknown> unknownTimes(Ipv6Prefix target, List<Period> periods) {
+    Set<String> serving = servingSources(target, periods);
+    List<Unknown> unknown = new ArrayList<>();
+    for (SourceGap gap : gaps) {
+      if (gap.getSource().isEmpty() || serving.contains(gap.getSource())) {
+        switch (gap.getReason()) {
+          case NOT_FED -> unknown.add(of(gap, Reason.SOURCE_NOT_FED));
+          case SILENT -> unknown.add(of(gap, Reason.SOURCE_SILENT));
+          case MISSED, REASON_UNSPECIFIED, UNRECOGNIZED -> unknown.add(of(gap, Reason.SOURCE_GAP));
+          case REMOVED, ABSENT -> {}
+        }
+      }
+    }
+    sources.stream()
+        .filter(source -> serving.contains(source.getName()))
+        .forEach(source -> addOpenGaps(source, unknown));
+    List<Unknown> withoutSource = List.of(new Unknown(Reason.NO_SOURCE, "", Long.MIN_VALUE, now));
+    for (String name : serving) {
+      withoutSource = intersect(withoutSource, absences(name));
+    }
+    unknown.addAll(withoutSource);
+    return unknown;
+  }
+
+  private Set<String> servingSources(Ipv6Prefix target, List<Period> periods) {
+    List<Link> all = reader.database().topologyCache().get(reader).links();
+    Set<Integer> links = new HashSet<>();
+    periods.forEach(period -> links.add(period.binding().link()));
+    Set<String> serving = new TreeSet<>();
+    Set<String> withoutSubnets = new TreeSet<>(names.values());
+    boolean isOnLink = false;
+    for (Link link : all) {
+      List<Ipv6Prefix> ranges =
+          Stream.concat(link.getPrefixesList().stream(), link.getPoolsList().stream())
+              .map(Topology::of)
+              .toList();
+      boolean contains = ranges.stream().anyMatch(range -> range.contains(target));
+      isOnLink |= contains;
+      List<String> named = link.getSubnetsList().stream().map(SourceSubnet::getSource).toList();
+      named.forEach(withoutSubnets::remove);
+      if (contains || links.contains(link.getId()) || ranges.stream().anyMatch(target::contains)) {
+        links.add(link.getId());
+        serving.addAll(named);
+      }
+    }
+    if (!isOnLink) {
+      return new TreeSet<>(names.values());
+    }
+    for (int link : links) {
+      SourceLinks.sourcesOn(reader, link).forEach(id -> serving.add(names.getOrDefault(id, "")));
+    }
+    serving.retainAll(new HashSet<>(names.values()));
+    // A link without any lease so far may belong to a server that reports no subnets.
+    return serving.isEmpty() ? withoutSubnets : serving;
+  }
+
+  private void addOpenGaps(Source source, List<Unknown> unknown) {
+    String name = source.getName();
+    if (source.getFeedersList().stream().noneMatch(Feeder::hasCoverage)) {
+      unknown.add(untilNow(Reason.NO_LIVE_FEEDER, name, source.getUncoveredSince()));
+    }
+    for (Feeder feeder : source.getFeedersList()) {
+      if (feeder.hasCoverage()) {
+        FeederCoverage coverage = feeder.getCoverage();
+        unknown.add(
+            untilNow(openReason(source, coverage), name, coverage.getAccountedUntil())
+                .ofFeeder(feeder.getName()));
+      }
+      if (feeder.getMissingSince() != 0) {
+        unknown.add(untilNow(Reason.SOURCE_GAP, name, feeder.getMissingSince()));
+      }
+    }
+  }
+
+  private Reason openReason(Source source, FeederCoverage coverage) {
+    long age = now - DhcpTime.ofUnixSeconds(coverage.getAccountedUntil());
+    long ageMax = coverage.getExplicit() ? CONFIRMATION_SECONDS_MAX : HEARTBEAT_SECONDS_MAX;
+    if (coverage.getConfirmed() && age <= ageMax) {
+      return Reason.NOT_CONFIRMED;
+    }
+    return source.getFed() ? Reason.SOURCE_SILENT : Reason.SOURCE_NOT_FED;
+  }
+
+  /** Returns the times in which a source did not exist, and has no gap that says so. */
+  private List<Unknown> absences(String name) {
+    List<Unknown> absences = new ArrayList<>();
+    long removed = 0;
+    for (SourceGap gap : gaps) {
+      if (gap.getSource().equals(name) && gap.getReason() == SourceGap.Reason.ABSENT) {
+        absences.add(of(gap, Reason.NO_SOURCE));
+      } else if (gap.getSource().equals(name) && gap.getReason() == SourceGap.Reason.REMOVED) {
+        removed = gap.getSince();
+      }
+    }
+    if (sources.stream().noneMatch(source -> source.getName().equals(name))) {
+      absences.add(untilNow(Reason.NO_SOURCE, name, removed));
+    }
+    return absences;
+  }
+
+  private static List<Unknown> intersect(List<Unknown> one, List<Unknown> other) {
+    List<Unknown> both = new ArrayList<>();
+    for (Unknown first : one) {
+      for (Unknown second : other) {
+        first.within(second.since(), second.until()).ifPresent(both::add);
+      }
+    }
+    return Unknown.merge(both);
+  }
+
+  private static Unknown of(SourceGap gap, Reason reason) {
+    return new Unknown(
+        reason,
+        gap.getSource(),
+        DhcpTime.ofUnixSeconds(gap.getSince()),
+        DhcpTime.ofUnixSeconds(gap.getUntil()));
+  }
+
+  private Unknown untilNow(Reason reason, String source, long unixSince) {
+    return new Unknown(reason, source, DhcpTime.ofUnixSeconds(unixSince), now);
+  }
+
+  /** Returns the highest {@link #secondsBehind(String)} of all sources. */
+  long secondsBehind() {
+    return secondsBehind(sources.stream());
+  }
+
+  /** Returns how many seconds the slowest clock of a source's servers is behind; at least 0. */
+  long secondsBehind(String name) {
+    return secondsBehind(sources.stream().filter(source -> source.getName().equals(name)));
+  }
+
+  private static long secondsBehind(Stream<Source> sources) {
+    return sources
+        .flatMap(source -> source.getFeedersList().stream())
+        .filter(Feeder::hasCoverage)
+        .mapToLong(feeder -> -ServerClock.secondsAhead(feeder))
+        .reduce(0, Math::max);
+  }
+
+  /** Returns the name of a source, even a removed one; empty if it is not recorded. */
+  String name(int id) {
+    return names.getOrDefault(id, "");
+  }
+}
