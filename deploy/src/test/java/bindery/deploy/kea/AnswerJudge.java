@@ -13,6 +13,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class AnswerJudge {
   private final long start = System.currentTimeMillis();
   private final Map<String, Holder> kea = new TreeMap<>();
   private final Map<String, Holder> ours = new TreeMap<>();
+  private final Map<String, Map<String, Holder>> keaAnswers = new HashMap<>();
   private int withoutKeaLine;
 
   private record Holder(String client, @Nullable SubscriberLine line) {}
@@ -67,7 +69,7 @@ final class AnswerJudge {
   /** Judges the queries by link at the first node. The other checks build on their result. */
   void judgeLinks() throws IOException {
     for (String subnet : SubscriberNetwork.SUBNETS) {
-      kea.putAll(query(SubscriberNetwork.KEA_LEASEQUERY, byLink(subnet)));
+      kea.putAll(queryKea(byLink(subnet)));
     }
     List<String> wrong = new ArrayList<>();
     for (String link : links()) {
@@ -180,7 +182,7 @@ final class AnswerJudge {
             node,
             query,
             lease -> ours.get(lease).line() != null && matches.test(ours.get(lease).line()));
-    Set<String> right = query(SubscriberNetwork.KEA_LEASEQUERY, query).keySet();
+    Set<String> right = new TreeSet<>(queryKea(query).keySet());
     right.removeIf(
         lease ->
             !isStable(lease)
@@ -274,6 +276,23 @@ final class AnswerJudge {
           }
         });
     assertSameStable(found, expected, "routes: " + result.err());
+  }
+
+  // The lease_query hook of Kea 3.0.4 can crash under many short connections.
+  private Map<String, Holder> queryKea(byte[] query) throws IOException {
+    Map<String, Holder> answer = keaAnswers.get(HEX.formatHex(query));
+    if (answer == null) {
+      try {
+        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
+      } catch (IOException e) {
+        System.out.println("restarting Kea, whose own leasequery failed: " + e);
+        testbed.kea().process().kill();
+        testbed.kea().start();
+        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
+      }
+      keaAnswers.put(HEX.formatHex(query), answer);
+    }
+    return answer;
   }
 
   private static byte[] byLink(String address) {

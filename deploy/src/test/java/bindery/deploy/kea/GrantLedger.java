@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Records who was given which lease, on which line, from when until when. Its only inputs are Kea's
@@ -37,6 +38,9 @@ final class GrantLedger {
   // By address, because Kea has one lease for each.
   private final Map<String, Grant> latest = new HashMap<>();
   private final List<Grant> earlier = new ArrayList<>();
+  // What Kea stores, where its known rules make that differ from its replies.
+  private final Map<String, Grant> keas = new HashMap<>();
+  private final List<Grant> keasEarlier = new ArrayList<>();
   private final Map<String, Grant> confirmed = new HashMap<>();
 
   /** Returns the address of a lease, in hexadecimal. */
@@ -44,9 +48,26 @@ final class GrantLedger {
     return lease.split("/", -1)[1];
   }
 
-  void grant(Grant grant) {
+  /**
+   * Records a grant.
+   *
+   * @param storesLine false if Kea keeps the relay data that the client's lease already has
+   */
+  void grant(Grant grant, boolean storesLine) {
     String address = address(grant.lease());
     Grant before = latest.put(address, grant);
+    Grant stored = keas.get(address);
+    boolean keepsLine = !storesLine && stored != null && stored.client().equals(grant.client());
+    Grant inKea =
+        new Grant(
+            grant.lease(),
+            grant.client(),
+            keepsLine ? stored.line() : grant.line(),
+            grant.isRegistered(),
+            grant.from(),
+            grant.until());
+    replaceInKea(address, grant.from());
+    keas.put(address, inKea);
     if (before != null) {
       earlier.add(before.endingAt(Math.min(before.until(), grant.from())));
     }
@@ -59,8 +80,24 @@ final class GrantLedger {
     }
   }
 
-  /** Ends a lease if this client holds it. */
+  private void replaceInKea(String address, long time) {
+    Grant stored = keas.remove(address);
+    if (stored != null) {
+      keasEarlier.add(stored.endingAt(Math.min(stored.until(), time)));
+    }
+  }
+
+  /** Ends a lease that its client released or declined, or that was deleted. */
   void end(String lease, String client, long time) {
+    Grant stored = keas.get(address(lease));
+    if (stored != null && stored.client().equals(client) && stored.lease().equals(lease)) {
+      replaceInKea(address(lease), time);
+    }
+    withdraw(lease, client, time);
+  }
+
+  /** Ends a lease for its client only. Kea keeps a lease to which it gave a lifetime of 0. */
+  void withdraw(String lease, String client, long time) {
     latest.computeIfPresent(
         address(lease),
         (unused, grant) ->
@@ -82,6 +119,13 @@ final class GrantLedger {
     List<Grant> all = new ArrayList<>(earlier);
     all.addAll(latest.values());
     return all;
+  }
+
+  /** Returns the grants of an address as Kea stored them. */
+  List<Grant> storedByKea(String address) {
+    return Stream.concat(keasEarlier.stream(), Stream.ofNullable(keas.get(address)))
+        .filter(grant -> address(grant.lease()).equals(address))
+        .toList();
   }
 
   /** Notes that the cluster was seen to have this grant with its line. */

@@ -11,6 +11,7 @@ import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
+import com.google.protobuf.TextFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ import java.util.stream.Collectors;
  * have the true holder on the true line, or say that it does not know.
  *
  * <p>The ledger has the time at which a client sent its message, and Kea and the feeder see it a
- * little later. So the truth of the previous second also counts.
+ * little later. So the truth of the previous second also counts. So does what Kea stored instead,
+ * because the cluster cannot know more.
  */
 final class HistoryJudge {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -83,7 +85,10 @@ final class HistoryJudge {
     for (long second = history.getFrom(); second <= history.getTo(); second++) {
       seconds++;
       if (!isRight(history, second, grants)) {
-        wrong.add("%s at %d: %s given %s".formatted(history.getAddress(), second, history, grants));
+        wrong.add(
+            "%s at %d: %s given %s"
+                .formatted(
+                    history.getAddress(), second, TextFormat.shortDebugString(history), grants));
         return;
       }
     }
@@ -111,8 +116,12 @@ final class HistoryJudge {
       }
       return heldUntil < end;
     }
+    List<Grant> allowed = new ArrayList<>(near);
+    ledger.storedByKea(GrantLedger.address(grants.get(0).lease())).stream()
+        .filter(it -> it.from() < end && it.until() >= start)
+        .forEach(allowed::add);
     return periods.stream()
-        .allMatch(period -> near.stream().anyMatch(grant -> matches(period, grant)));
+        .allMatch(period -> allowed.stream().anyMatch(grant -> matches(period, grant)));
   }
 
   private static boolean matches(HoldingPeriod period, Grant grant) {

@@ -83,15 +83,18 @@ final class KeaTruthRun {
 
   private void play(int group, long seed) throws Exception {
     long start = awaitCoverage();
+    int keaStarts = testbed.kea().process().startCount();
     SubscriberPopulation population = new SubscriberPopulation(group, seed, ledger, lines);
     act(population, 2);
     var unused = awaitRightLinks();
     act(population, 4);
     long end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "live updates");
-    // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
-    assertThat(judgeHistory(seed, start, end).unknown().keySet())
-        .isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
+    HistoryJudge history = judgeHistory(seed, start, end);
+    if (testbed.kea().process().startCount() == keaStarts) {
+      // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
+      assertThat(history.unknown().keySet()).isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
+    }
 
     // Kea sends no update for a command. The feeder finds those when it starts.
     population.administer(testbed.kea());

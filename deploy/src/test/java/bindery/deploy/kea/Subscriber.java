@@ -70,7 +70,10 @@ final class Subscriber {
   /** Sends a Solicit with rapid commit, a Request, a Renew or a Rebind for all IAs. */
   void ask(int type) throws IOException {
     long sent = System.currentTimeMillis();
-    accept(relayed(message(type, List.copyOf(held.keySet()))), sent);
+    accept(
+        relayed(message(type, List.copyOf(held.keySet()))),
+        sent,
+        type == RawDhcpMessage.RENEW || type == RawDhcpMessage.REBIND);
   }
 
   /** Renews by unicast from a leased address; does nothing if the client has none. */
@@ -84,7 +87,7 @@ final class Subscriber {
     if (address.isPresent()) {
       long sent = System.currentTimeMillis();
       RawDhcpMessage renew = message(RawDhcpMessage.RENEW, List.copyOf(held.keySet()));
-      accept(direct(renew, text(address.get().key())), sent);
+      accept(direct(renew, text(address.get().key())), sent, false);
     }
   }
 
@@ -138,7 +141,8 @@ final class Subscriber {
     var unused = direct(inform, address);
     String lease = "address/" + HEX.formatHex(octets) + "/128";
     ledger.grant(
-        new GrantLedger.Grant(lease, duid, line, true, sent, sent + REGISTERED_SECONDS * 1_000L));
+        new GrantLedger.Grant(lease, duid, line, true, sent, sent + REGISTERED_SECONDS * 1_000L),
+        true);
   }
 
   private RawDhcpMessage message(int type, List<Ia> ias) {
@@ -195,7 +199,7 @@ final class Subscriber {
     throw new IOException("Kea did not reply to " + duid + ": " + HEX.formatHex(message));
   }
 
-  private void accept(List<RawDhcpOption> reply, long sent) {
+  private void accept(List<RawDhcpOption> reply, long sent, boolean storesLine) {
     for (RawDhcpOption option : reply) {
       if (option.code() == RawDhcpMessage.IA_NA || option.code() == RawDhcpMessage.IA_PD) {
         byte[] data = option.data();
@@ -207,19 +211,19 @@ final class Subscriber {
             leases.add(new SimulatedDhcpClient.Lease(option.code(), body));
           }
         }
-        leases.forEach(lease -> record(lease, sent));
+        leases.forEach(lease -> record(lease, sent, storesLine));
         leases.removeIf(lease -> lease.validSeconds() == 0);
         held.put(new Ia(option.code(), ByteBuffer.wrap(data).getInt()), leases);
       }
     }
   }
 
-  private void record(SimulatedDhcpClient.Lease lease, long sent) {
+  private void record(SimulatedDhcpClient.Lease lease, long sent, boolean storesLine) {
     if (lease.validSeconds() == 0) {
-      ledger.end(lease.key(), duid, sent);
+      ledger.withdraw(lease.key(), duid, sent);
     } else {
       long until = sent + lease.validSeconds() * 1_000;
-      ledger.grant(new GrantLedger.Grant(lease.key(), duid, line, false, sent, until));
+      ledger.grant(new GrantLedger.Grant(lease.key(), duid, line, false, sent, until), storesLine);
     }
   }
 }

@@ -148,7 +148,8 @@ final class SubscriberPopulation {
     long now = System.currentTimeMillis();
     require(kea.command("lease6-update", lease.toString()));
     ledger.grant(
-        new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L));
+        new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L),
+        false);
   }
 
   private static void require(JsonNode response) {
