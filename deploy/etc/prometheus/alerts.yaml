@@ -139,6 +139,44 @@ groups:
         annotations:
           summary: "the clock of {{ $labels.instance }} differs from the median of the members' clocks by {{ $value }} s"
           runbook: docs/monitor.md#binderyclockoff
+      - alert: BinderyClockJumped
+        expr: max by (job) (bindery_cluster_time_contradicted) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the nodes' clocks have jumped ahead of the DHCPv6 servers'; queries are refused"
+          runbook: docs/monitor.md#binderyclockjumped
+      - alert: BinderyStoreDamaged
+        expr: bindery_store_damaged == 1 or bindery_store_hash_mismatch == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the store of {{ $labels.instance }} is damaged or differs from another, and is not repaired"
+          runbook: docs/monitor.md#binderystoredamaged
+      - alert: BinderyStoreRepaired
+        expr: bindery_store_repair_timestamp_seconds > 0 and time() - bindery_store_repair_timestamp_seconds < 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has replaced a damaged store; check its disk"
+          runbook: docs/monitor.md#binderystorerepaired
+      - alert: BinderyScrubOverdue
+        expr: time() - bindery_store_scrub_timestamp_seconds > 2 * 86400
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not verified its store for two days"
+          runbook: docs/monitor.md#binderyscruboverdue
+      - alert: BinderyDataLost
+        expr: max by (job) (bindery_data_lost_timestamp_seconds > 0) > time() - 86400
+        labels:
+          severity: critical
+        annotations:
+          summary: "the cluster has lost acknowledged updates; the feeders resync"
+          runbook: docs/monitor.md#binderydatalost
       - alert: BinderyCertificateEnds
         expr: min by (job, instance) (label_replace(bindery_tls_certificate_end_seconds, "of", "certificate", "", "") or label_replace(bindery_tls_authority_end_seconds, "of", "authority", "", "")) - time() < 30 * 86400
         for: 15m

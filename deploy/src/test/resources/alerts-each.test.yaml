@@ -185,6 +185,72 @@ tests:
             exp_annotations:
               summary: "no feeder of source kea1 is connected; new leases are missing"
               runbook: docs/monitor.md#binderysourcedisconnected
+  - name: BinderyClockJumped
+    interval: 1m
+    input_series:
+      - { series: 'bindery_cluster_time_contradicted{job="bindery", instance="a"}', values: '1x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyClockJumped }
+      - eval_time: 1m
+        alertname: BinderyClockJumped
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: critical }
+            exp_annotations:
+              summary: "the nodes' clocks have jumped ahead of the DHCPv6 servers'; queries are refused"
+              runbook: docs/monitor.md#binderyclockjumped
+  - name: BinderyStoreDamaged
+    interval: 1m
+    input_series:
+      - { series: 'bindery_store_damaged{job="bindery", instance="a"}', values: '0x10' }
+      - { series: 'bindery_store_hash_mismatch{job="bindery", instance="a"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: BinderyStoreDamaged }
+      - eval_time: 10m
+        alertname: BinderyStoreDamaged
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: critical }
+            exp_annotations:
+              summary: "the store of a is damaged or differs from another, and is not repaired"
+              runbook: docs/monitor.md#binderystoredamaged
+  - name: BinderyStoreRepaired
+    interval: 1m
+    input_series:
+      - { series: 'bindery_store_repair_timestamp_seconds{job="bindery", instance="a"}', values: '0 50' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyStoreRepaired }
+      - eval_time: 1m
+        alertname: BinderyStoreRepaired
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has replaced a damaged store; check its disk"
+              runbook: docs/monitor.md#binderystorerepaired
+  - name: BinderyDataLost
+    interval: 1m
+    input_series:
+      - { series: 'bindery_data_lost_timestamp_seconds{job="bindery", instance="a"}', values: '0 50' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyDataLost }
+      - eval_time: 1m
+        alertname: BinderyDataLost
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: critical }
+            exp_annotations:
+              summary: "the cluster has lost acknowledged updates; the feeders resync"
+              runbook: docs/monitor.md#binderydatalost
+  - name: BinderyScrubOverdue
+    interval: 1m
+    input_series:
+      - { series: 'bindery_store_scrub_timestamp_seconds{job="bindery", instance="a"}', values: '-200000x360' }
+    alert_rule_test:
+      - { eval_time: 359m, alertname: BinderyScrubOverdue }
+      - eval_time: 360m
+        alertname: BinderyScrubOverdue
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has not verified its store for two days"
+              runbook: docs/monitor.md#binderyscruboverdue
   - name: BinderySourceBehind
     interval: 1m
     input_series:

@@ -137,30 +137,13 @@ final class FaultRun {
                   + ": "
                   + node.lastError());
         }
-        if (node.lastError().contains("move the store/ subdirectory")) {
-          deleteStoreAndRestart(node);
-        } else {
-          replace(host);
+        if (node.damage().startsWith("store/") && !node.lastError().contains("damaged again")) {
+          report.violation(node.name() + " did not repair its store: " + node.lastError());
         }
+        replace(host);
       }
     }
     awaitHealthy();
-  }
-
-  // Follows the node's own advice, after which it fetches a checkpoint.
-  private void deleteStoreAndRestart(NodeProcess node) throws InterruptedException {
-    node.kill();
-    SystemCommands.run("rm -rf " + node.dataDirectory().resolve("store"));
-    node.setDamage("its store was deleted");
-    node.start();
-    if (recovers(node)) {
-      report.increment("rows_fetched_anew");
-    } else {
-      report.violation(
-          node.name()
-              + " did not fetch a checkpoint after its store was deleted: "
-              + node.lastError());
-    }
   }
 
   private void replace(int host) throws IOException, InterruptedException {
@@ -170,12 +153,12 @@ final class FaultRun {
     report.increment("members_replaced");
   }
 
-  // Returns whether the node catches up without exiting.
+  // Returns whether the node catches up. It may exit once, to repair its store.
   private boolean recovers(NodeProcess node) throws InterruptedException {
     long endNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     long committed = 0;
     while (System.nanoTime() - endNanos < 0) {
-      if (node.unexpectedExits() > 0) {
+      if (node.unexpectedExits() > 1) {
         return false;
       }
       if (committed == 0) {
@@ -206,7 +189,7 @@ final class FaultRun {
   private void compareStores() throws InterruptedException, IOException {
     String failure = "";
     for (int i = 0; i < HASH_ATTEMPTS; i++) {
-      awaitHealthy(); // a node that finds damage during the scan exits, and is replaced
+      awaitHealthy(); // a node that finds damage during the scan exits, and is repaired
       try {
         Map<Integer, HashResponse> hashes = cluster.hashes();
         Set<ByteString> values =

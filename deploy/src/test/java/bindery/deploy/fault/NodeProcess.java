@@ -82,7 +82,7 @@ final class NodeProcess {
         raft: { snapshot-log-bytes: 4MiB, snapshot-interval: 20s, kept-entries: 200 }
         api: { listen: "%s:%d" }
         http: { listen: "127.0.0.1:5472" }
-        store: { cache: 64MiB, memtables: 16MiB }
+        store: { cache: 64MiB, memtables: 16MiB, scrub-interval: 20s }
         leasequery:
           listen: "%s:%d"
           requestors: [ "%s" ]

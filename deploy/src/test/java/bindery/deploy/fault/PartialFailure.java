@@ -15,6 +15,10 @@ enum PartialFailure {
   FOLLOWER_ISOLATED,
   /** The leader is isolated for a minute, and returns as a follower. */
   LEADER_ISOLATED,
+  /** The leader is cut off for 32 s, {@code -Dfault.cuts} times. Each time it must rejoin. */
+  LEADER_CUT_REPEATEDLY,
+  /** A follower's disk completes no write for a minute. */
+  FOLLOWER_DISK_STALLED,
   /** A follower with a small heap applies entries at a tenth of its speed during a bulk feed. */
   SLOW_FOLLOWER
 }

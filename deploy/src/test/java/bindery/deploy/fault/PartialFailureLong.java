@@ -8,11 +8,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs each {@link PartialFailure} in a new cluster. {@code deploy/fault} runs this test. */
 final class PartialFailureLong {
   private static final long MINUTES_MAX = 15;
+  private static final int CUTS = Integer.getInteger("fault.cuts", 5);
 
   @ParameterizedTest
   @EnumSource(PartialFailure.class)
   void partialFailure_held_leavesTheOtherNodesAvailable(
       PartialFailure failure, @TempDir Path directory) throws Exception {
-    NamespaceRunner.run(PartialFailureRun.class, MINUTES_MAX, directory.toString(), failure.name());
+    NamespaceRunner.run(PartialFailureRun.class, MINUTES_MAX + CUTS, directory.toString(), failure.name(), String.valueOf(CUTS));
   }
 }

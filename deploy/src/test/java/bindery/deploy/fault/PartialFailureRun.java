@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sustains one {@link PartialFailure} in a cluster under feed and query load: {@code
- * PartialFailureRun DIR FAILURE}. Checks every answer, which nodes answer, that the feed continues,
+ * PartialFailureRun DIR FAILURE CUTS}. Checks every answer, which nodes answer, that the feed continues,
  * and how often the leader changes. Exits with 1 if a check fails.
  */
 final class PartialFailureRun {
@@ -21,6 +21,7 @@ final class PartialFailureRun {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
   // Several times as long as a leader waits before it transfers leadership.
   private static final Duration HOLD = Duration.ofSeconds(30);
+  private static final Duration CUT = Duration.ofSeconds(32);
   private static final Duration LONG_HOLD = Duration.ofMinutes(1);
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
 
@@ -53,14 +54,14 @@ final class PartialFailureRun {
       cluster.putLinks(FaultWorkload.FEEDERS);
       try (FaultWorkload workload =
           FaultWorkload.start(cluster, report, failure.name().hashCode())) {
-        new PartialFailureRun(program, cluster, workload, report).run(failure);
+        new PartialFailureRun(program, cluster, workload, report).run(failure, Integer.parseInt(arguments[2]));
       }
     }
     System.out.println("failure=" + failure + " " + report.summary());
     System.exit(report.isClean() ? 0 : 1);
   }
 
-  private void run(PartialFailure failure) throws Exception {
+  private void run(PartialFailure failure, int cuts) throws Exception {
     awaitAnswers(ALL);
     report.log(failure + ": leader at host " + leader + ", follower at host " + follower);
     switch (failure) {
@@ -69,6 +70,8 @@ final class PartialFailureRun {
       case FOLLOWER_LINK_CUT -> cutFollowerLink();
       case FOLLOWER_ISOLATED -> isolateFollower();
       case LEADER_ISOLATED -> isolateLeader();
+      case LEADER_CUT_REPEATEDLY -> cutLeaderRepeatedly(cuts);
+      case FOLLOWER_DISK_STALLED -> stallFollowerDisk();
       case SLOW_FOLLOWER -> slowFollower();
     }
     report.log("the failure is repaired");
@@ -128,6 +131,32 @@ final class PartialFailureRun {
     hold(LONG_HOLD, List.of(follower, third));
     expectElections(term, 0);
     cluster.network().reconnect(leader);
+  }
+
+  // The former leader has uncommitted entries, which it must truncate when it returns.
+  private void cutLeaderRepeatedly(int cuts) throws Exception {
+    for (int cut = 1; cut <= cuts; cut++) {
+      int host = cluster.leader().orElseThrow();
+      cluster.network().isolate(host, true, true);
+      TimeUnit.MILLISECONDS.sleep(CUT.toMillis());
+      cluster.network().reconnect(host);
+      long startNanos = System.nanoTime();
+      awaitAnswers(ALL);
+      report.log("cut " + cut + ": all answer after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
+    }
+  }
+
+  private void stallFollowerDisk() throws Exception {
+    long term = term();
+    Path disk = cluster.node(follower).disk().path();
+    cluster.node(follower).recordDisturbance();
+    SystemCommands.run("fsfreeze --freeze " + disk);
+    try {
+      hold(LONG_HOLD, List.of(leader, third));
+    } finally {
+      SystemCommands.run("fsfreeze --unfreeze " + disk);
+    }
+    expectElections(term, 0);
   }
 
   @SuppressWarnings("try") // the throttle works while it is open

@@ -66,7 +66,9 @@ final class GrantLedger {
             grant.isRegistered(),
             grant.from(),
             grant.until());
-    replaceInKea(address, grant.from());
+    if (stored != null) {
+      keasEarlier.add(stored.endingAt(Math.min(stored.until(), grant.from())));
+    }
     keas.put(address, inKea);
     if (before != null) {
       earlier.add(before.endingAt(Math.min(before.until(), grant.from())));
@@ -80,18 +82,11 @@ final class GrantLedger {
     }
   }
 
-  private void replaceInKea(String address, long time) {
-    Grant stored = keas.remove(address);
-    if (stored != null) {
-      keasEarlier.add(stored.endingAt(Math.min(stored.until(), time)));
-    }
-  }
-
   /** Ends a lease that its client released or declined, or that was deleted. */
   void end(String lease, String client, long time) {
     Grant stored = keas.get(address(lease));
     if (stored != null && stored.client().equals(client) && stored.lease().equals(lease)) {
-      replaceInKea(address(lease), time);
+      keas.put(address(lease), stored.endingAt(Math.min(stored.until(), time)));
     }
     withdraw(lease, client, time);
   }

@@ -33,6 +33,8 @@ import java.util.stream.Collectors;
  */
 final class HistoryJudge {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  // Kea reads a clock that can be a few timer ticks behind.
+  private static final long COARSE_CLOCK_MILLIS = 50;
 
   private final GrantLedger ledger;
   private final Random random;
@@ -102,7 +104,7 @@ final class HistoryJudge {
       }
     }
     long start = (second - 1) * 1_000;
-    long end = (second + 1) * 1_000;
+    long end = (second + 1) * 1_000 + COARSE_CLOCK_MILLIS;
     List<Grant> near =
         grants.stream().filter(it -> it.from() < end && it.until() >= start).toList();
     List<HoldingPeriod> periods =

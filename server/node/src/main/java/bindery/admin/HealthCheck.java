@@ -20,6 +20,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
     APPLY_LAG("apply-lag"),
     /** The disk has free space and accepts writes. Never makes a node unready. */
     DISK("disk"),
+    /** The store is damaged or differs from another member's. Omitted otherwise. */
+    STORE("store"),
     /** The sources are feeding correctly. Never makes a node unready. */
     FEED("feed"),
     /** The clock agrees with the other members' clocks. Never makes a node unready. */

@@ -20,6 +20,7 @@ public final class ReplicaHealthChecks {
   static final long LAG_ENTRIES_MAX = 5_000;
 
   private static final long LAST_SEEN_MILLIS_MAX = 10_000;
+  private static final long TIME_AHEAD_MILLIS_MAX = 60_000;
   private static final int LISTED_SOURCES_MAX = 3;
 
   private ReplicaHealthChecks() {}
@@ -30,7 +31,7 @@ public final class ReplicaHealthChecks {
 
   public static List<HealthCheck> advisoryChecks(
       ReplicaStatus status, StoreView view, FeederActivity activity) {
-    return List.of(disk(status), feed(view, activity), clock(status));
+    return List.of(disk(status), feed(view, activity), clock(status, view));
   }
 
   private static HealthCheck quorum(ReplicaStatus status) {
@@ -141,7 +142,23 @@ public final class ReplicaHealthChecks {
     return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
   }
 
-  private static HealthCheck clock(ReplicaStatus status) {
+  private static HealthCheck clock(ReplicaStatus status, StoreView view) {
+    if (view.isTimeContradicted()) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "cluster time has jumped "
+              + view.clockJump().getAheadMillis() / 1_000
+              + " s ahead of the DHCPv6 servers' clocks, so queries are refused; check the time synchronization of all these machines");
+    }
+    long ahead =
+        view.clusterTimeMillis() - (System.currentTimeMillis() - status.clockOffsetMillis());
+    if (ahead > TIME_AHEAD_MILLIS_MAX) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "cluster time is "
+              + ahead / 1_000
+              + " s ahead of the members' clocks; check their time synchronization; if they are right, run bindery upgrade finalize and start a feeder");
+    }
     return ClockSkewWarning.forOffset(status.clockOffsetMillis())
         .map(text -> HealthCheck.warning(CheckType.CLOCK, text))
         .orElseGet(

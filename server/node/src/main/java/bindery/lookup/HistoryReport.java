@@ -231,7 +231,7 @@ final class HistoryReport {
           case RESTORED ->
               interval(
                   UnknownInterval.Reason.LOST_IN_RESTORE,
-                  "the records were lost when the cluster was restored");
+                  "the cluster was restored, or its clocks were wrong");
           case SOURCE_NOT_FED ->
               interval(
                   UnknownInterval.Reason.SOURCE_NOT_FED,

@@ -121,6 +121,10 @@ final class LookupSnapshot implements AutoCloseable {
   /** Returns the reasons why leases may be missing from this snapshot. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
+    if (view.isTimeContradicted()) {
+      warnings.add(
+          "the nodes' clocks have jumped ahead of the DHCPv6 servers' clocks, so valid leases may seem expired");
+    }
     SyncState state = view.syncState();
     if (state == SyncState.NEVER_FED) {
       warnings.add("no source has sent all its leases yet; start a feeder (bindery feed)");

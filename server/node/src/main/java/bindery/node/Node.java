@@ -13,6 +13,7 @@ import bindery.admin.SourceWarningLogger;
 import bindery.admin.StatusPage;
 import bindery.admin.StatusPageJson;
 import bindery.admin.StoreMetrics;
+import bindery.admin.StoreScrubber;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
 import bindery.console.ConsoleAccess;
@@ -193,7 +194,9 @@ public final class Node implements AutoCloseable {
     Replica replica = add(Replica.start(ComponentOptions.replica(config, nodeTls), this::fail));
     health.monitor(replica);
     nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
-    add(NodeReporter.start(replica, health, feederSessions));
+    StoreScrubber scrubber = add(StoreScrubber.start(replica, config.scrubInterval(), metrics));
+    health.monitor(scrubber);
+    add(NodeReporter.start(replica, health, feederSessions, scrubber));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
     add(SourceWarningLogger.start(replica));
@@ -210,7 +213,7 @@ public final class Node implements AutoCloseable {
                 new ReplicaReadBarrier(replica),
                 replica.store()::view,
                 replica.store(),
-                e -> fail("the store is corrupt or unreadable: " + e.getMessage())));
+                replica::reportCorruption));
     leasequeryServer = leasequery;
     health.monitor(leasequery);
     var unused =

@@ -5,6 +5,7 @@ import bindery.admin.HealthCheck;
 import bindery.admin.HealthCheck.CheckType;
 import bindery.admin.Readiness;
 import bindery.admin.ReplicaHealthChecks;
+import bindery.admin.StoreScrubber;
 import bindery.leasequery.LeasequeryServer;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
@@ -12,6 +13,7 @@ import bindery.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class NodeHealth implements Readiness {
   private final Supplier<Node.State> state;
   private volatile @Nullable Replica replica;
   private volatile @Nullable NodeTls tls;
+  private volatile @Nullable StoreScrubber scrubber;
   private volatile @Nullable LeasequeryServer leasequeryServer;
 
   NodeHealth(Supplier<Node.State> state) {
@@ -33,6 +36,10 @@ final class NodeHealth implements Readiness {
   /** Makes readiness depend on this server listening. */
   void monitor(LeasequeryServer started) {
     leasequeryServer = started;
+  }
+
+  void monitor(StoreScrubber started) {
+    scrubber = started;
   }
 
   void monitor(NodeTls started) {
@@ -71,6 +78,7 @@ final class NodeHealth implements Readiness {
     try (StoreView view = running.store().view()) {
       checks.addAll(ReplicaHealthChecks.advisoryChecks(status, view, FeederActivity.of(running)));
     }
+    storeProblem().ifPresent(text -> checks.add(HealthCheck.warning(CheckType.STORE, text)));
     NodeTls nodeTls = tls;
     if (nodeTls != null) {
       checks.add(nodeTls.healthCheck());
@@ -78,7 +86,14 @@ final class NodeHealth implements Readiness {
     return checks;
   }
 
-  /** Returns the disk error, if any, and the text of each failing readiness check. */
+  private Optional<String> storeProblem() {
+    return Optional.ofNullable(scrubber).flatMap(StoreScrubber::problem);
+  }
+
+  /**
+   * Returns the disk's and the store's problem, if any, and the text of each failing readiness
+   * check.
+   */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     Replica running = replica;
@@ -86,6 +101,7 @@ final class NodeHealth implements Readiness {
     if (!diskError.isEmpty()) {
       warnings.add(diskError);
     }
+    storeProblem().ifPresent(warnings::add);
     readinessChecks().stream()
         .filter(check -> !check.isOk())
         .forEach(check -> warnings.add(check.text()));

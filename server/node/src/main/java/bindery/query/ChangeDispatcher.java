@@ -1,6 +1,7 @@
 package bindery.query;
 
 import bindery.model.DaemonThreads;
+import bindery.model.DhcpTime;
 import bindery.store.ChangeListener;
 import bindery.store.row.BindingChange;
 import bindery.store.scan.BindingSelector;
@@ -24,6 +25,8 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
   static final int QUEUED_CHANGES_MAX = 65_536;
 
   private static final int QUEUED_ENTRIES_MAX = 16_384;
+  // Entries from just before the start can be slightly older than the start.
+  private static final long REWIND_MILLIS_MIN = 60_000;
 
   private record AppliedEntry(long revision, long timeMillis, List<BindingChange> changes) {}
 
@@ -104,6 +107,9 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
             isOverrun = false; // reset first, because another overrun can happen meanwhile
             index.all().forEach(answer -> answer.onOverrun(reachedMillis));
           }
+          if (next.timeMillis() < reachedMillis - REWIND_MILLIS_MIN) {
+            onTimeSetBack(next.timeMillis());
+          }
           next.changes().forEach(change -> dispatch(change, next.revision()));
           advanceTo(next.timeMillis());
         }
@@ -117,6 +123,13 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
         isOverrun = true;
       }
     }
+  }
+
+  // A subscriber's base-time is now in the future. Its next query gets DataMissing.
+  private void onTimeSetBack(long timeMillis) {
+    index.all().forEach(answer -> answer.terminate("the server's clock was set back; query again"));
+    reachedMillis = timeMillis;
+    expiryTracker.rewind(DhcpTime.ofUnixMillis(timeMillis));
   }
 
   void dispatch(BindingChange change, long revision) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Pins a snapshot until closed. Not thread-safe.
  */
 final class ChangeScan implements AutoCloseable {
+  private static final long FUTURE_SECONDS_MAX = 60;
   private static final int ROWS_PER_STEP = 4_096;
   private static final int FORMER_OWNERS_MAX = 16_384;
   // An expiry is reported a few seconds late, so base-time may already have passed it.
@@ -67,7 +68,9 @@ final class ChangeScan implements AutoCloseable {
 
   private void openHistory() {
     long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
-    if (since >= now - view.effectiveSettings().getRetainEndedSeconds()) {
+    // Such a start time can be a base-time from before cluster time was set back.
+    boolean isInFuture = view.rules().repairsItself() && since > now + FUTURE_SECONDS_MAX;
+    if (!isInFuture && since >= now - view.effectiveSettings().getRetainEndedSeconds()) {
       history = view.historySince(since).orElse(null);
     }
     if (history == null) {

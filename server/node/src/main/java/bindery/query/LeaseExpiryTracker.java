@@ -82,6 +82,12 @@ final class LeaseExpiryTracker {
     reportedUntil = knownUntil(view);
   }
 
+  /** Continues from an earlier time, after cluster time was set back. */
+  synchronized void rewind(long now) {
+    reset();
+    reportedUntil = now;
+  }
+
   /** Clears the queue and forces a new scan, for example after the store was replaced. */
   synchronized void reset() {
     queue.clear();
@@ -112,7 +118,7 @@ final class LeaseExpiryTracker {
       }
     }
     synchronized (this) {
-      reportedUntil = Math.max(from, until);
+      reportedUntil = reportedUntil == from ? Math.max(from, until) : reportedUntil;
     }
   }
 

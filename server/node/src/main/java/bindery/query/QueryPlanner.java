@@ -29,6 +29,9 @@ final class QueryPlanner {
     if (refusal.isPresent()) {
       return AnswerPlan.Refuse.with(StatusCode.NOT_ALLOWED, refusal.get());
     }
+    if (view.isTimeContradicted()) {
+      return AnswerPlan.Refuse.withheld(WithheldReason.CLOCK);
+    }
     return switch (view.syncState()) {
       case NEVER_FED -> AnswerPlan.Refuse.withheld(WithheldReason.NEVER_FED);
       case FIRST_SYNC -> AnswerPlan.Refuse.withheld(WithheldReason.FIRST_SYNC);

@@ -32,6 +32,10 @@ public enum WithheldReason {
           + " renewed them",
       "check that the source's feeder is running and can reach its DHCPv6 server (see bindery"
           + " source list)"),
+  CLOCK(
+      StatusCode.QUERY_TERMINATED,
+      "the server's clock has jumped ahead of the DHCPv6 servers' clocks",
+      "check the time synchronization of the nodes and the DHCPv6 servers"),
   /** The bindings of the queried link are being re-homed. */
   REHOMING(
       StatusCode.QUERY_TERMINATED,

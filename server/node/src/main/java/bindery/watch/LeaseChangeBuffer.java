@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseChangeBuffer implements ChangeListener {
   static final int CHANGES_MAX = 100_000;
+  private static final long REWIND_MILLIS_MIN = 60_000;
 
   /** A lease and its holder. Which of the client's bindings on a link has it is no change. */
   record LeaseState(
@@ -116,6 +117,10 @@ final class LeaseChangeBuffer implements ChangeListener {
   @Override
   public void onApplied(long atRevision, long clusterTimeMillis, List<BindingChange> bindings) {
     synchronized (this) {
+      if (clusterTimeMillis < timeMillis - REWIND_MILLIS_MIN) {
+        onReplaced(atRevision - 1); // watchers may have dropped leases that only seemed expired
+        compactedTo = atRevision;
+      }
       List<Change> merged = toLeaseChanges(atRevision, timeMillis, bindings);
       if (compactedTo == Long.MAX_VALUE) {
         compactedTo = atRevision - 1;

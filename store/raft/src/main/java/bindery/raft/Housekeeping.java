@@ -93,6 +93,7 @@ final class Housekeeping {
             () -> parts.checkpointFetcher.deleteIfUnused(store.applied().index()),
             barrier,
             () -> clock.check(parts.clocks, ratis.isLeaderReady()),
+            new DivergenceMonitor(parts),
             this::exitIfStalled,
             this::stepDownIfMembersStall,
             new PartitionTask(ratis, parts.peers, parts.connectivity, heartbeats, stepDown));

@@ -28,6 +28,8 @@ import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerConnectivity;
 import bindery.raft.peer.PeerMethods;
 import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.RevertDetector;
+import bindery.raft.peer.VoteGate;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.ProposalDispatcher;
 import bindery.raft.storage.CheckpointProvider;
@@ -57,6 +59,7 @@ final class PeerService implements GrpcServices.Customizer {
   private static final int FORWARDED_MAX = ProposalDispatcher.IN_FLIGHT_MAX + 16;
 
   private final MemberAdmission admission;
+  private final RevertDetector reverts;
   private final CheckpointProvider checkpoints;
   private final Supplier<Progress> progress;
   private final MemberClocks clocks;
@@ -70,12 +73,14 @@ final class PeerService implements GrpcServices.Customizer {
 
   PeerService(
       MemberAdmission admission,
+      RevertDetector reverts,
       CheckpointProvider checkpoints,
       Supplier<Progress> progress,
       MemberClocks clocks,
       PeerSecurity security,
       boolean isJoining) {
     this.admission = admission;
+    this.reverts = reverts;
     this.checkpoints = checkpoints;
     this.progress = progress;
     this.clocks = clocks;
@@ -107,7 +112,7 @@ final class PeerService implements GrpcServices.Customizer {
     // ping within five minutes, and later versions may ping more often.
     server.permitKeepAliveTime(0, TimeUnit.NANOSECONDS).permitKeepAliveWithoutCalls(true);
     // The interceptor added last runs first: the identity check, then admission.
-    server.addService(definition()).intercept(admission);
+    server.addService(definition()).intercept(new VoteGate(reverts)).intercept(admission);
     return security.secure(server);
   }
 
@@ -128,6 +133,9 @@ final class PeerService implements GrpcServices.Customizer {
   private void heartbeat(HelloRequest request, StreamObserver<HelloReply> reply) {
     try {
       HelloReply.Verdict verdict = admission.verify(request.getIdentity());
+      if (verdict == HelloReply.Verdict.WELCOME) {
+        reverts.onHeartbeat(request.getIdentity().getNode(), request.getProgress().getStarts());
+      }
       PeerConnectivity current = connectivity;
       if (current != null && verdict == HelloReply.Verdict.WELCOME) {
         current.requestReceived(request.getIdentity().getNode());

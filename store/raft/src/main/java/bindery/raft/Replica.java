@@ -104,8 +104,19 @@ public final class Replica implements AutoCloseable {
     }
   }
 
+  /** Returns the damage that a checkpoint or snapshot has found in the store, if any. */
+  public Optional<StoreException> knownDamage() {
+    return Optional.ofNullable(parts.damage);
+  }
+
+  /** Returns when the store was last replaced because of damage, in seconds since 1970; or 0. */
+  public long lastRepairSeconds() {
+    return parts.lastRepairSeconds;
+  }
+
+  /** Stops this node. If the store is damaged, the next start replaces it. */
   public void reportCorruption(StoreException cause) {
-    parts.fatal.report("the store is corrupt", cause);
+    parts.fatal.report("the store is corrupt or unreadable", cause);
   }
 
   /**
@@ -214,7 +225,7 @@ public final class Replica implements AutoCloseable {
     Path checkpoint =
         parts.directory.tmp().resolve("save-" + Long.toHexString(TOKENS.nextLong() >>> 1));
     try {
-      AppliedIndex position = store().checkpoint(checkpoint);
+      AppliedIndex position = parts.checkpoint(checkpoint);
       onStart.accept(position);
       SnapshotFile.write(
           checkpoint, new SnapshotFile.Manifest(parts.directory.marker().cluster(), position), out);

@@ -20,6 +20,7 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.PeerReconnector;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.peer.Peers;
+import bindery.raft.peer.RevertDetector;
 import bindery.raft.propose.ApplyLagTracker;
 import bindery.raft.propose.ClockGatedLeadership;
 import bindery.raft.propose.CommandLimits;
@@ -43,9 +44,13 @@ import bindery.raft.storage.DirectoryMarker;
 import bindery.raft.storage.DiskReserve;
 import bindery.raft.storage.KnownMembers;
 import bindery.raft.storage.LogRetention;
+import bindery.raft.storage.StartsFile;
+import bindery.raft.storage.StoreRepair;
 import bindery.raft.task.DiskMonitor;
 import bindery.raft.task.DiskProbe;
 import bindery.store.BindingStore;
+import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +62,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,11 +91,13 @@ public final class ReplicaAssembly {
 
   public final Peers peers;
   final MemberAdmission admission;
+  final RevertDetector reverts;
   final PeerConnectivity connectivity;
   final MemberClocks clocks;
   public final PeerHeartbeats heartbeats;
   public final CheckpointFetcher checkpointFetcher;
   final BindingStore store;
+  final long lastRepairSeconds;
   public final CheckpointProvider checkpoints;
   public final AppliedIndexWaiters waiters;
   final HashSnapshotCache hashSnapshots;
@@ -104,6 +112,9 @@ public final class ReplicaAssembly {
   final MemberChangeRouter changes;
   final LocalProgress progress;
   final LastQueriesExchange lastQueries;
+
+  /** The damage that a checkpoint has found in the store, if any. */
+  volatile @Nullable StoreException damage;
 
   private final PeerReconnector reconnector;
   private final ResourceCloser closer;
@@ -175,12 +186,24 @@ public final class ReplicaAssembly {
     KnownMembers knownMembers = KnownMembers.open(directory.path());
     admission = new MemberAdmission(directory, knownMembers, peers::isMember);
     connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
-    progress = new LocalProgress(options.store().levelSupported(), disk::isUnhealthy, connectivity);
+    reverts = new RevertDetector(node, new StartsFile(directory.path()));
+    progress =
+        new LocalProgress(
+            options.store().levelSupported(), disk::isUnhealthy, connectivity, reverts);
+    fatal.runOnDamage(this::requestRepair);
     clocks = new MemberClocks(clock, System::nanoTime, peers::otherVoters);
     reconnector = closer.add(new PeerReconnector(node));
     heartbeats =
         new PeerHeartbeats(
-            peers, admission, directory, progress, clocks, reconnector, connectivity, fatal);
+            peers,
+            admission,
+            reverts,
+            directory,
+            progress,
+            clocks,
+            reconnector,
+            connectivity,
+            fatal);
     if (!admission.isAdmitted()) {
       heartbeats.sendAtStartup();
     }
@@ -192,8 +215,9 @@ public final class ReplicaAssembly {
     StartupRecovery recovery =
         StartupRecovery.open(directory, options.store(), retention, checkpointFetcher);
     store = closer.add(recovery.store());
-    progress.setStore(store, checkpointFetcher);
-    checkpoints = new CheckpointProvider(store, directory.tmp());
+    lastRepairSeconds = new StoreRepair(directory).lastRepairSeconds();
+    progress.setStore(recovery, checkpointFetcher);
+    checkpoints = new CheckpointProvider(this::appliedIndex, this::checkpoint, directory.tmp());
     closer.add(checkpoints::close);
     waiters = new AppliedIndexWaiters(store.applied().index());
     hashSnapshots =
@@ -209,7 +233,8 @@ public final class ReplicaAssembly {
             recovery, waiters, hashSnapshots, files, leaderClock, commitNotifier, fatal, events);
     PeerSecurity security = peers.security();
     PeerService service =
-        new PeerService(admission, checkpoints, progress, clocks, security, identity.isJoining());
+        new PeerService(
+            admission, reverts, checkpoints, progress, clocks, security, identity.isJoining());
     lastQueries = service.lastQueries();
     ratis = RatisServer.create(options, directory, stateMachine, service, security, commitNotifier);
     closer.add(files.metadataRepair()::run);
@@ -225,6 +250,7 @@ public final class ReplicaAssembly {
     ReadIndex readIndex =
         new ReadIndex(admission.identity(), readIndexResponder, ratis, peers, timeout.dividedBy(2));
     barriers = new ReadBarriers(proposer, readIndex, waiters, timeout, orCallerRuns(executor));
+    reverts.setCaughtUp(() -> barriers.lastReadPoint() != null);
     applyLag = new ApplyLagTracker(this::knownCommitIndex, this::appliedIndex, System::nanoTime);
     long interval = ApplyLagTracker.SAMPLE_INTERVAL.toMillis();
     var unused =
@@ -238,6 +264,30 @@ public final class ReplicaAssembly {
                 ratis, admission, heartbeats, leadershipTransfer, security, node));
     changes = new MemberChangeRouter(ratis, peers, admission, membership);
     service.serve(proposer, membership, readIndexResponder, connectivity);
+  }
+
+  /** Creates a verified checkpoint, and remembers any damage that this finds. */
+  AppliedIndex checkpoint(Path target) {
+    try {
+      return store.checkpoint(target);
+    } catch (StoreException e) {
+      if (StoreException.isDamage(e)) {
+        damage = e;
+      }
+      throw e;
+    }
+  }
+
+  private void requestRepair() {
+    try {
+      if (!peers.others().isEmpty()) {
+        new StoreRepair(directory).requestStore();
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "event=repair_unrecorded cannot record that the store needs a repair: {}; check the disk",
+          e.toString());
+    }
   }
 
   private ProposalDispatcher newProposals(Duration proposalTimeout) {

@@ -11,9 +11,11 @@ import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.RevertDetector;
 import bindery.raft.storage.CheckpointProvider;
 import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.KnownMembers;
+import bindery.raft.storage.StartsFile;
 import bindery.store.model.AppliedIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,6 +57,7 @@ final class PeerServiceTest {
     PeerService service =
         new PeerService(
             admission,
+            new RevertDetector("n1", new StartsFile(path)),
             new CheckpointProvider(() -> 7, this::writeCheckpoint, directory.tmp()),
             Progress::getDefaultInstance,
             new MemberClocks(Instant::now, System::nanoTime, List::of),

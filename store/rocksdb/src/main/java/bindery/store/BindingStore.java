@@ -13,6 +13,7 @@ import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.StoreCheckpoints;
+import bindery.store.rocks.StoreChecksums;
 import bindery.store.rocks.StoreDirectory;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingChange;
@@ -23,6 +24,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.RocksDB;
@@ -135,6 +137,30 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
    */
   public static AppliedIndex readAppliedIndex(Path directory) {
     return StoreCheckpoints.readAppliedIndex(directory);
+  }
+
+  /**
+   * Verifies all checksums of a closed store or checkpoint.
+   *
+   * @throws StoreException if it is damaged
+   */
+  public static void verifyChecksums(Path directory) {
+    StoreChecksums.verifyClosed(directory);
+  }
+
+  /**
+   * Verifies all checksums of this store. Thread-safe.
+   *
+   * @param isCancelled polled before each file, and may block to limit the rate
+   * @throws StoreException if it is damaged
+   */
+  public void scrub(BooleanSupplier isCancelled) {
+    RocksDbHandle database = acquire();
+    try {
+      StoreChecksums.verifyOpen(database, isCancelled);
+    } finally {
+      database.release();
+    }
   }
 
   public int levelSupported() {

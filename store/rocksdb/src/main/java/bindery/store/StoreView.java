@@ -1,14 +1,17 @@
 package bindery.store;
 
+import bindery.log.v1.ClockJump;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Job;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.store.apply.ClockGuard;
 import bindery.store.apply.FeederSessions;
 import bindery.store.apply.LinkResolver;
 import bindery.store.apply.PendingJobs;
@@ -48,6 +51,7 @@ import bindery.store.scan.StoredBinding;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,11 +165,36 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Returns the time of the longest silent source's last item, in seconds since 2000; empty if none
-   * is silent. See {@link SourceLiveness}.
+   * Returns the time after which an expiry is not certain, in seconds since 2000; empty if all are.
+   * That is the last item of a silent source (see {@link SourceLiveness}), or the time without a
+   * jump that no source has confirmed.
    */
   public OptionalLong silentSince() {
-    return SourceLiveness.silentSince(sources(), settings(), time);
+    ClockJump jump = clockJump();
+    LongStream unconfirmed =
+        jump.getHoldMillis() > 0 && jump.getVerdict() != ClockJump.Verdict.CONFIRMED
+            ? LongStream.of(DhcpTime.ofUnixMillis(time.unixMillis() - jump.getAheadMillis()))
+            : LongStream.empty();
+    return LongStream.concat(
+            unconfirmed, SourceLiveness.silentSince(sources(), settings(), time).stream())
+        .min();
+  }
+
+  /** Returns the last jump of cluster time; see {@link ClockGuard}. */
+  public synchronized ClockJump clockJump() {
+    return ClockGuard.lastJump(checkOpen());
+  }
+
+  /** Returns true if cluster time has jumped ahead of the sources' clocks. */
+  public boolean isTimeContradicted() {
+    return clockJump().getVerdict() == ClockJump.Verdict.CONTRADICTED;
+  }
+
+  /**
+   * Returns the cluster time at which lost updates were last found, in milliseconds; 0 if never.
+   */
+  public synchronized long dataLostMillis() {
+    return MetaRowCodec.readNumber(checkOpen(), MetaKey.DATA_LOST);
   }
 
   public boolean isSilent(Source source) {
@@ -187,7 +216,10 @@ public final class StoreView implements AutoCloseable {
    * purge step corrects a false positive.
    */
   public synchronized boolean isPurgeDue() {
-    return RetentionPurge.isDue(checkOpen(), settings(), time.second());
+    return RetentionPurge.isDue(
+        checkOpen(),
+        settings(),
+        ClockGuard.withoutJump(checkOpen(), ClusterTime.ofSecond(time.second())).second());
   }
 
   /** Returns true if a source supplies relay-IDs; see {@code CarriedIdTracker}. */

@@ -35,6 +35,7 @@ public record NodeConfig(
     Feed feed,
     Optional<KeaHaConfig> keaHa,
     StoreOptions store,
+    Duration scrubInterval,
     LogFormat log,
     List<String> warnings) {
   private static final String SINGLE_NODE_LEASEQUERY_LISTEN = "127.0.0.1:547";
@@ -178,6 +179,7 @@ public record NodeConfig(
         KeaHaConfig.of(values),
         new StoreOptions(
             values.get(NodeSettings.STORE_CACHE), values.get(NodeSettings.STORE_MEMTABLES)),
+        values.get(NodeSettings.STORE_SCRUB_INTERVAL),
         values.get(NodeSettings.LOG_FORMAT),
         ConfigValidator.warnings(values));
   }
@@ -199,7 +201,18 @@ public record NodeConfig(
             leasequery.sensitiveOptions,
             leasequery.active);
     return new NodeConfig(
-        identity, tls, raft, api, http, updated, feed, keaHa, store, log, other.warnings);
+        identity,
+        tls,
+        raft,
+        api,
+        http,
+        updated,
+        feed,
+        keaHa,
+        store,
+        scrubInterval,
+        log,
+        other.warnings);
   }
 
   /**

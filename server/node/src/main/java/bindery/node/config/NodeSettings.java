@@ -178,6 +178,13 @@ public final class NodeSettings {
           "Memory for RocksDB memtables (data not yet flushed to disk). A larger value means fewer"
               + " flushes but a longer replay at startup.");
 
+  static final Setting<Duration> STORE_SCRUB_INTERVAL =
+      Setting.of(
+          "store.scrub-interval",
+          SettingType.duration("1s", "365d"),
+          "24h",
+          "Time between background checks of the store's checksums, and of its hash against the other members. The first is at most an hour after the start.");
+
   public static final List<Setting<?>> ALL =
       Stream.of(
               List.of(CLUSTER, NODE, DATA, MEMBERS, JOIN, INSECURE),
@@ -194,7 +201,7 @@ public final class NodeSettings {
               LeasequerySettings.ALL,
               List.of(FEED_RETAIN_ENDED, FEED_SOURCE_SILENT_AFTER, FEED_SWEEP_LIMIT),
               KeaHaSettings.ALL,
-              List.<Setting<?>>of(STORE_CACHE, STORE_MEMTABLES, LOG_FORMAT))
+              List.<Setting<?>>of(STORE_CACHE, STORE_MEMTABLES, STORE_SCRUB_INTERVAL, LOG_FORMAT))
           .<Setting<?>>flatMap(List::stream)
           .toList();
 

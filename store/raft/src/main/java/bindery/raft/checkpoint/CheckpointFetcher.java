@@ -148,6 +148,23 @@ public final class CheckpointFetcher implements AutoCloseable {
    * @throws IOException if no member provided one
    */
   AppliedIndex fetchAtStartup(long minIndex) throws IOException {
+    return fetchAtStartup("", minIndex);
+  }
+
+  boolean hasOtherMembers() {
+    return !peers.others().isEmpty();
+  }
+
+  private List<String> sources(String preferred) {
+    List<String> sources = new ArrayList<>(peers.others());
+    if (sources.remove(preferred)) {
+      sources.add(0, preferred);
+    }
+    return sources;
+  }
+
+  /** Like {@link #fetchAtStartup(long)}, and tries one member first. */
+  AppliedIndex fetchAtStartup(String preferred, long minIndex) throws IOException {
     if (peers.others().isEmpty()) {
       throw new IOException(
           "the store in "
@@ -158,7 +175,7 @@ public final class CheckpointFetcher implements AutoCloseable {
     Duration delay = BACKOFF_MIN;
     for (int round = 1; ; round++) {
       try {
-        return fetch(peers.others(), minIndex);
+        return fetch(sources(preferred), minIndex);
       } catch (IOException e) {
         if (round >= ROUNDS_MAX || closed) {
           throw e;
@@ -185,10 +202,7 @@ public final class CheckpointFetcher implements AutoCloseable {
   public CompletableFuture<AppliedIndex> fetchAsync(String leader, long minIndex) {
     CompletableFuture<AppliedIndex> done = new CompletableFuture<>();
     isFetching = true;
-    List<String> sources = new ArrayList<>(peers.others());
-    if (sources.remove(leader)) {
-      sources.add(0, leader);
-    }
+    List<String> sources = sources(leader);
     try {
       worker.execute(() -> fetchOrBackOff(sources, minIndex, done));
     } catch (RejectedExecutionException e) {
@@ -231,10 +245,12 @@ public final class CheckpointFetcher implements AutoCloseable {
       }
       try {
         return fetch(source, client.get(), minIndex);
-      } catch (StatusRuntimeException | StoreException e) {
+      } catch (
+          StoreException e) { // not as the cause, because this node's store is not the damaged one
         failure =
-            new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
-      } catch (IOException e) {
+            new IOException(
+                "the checkpoint from " + source + " is unusable: " + e.messageWithoutRemedy());
+      } catch (StatusRuntimeException | IOException e) {
         failure =
             new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
       }
@@ -255,6 +271,7 @@ public final class CheckpointFetcher implements AutoCloseable {
     try {
       DurableFiles.createDirectories(downloadDirectory);
       new CheckpointDownload(client::fetch, checkpoint, () -> closed).downloadTo(downloadDirectory);
+      BindingStore.verifyChecksums(downloadDirectory); // an older member does not
       AppliedIndex position = BindingStore.readAppliedIndex(downloadDirectory);
       if (position.index() != checkpoint.getIndex() || position.index() < minIndex) {
         throw new IOException(

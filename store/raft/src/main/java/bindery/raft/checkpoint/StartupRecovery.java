@@ -5,8 +5,10 @@ import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.DirectoryMarker;
 import bindery.raft.storage.LogRetention;
 import bindery.raft.storage.RaftLogFiles;
+import bindery.raft.storage.StoreRepair;
 import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
 import bindery.store.rocks.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,9 +37,13 @@ import org.slf4j.LoggerFactory;
  *       the node refuses to start.
  * </ul>
  *
+ * <p>A damaged store is first replaced by a checkpoint; see {@link StoreRepair}.
+ *
  * @param logContainsApplied whether the log still contains the last applied entry
+ * @param committed the last entry that this node knows to be committed
  */
-public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
+public record StartupRecovery(
+    BindingStore store, boolean logContainsApplied, AppliedIndex committed) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupRecovery.class);
 
   /**
@@ -54,9 +60,70 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
       LogRetention retention,
       CheckpointFetcher checkpointFetcher)
       throws IOException {
+    StoreRepair repair = new StoreRepair(directory);
+    if (repair.request().isEmpty()) {
+      try {
+        return openIntact(directory, options, retention, checkpointFetcher);
+      } catch (StoreException e) {
+        if (!StoreException.isDamage(e) || !checkpointFetcher.hasOtherMembers()) {
+          throw e;
+        }
+        LOG.error(
+            "event=store_damaged {}; fetching a verified copy from another member; check the disk",
+            e.messageWithoutRemedy());
+        repair.requestStore();
+      }
+    }
+    replaceStore(directory, repair, checkpointFetcher);
+    return openIntact(directory, options, retention, checkpointFetcher);
+  }
+
+  // The damaged store may be the last copy, so it stays in place until a better one is on disk.
+  private static void replaceStore(
+      DataDirectory directory, StoreRepair repair, CheckpointFetcher checkpointFetcher)
+      throws IOException {
+    repair.checkNotRepeated();
+    String leader = repair.request().orElse("");
     RaftLogFiles log = RaftLogFiles.scan(directory.log());
     try {
-      log.repairTail();
+      var unused =
+          checkpointFetcher.fetchAtStartup(
+              leader, leader.isEmpty() ? neededIndex(directory, log) : 0);
+    } catch (IOException e) {
+      throw new IOException(
+          "the store in "
+              + directory.store()
+              + " is damaged, and cannot be repaired: "
+              + e.getMessage()
+              + "; start the other members, or delete "
+              + repair.requestFile()
+              + " to try this store again",
+          e);
+    }
+    repair.setStoreAside();
+    if (!leader.isEmpty()) {
+      CommitWatermarkFile.delete(directory.path());
+      log.drop();
+    }
+    repair.finish();
+    LOG.warn(
+        "event=store_repaired replaced the store with a verified copy from another member; check the disk, then delete {}",
+        repair.replacedStore());
+  }
+
+  private static long neededIndex(DataDirectory directory, RaftLogFiles log) {
+    return log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
+  }
+
+  private static StartupRecovery openIntact(
+      DataDirectory directory,
+      StoreOptions options,
+      LogRetention retention,
+      CheckpointFetcher checkpointFetcher)
+      throws IOException {
+    RaftLogFiles log = RaftLogFiles.scan(directory.log());
+    try {
+      log.inspectTail();
     } catch (IOException e) {
       throw new IOException(e.getMessage() + ". " + lostLogAdvice(directory.marker()), e);
     }
@@ -67,7 +134,11 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
     }
     checkLogExists(directory, log, storedIndex);
     checkWatermark(directory, log, storedIndex);
-    long needed = log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
+    if (storedIndex > directory.marker().checkpoint() && !log.isEmpty()) {
+      checkNotTruncated(directory, log, storedIndex);
+    }
+    log.repairTail(); // only now is it known that the tail has no acknowledged entry
+    long needed = neededIndex(directory, log);
     if (storedIndex < needed) {
       LOG.warn(
           "event=rows-missing the store ends at entry {}, but must reach entry {} before"
@@ -91,8 +162,17 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
         log.drop();
       } else {
         log.deleteOldSegments(retention, store.flushed().index());
+        log.deleteDamagedSegments(store.flushed().index())
+            .ifPresent(
+                damage ->
+                    LOG.warn(
+                        "event=log_segment_damaged deleted a damaged Raft log segment that the store already covers: {}; check the disk",
+                        damage));
       }
-      return new StartupRecovery(store, !isDropped && !log.isEmpty() && log.first() <= applied);
+      return new StartupRecovery(
+          store,
+          !isDropped && !log.isEmpty() && log.first() <= applied,
+          isDropped ? store.applied() : lastCommitted(directory, log, store.applied()));
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;
@@ -103,15 +183,7 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
       DataDirectory directory, RaftLogFiles log, AppliedIndex applied) throws IOException {
     if (applied.index() > log.last()) {
       if (applied.index() > directory.marker().checkpoint()) {
-        throw new IOException(
-            "the Raft log in "
-                + directory.log()
-                + " is truncated: it ends at entry "
-                + log.last()
-                + ", but the store has applied entry "
-                + applied.index()
-                + ". "
-                + lostLogAdvice(directory.marker()));
+        checkNotTruncated(directory, log, applied.index());
       }
       return true;
     }
@@ -120,6 +192,29 @@ public record StartupRecovery(BindingStore store, boolean logContainsApplied) {
     }
     OptionalLong logTerm = log.term(applied.index());
     return logTerm.isPresent() && logTerm.getAsLong() != applied.term();
+  }
+
+  private static void checkNotTruncated(DataDirectory directory, RaftLogFiles log, long applied)
+      throws IOException {
+    if (applied > log.last()) {
+      throw new IOException(
+          "the Raft log in "
+              + directory.log()
+              + " is truncated: it ends at entry "
+              + log.last()
+              + ", but the store has applied entry "
+              + applied
+              + ". "
+              + lostLogAdvice(directory.marker()));
+    }
+  }
+
+  // The store is flushed rarely, so the log usually shows a later commit.
+  private static AppliedIndex lastCommitted(
+      DataDirectory directory, RaftLogFiles log, AppliedIndex applied) throws IOException {
+    long watermark = CommitWatermarkFile.read(directory.path());
+    OptionalLong term = watermark > applied.index() ? log.term(watermark) : OptionalLong.empty();
+    return term.isPresent() ? new AppliedIndex(term.getAsLong(), watermark) : applied;
   }
 
   private static void checkLogExists(DataDirectory directory, RaftLogFiles log, long storedIndex)

@@ -1,14 +1,19 @@
 package bindery.raft.member;
 
 import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.Position;
 import bindery.peer.v1.Progress;
 import bindery.raft.checkpoint.CheckpointFetcher;
+import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.peer.PeerConnectivity;
+import bindery.raft.peer.RevertDetector;
 import bindery.raft.ratis.RatisServer;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -22,21 +27,34 @@ public final class LocalProgress implements Supplier<Progress> {
   private final int levelSupported;
   private final BooleanSupplier isUnfitToLead;
   private final PeerConnectivity connectivity;
+  private final RevertDetector reverts;
+  private final Map<String, Long> diverged = new ConcurrentHashMap<>();
+  private volatile AppliedIndex committedAtStart = AppliedIndex.NONE;
   private volatile @Nullable BindingStore store;
   private volatile @Nullable RatisServer ratis;
   private volatile @Nullable CheckpointFetcher checkpointFetcher;
   private volatile NodeReport report = NodeReport.getDefaultInstance();
 
   public LocalProgress(
-      int levelSupported, BooleanSupplier isUnfitToLead, PeerConnectivity connectivity) {
+      int levelSupported,
+      BooleanSupplier isUnfitToLead,
+      PeerConnectivity connectivity,
+      RevertDetector reverts) {
+    this.reverts = reverts;
     this.levelSupported = levelSupported;
     this.isUnfitToLead = isUnfitToLead;
     this.connectivity = connectivity;
   }
 
-  public void setStore(BindingStore openStore, CheckpointFetcher fetcher) {
-    store = openStore;
+  public void setStore(StartupRecovery recovery, CheckpointFetcher fetcher) {
+    committedAtStart = recovery.committed();
+    store = recovery.store();
     checkpointFetcher = fetcher;
+  }
+
+  /** Reports that a member has diverged in one of its starts. */
+  public void markDiverged(String member, long startId) {
+    diverged.put(member, startId);
   }
 
   public void setRatis(RatisServer running) {
@@ -75,6 +93,12 @@ public final class LocalProgress implements Supplier<Progress> {
             .setUnfitToLead(isUnfitToLead.getAsBoolean())
             .addAllConnectedVoters(connectivity.connectedVoters())
             .setReport(report)
+            .setStarts(reverts.report())
+            .setCommittedAtStart(
+                Position.newBuilder()
+                    .setTerm(committedAtStart.term())
+                    .setIndex(committedAtStart.index()))
+            .putAllDiverged(diverged)
             .setCatchingUp(fetcher == null || fetcher.isInProgress());
     if (openStore != null) {
       progress.addAllSkipped(skipped(openStore));

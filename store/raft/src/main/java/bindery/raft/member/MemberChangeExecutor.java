@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * those that would cost the quorum.
  *
  * <p>A new member starts as a learner and is promoted once it has caught up, so that a majority
- * never depends on a lagging node. A replacement promotes the new voter and removes the old one in
- * one step, so there is never a configuration of four that needs three.
+ * never depends on a lagging node. Each change adds or removes one voter. Ratis drops the old
+ * voters from an uncommitted change when the leader changes, so a swap could leave two majorities
+ * without a common member.
  *
  * <p>A change runs on a dedicated thread for at most {@value #CHANGE_MINUTES_MAX} min. Thread-safe.
  */
@@ -148,7 +148,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
           InterruptedException {
     switch (request.getChangeCase()) {
       case ADD -> add(request.getAdd());
-      case PROMOTE -> promote(request.getPromote(), Optional.empty());
+      case PROMOTE -> promote(request.getPromote());
       case REMOVE -> remove(request.getRemove());
       case REPLACE -> replace(request.getReplace());
       case MOVE_LEADER -> moveLeader(request.getMoveLeader());
@@ -211,7 +211,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
     var unused = ratis.setMembers(before, after).get(CHANGE_MINUTES_MAX, TimeUnit.MINUTES);
   }
 
-  private void promote(String name, Optional<String> replaced)
+  private void promote(String name)
       throws MemberChangeRefusedException,
           ExecutionException,
           TimeoutException,
@@ -231,7 +231,6 @@ public final class MemberChangeExecutor implements AutoCloseable {
     List<Member> before = ratis.members();
     List<Member> after = new ArrayList<>(before);
     after.remove(learner);
-    after.removeIf(member -> replaced.filter(member.name()::equals).isPresent());
     after.add(new Member(name, learner.address()));
     checkMajority(after);
     setMembers(before, after);
@@ -319,11 +318,31 @@ public final class MemberChangeExecutor implements AutoCloseable {
       replaceAtSameAddress(oldName, joining);
       return;
     }
+    if (isPromotedByEarlierAttempt(joining, members)) {
+      remove(oldName);
+      return;
+    }
     if (!isLearnerAdded) {
       add(joining);
     }
     awaitCaughtUp(joining.getName());
-    promote(joining.getName(), Optional.of(oldName));
+    // In this order, the step in between tolerates as many failures as the cluster did before.
+    if (hasRepliedSince(oldName, System.nanoTime() - HEARTBEAT_AGE_MAX.toNanos())) {
+      promote(joining.getName());
+      remove(oldName);
+    } else {
+      remove(oldName);
+      promote(joining.getName());
+    }
+  }
+
+  private static boolean isPromotedByEarlierAttempt(Newcomer joining, List<Member> members) {
+    return members.contains(new Member(joining.getName(), joining.getAddress()))
+        && hasEvenVoters(members);
+  }
+
+  private static boolean hasEvenVoters(List<Member> members) {
+    return members.stream().filter(member -> !member.isLearner()).count() % 2 == 0;
   }
 
   // The old member was removed by an earlier attempt or never existed. In the latter case a
@@ -335,9 +354,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
           ExecutionException,
           TimeoutException,
           InterruptedException {
-    boolean isVoterMissing =
-        members.stream().filter(member -> !member.isLearner()).count() % 2 == 0;
-    if (!isLearnerAdded || !isVoterMissing) {
+    if (!isLearnerAdded || !hasEvenVoters(members)) {
       throw new MemberChangeRefusedException(
           "unknown member "
               + oldName
@@ -351,7 +368,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
               + ")");
     }
     awaitCaughtUp(joining);
-    promote(joining, Optional.empty());
+    promote(joining);
   }
 
   // For a machine with a new disk. Traffic for the old member reaches the new one, so the old one
@@ -367,7 +384,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
     try {
       add(joining);
       awaitCaughtUp(joining.getName());
-      promote(joining.getName(), Optional.empty());
+      promote(joining.getName());
     } catch (MemberChangeRefusedException e) {
       throw new MemberChangeRefusedException(
           oldName

@@ -1,6 +1,7 @@
 package bindery.raft.model;
 
 import bindery.model.FileShortage;
+import bindery.store.model.StoreException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ public final class FatalErrorReporter {
   private final Consumer<String> onFatal;
   private final AtomicBoolean isDone = new AtomicBoolean();
   private volatile Runnable beforeReport = () -> {};
+  private volatile Runnable onDamage = () -> {};
 
   public FatalErrorReporter(Path dataDirectory, Consumer<String> onFatal) {
     this.dataDirectory = dataDirectory.toString();
@@ -27,6 +29,11 @@ public final class FatalErrorReporter {
   /** Sets an action that runs before the error is reported. It must not block. */
   public void runBeforeReport(Runnable action) {
     beforeReport = action;
+  }
+
+  /** Sets an action that runs before an error is reported whose cause is a damaged store. */
+  public void runOnDamage(Runnable action) {
+    onDamage = action;
   }
 
   public void report(String reason) {
@@ -41,6 +48,9 @@ public final class FatalErrorReporter {
   public void report(String reason, Throwable cause) {
     if (isDone.compareAndSet(false, true)) {
       beforeReport.run();
+      if (StoreException.isDamage(cause)) {
+        onDamage.run();
+      }
       String text = reason + directorySuffix(reason + cause);
       LOG.error(
           "event=replica-failed {}; replication cannot continue, so this node exits", text, cause);

@@ -46,6 +46,7 @@ public final class PeerHeartbeats {
 
   private final Peers peers;
   private final MemberAdmission admission;
+  private final RevertDetector reverts;
   private final DataDirectory directory;
   private final Supplier<Progress> progress;
   private final MemberClocks clocks;
@@ -85,6 +86,7 @@ public final class PeerHeartbeats {
   public PeerHeartbeats(
       Peers peers,
       MemberAdmission admission,
+      RevertDetector reverts,
       DataDirectory directory,
       Supplier<Progress> progress,
       MemberClocks clocks,
@@ -93,6 +95,7 @@ public final class PeerHeartbeats {
       FatalErrorReporter fatal) {
     this.peers = peers;
     this.admission = admission;
+    this.reverts = reverts;
     this.directory = directory;
     this.progress = progress;
     this.clocks = clocks;
@@ -234,6 +237,7 @@ public final class PeerHeartbeats {
       } else {
         notMemberSinceNanos.remove(member);
       }
+      reverts.onHeartbeat(member, reply.getProgress().getStarts());
       lastReplies.put(member, new Reply(receivedNanos, reply.getProgress()));
       reconnector.onReply(member, receivedNanos);
       connectivity.replyReceived(member);

@@ -102,6 +102,8 @@ final class RatisProperties {
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(settings, false);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(settings, APPEND_BYTES);
     RaftServerConfigKeys.Log.Appender.setBufferElementLimit(settings, 1024);
+    // Composed appends share one chain of futures, so after one failure all later ones fail.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(settings, false);
     // Otherwise a commit waits up to a millisecond for more entries.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, millis(0));
   }

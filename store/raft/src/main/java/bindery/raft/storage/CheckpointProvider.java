@@ -65,10 +65,6 @@ public final class CheckpointProvider {
   @GuardedBy("this") private boolean closed;
 
   /** Creates checkpoints under {@code tmp}, which must be on the store's file system. */
-  public CheckpointProvider(BindingStore store, Path tmp) {
-    this(() -> store.applied().index(), store::checkpoint, tmp);
-  }
-
   public CheckpointProvider(
       LongSupplier appliedIndex, Function<Path, AppliedIndex> checkpointWriter, Path tmp) {
     this.appliedIndex = appliedIndex;

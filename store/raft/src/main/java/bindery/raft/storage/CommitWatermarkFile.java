@@ -85,6 +85,11 @@ public final class CommitWatermarkFile implements AutoCloseable {
     return (int) checksum.getValue();
   }
 
+  /** Deletes the watermark of a stopped node whose log is discarded. */
+  public static void delete(Path dataDirectory) throws IOException {
+    Files.deleteIfExists(dataDirectory.resolve(FILE));
+  }
+
   /** Reads the watermark of a stopped node; -1 if it is missing or damaged. */
   public static long read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(FILE);

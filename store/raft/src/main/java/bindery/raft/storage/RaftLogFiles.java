@@ -32,6 +32,7 @@ public final class RaftLogFiles {
 
   private final Path directory;
   private final List<Segment> segments;
+  private TornTailRepair.@Nullable Tear tear;
   private @Nullable Long openLast; // cached by last()
 
   private record Segment(Path file, long first, @Nullable Long last, long bytes) {}
@@ -74,16 +75,51 @@ public final class RaftLogFiles {
   }
 
   /**
-   * Truncates a torn write at the end of the open segment.
+   * Looks for a torn write at the end of the open segment, which {@link #last} then ignores.
    *
    * @throws IOException if the segment has other damage
    */
-  public void repairTail() throws IOException {
+  public void inspectTail() throws IOException {
     for (Segment segment : segments) {
-      if (segment.last() == null) {
-        TornTailRepair.truncate(segment.file(), ENTRY_BYTES_MAX.getSizeInt());
+      TornTailRepair.Tear found =
+          segment.last() == null
+              ? TornTailRepair.find(segment.file(), ENTRY_BYTES_MAX.getSizeInt()).orElse(null)
+              : null;
+      if (found != null) {
+        tear = found;
+        openLast = segment.first() - 1 + found.entries();
       }
     }
+  }
+
+  /** Truncates the torn write that {@link #inspectTail} found, if any. */
+  public void repairTail() throws IOException {
+    if (tear != null) {
+      tear.truncate();
+    }
+  }
+
+  /**
+   * Deletes a damaged closed segment that the store covers, with all older ones. The newest segment
+   * stays, because an empty log counts as lost.
+   *
+   * @param flushed the last entry that the store has on disk
+   * @return the damage, if there was any
+   */
+  public Optional<String> deleteDamagedSegments(long flushed) throws IOException {
+    for (int i = segments.size() - 2; i >= 0; i--) {
+      Segment segment = segments.get(i);
+      Long last = segment.last();
+      Optional<String> damage =
+          last != null && last <= flushed
+              ? new RaftLogFiles(directory, List.of(segment)).read(segment.first(), entry -> {})
+              : Optional.empty();
+      if (damage.isPresent()) {
+        deleteThrough(segment.first());
+        return damage;
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns whether there is no segment. An open segment without entries counts as one. */
@@ -162,7 +198,7 @@ public final class RaftLogFiles {
                     consumer.accept(entry);
                   }
                 });
-      } catch (IOException | OutOfOrderException e) {
+      } catch (IOException | RuntimeException e) { // Ratis also reports damage by failed assertions
         return Optional.of(segment.file().getFileName() + ": " + e.getMessage());
       }
       if (last != null && next[0] != last + 1) {
@@ -232,9 +268,12 @@ public final class RaftLogFiles {
    */
   public void deleteOldSegments(LogRetention retention, long flushed) throws IOException {
     long deletable = lastDeletable(retention, flushed, last());
-    if (deletable < 0) {
-      return;
+    if (deletable >= 0) {
+      deleteThrough(deletable);
     }
+  }
+
+  private void deleteThrough(long deletable) throws IOException {
     // Ratis does not fsync the rename of raft-meta.conf, which replaces the deleted configuration
     // entries.
     DurableFiles.sync(directory);

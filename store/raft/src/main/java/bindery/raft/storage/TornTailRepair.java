@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,23 +47,45 @@ final class TornTailRepair {
   }
 
   /**
-   * Truncates a torn tail durably, if there is one. Reads the whole segment into memory.
+   * Describes a torn tail.
+   *
+   * @param entries the number of intact entries before it
+   */
+  record Tear(Path segment, int offset, int written, int entries) {
+    void truncate() throws IOException {
+      LOG.warn(
+          "event=log-tail-torn truncating the Raft log segment {} at byte {} of {}: a power failure"
+              + " interrupted the last write; no acknowledged entry is lost",
+          segment,
+          offset,
+          written);
+      try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+        channel.truncate(offset);
+        channel.force(true);
+      }
+    }
+  }
+
+  /**
+   * Finds a torn tail, and changes nothing. Reads the whole segment into memory.
    *
    * @throws IOException if the segment has other damage, or I/O fails
    */
-  static void truncate(Path segment, int entryBytesMax) throws IOException {
+  static Optional<Tear> find(Path segment, int entryBytesMax) throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
     TornTailRepair tail = new TornTailRepair(bytes, entryBytesMax);
     int written = tail.writtenLength();
     if (written <= HEADER_BYTES) {
-      return; // Ratis treats a partial header as an empty segment
+      return Optional.empty(); // Ratis treats a partial header as an empty segment
     }
     int offset = HEADER_BYTES;
-    for (int next = offset; next != UNREADABLE; next = tail.frameEnd(offset)) {
+    int entries = 0;
+    for (int next = tail.frameEnd(offset); next != UNREADABLE; next = tail.frameEnd(offset)) {
       offset = next;
+      entries++;
     }
     if (written <= offset) {
-      return;
+      return Optional.empty();
     }
     if (!tail.hasZeroSector(offset, written) && !tail.endsPastFile(offset)) {
       throw new IOException(
@@ -74,16 +97,7 @@ final class TornTailRepair {
               + written
               + ", so entries that this node acknowledged may be lost");
     }
-    LOG.warn(
-        "event=log-tail-torn truncating the Raft log segment {} at byte {} of {}: a power failure"
-            + " interrupted the last write; no acknowledged entry is lost",
-        segment,
-        offset,
-        written);
-    try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-      channel.truncate(offset);
-      channel.force(true);
-    }
+    return Optional.of(new Tear(segment, offset, written, entries));
   }
 
   // The length up to the last nonzero byte.

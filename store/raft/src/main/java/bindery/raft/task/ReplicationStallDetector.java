@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ratis has states in which leader and follower exchange the same rejection forever; only a new
  * leader ends them. A follower counts as stalled after ten election timeouts (at least 10 s),
- * unless it is fetching a checkpoint. The timeout doubles with each detection, up to ten minutes,
- * since moving leadership does not help a follower with a slow disk. It resets after an hour
- * without a stall. Not thread-safe.
+ * unless it is fetching a checkpoint or reports a bad disk. The timeout doubles with each
+ * detection, up to ten minutes, since moving leadership does not help a follower with a slow disk.
+ * It resets after an hour without a stall. Not thread-safe.
  */
 public final class ReplicationStallDetector {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationStallDetector.class);
@@ -91,8 +91,12 @@ public final class ReplicationStallDetector {
     return stalled;
   }
 
+  // Another leader does not help a member whose disk stalls, or that has entries to apply.
   private static boolean isBehind(Progress progress, long committed) {
-    return !progress.getCatchingUp() && progress.getAppliedIndex() < committed;
+    return !progress.getCatchingUp()
+        && !progress.getUnfitToLead()
+        && progress.getCommittedIndex() <= progress.getAppliedIndex()
+        && progress.getAppliedIndex() < committed;
   }
 
   /**

@@ -1,5 +1,10 @@
 package bindery.raft.member;
 
+import java.util.ArrayList;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -137,6 +142,34 @@ class MemberChangeExecutorTest {
       cluster.stop("n4");
       cluster.start("n4");
       awaitLinks(cluster, "n4", "before", "after");
+    }
+  }
+
+  // Any two majorities then share a member, whichever configuration a new leader has.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void replace_changesOneVoterAtATime(boolean isOldAlive, @TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+      String old = cluster.follower();
+      if (!isOldAlive) {
+        cluster.stop(old);
+        await().atMost(TestCluster.TIMEOUT).until(() -> cluster.lastSeenMillis(cluster.leader(), old) > 5_000 || cluster.lastSeenMillis(cluster.leader(), old) < 0);
+      }
+      Member joining = cluster.joiningMember("n4");
+      String leader = cluster.leader();
+      cluster.start("n4");
+
+      change(cluster, leader, new Replace(old, "n4", joining.address()));
+
+      RaftLog log = cluster.get(leader).parts().ratis.log();
+      List<Integer> steps = new ArrayList<>();
+      for (long index = log.getStartIndex(); index < log.getNextIndex(); index++) {
+        RaftConfigurationProto configuration = log.get(index).getConfigurationEntry();
+        if (configuration.getOldPeersCount() > 0) {
+          steps.add(configuration.getPeersCount() - configuration.getOldPeersCount());
+        }
+      }
+      assertThat(steps).isEqualTo(isOldAlive ? List.of(0, 1, -1) : List.of(0, -1, 1));
     }
   }
 

@@ -80,7 +80,7 @@ class TornTailRepairTest {
   void truncate_intactSegment_changesNothing() throws IOException {
     byte[] intact = segment(700, 3_000, 90);
     Path file = file(intact);
-    TornTailRepair.truncate(file, ENTRY_MAX);
+    truncate(file);
     assertThat(file).hasBinaryContent(intact);
     assertThat(entries(file)).isEqualTo(3);
   }
@@ -92,7 +92,7 @@ class TornTailRepairTest {
     Arrays.fill(bytes, sector, sector + 512, (byte) 0);
     Path file = file(bytes);
     assertThatThrownBy(() -> entries(file)).isInstanceOf(IOException.class);
-    TornTailRepair.truncate(file, ENTRY_MAX);
+    truncate(file);
     assertThat(Files.size(file)).isEqualTo(starts.get(1).longValue());
     assertThat(entries(file)).isEqualTo(1);
   }
@@ -104,7 +104,7 @@ class TornTailRepairTest {
     Arrays.fill(bytes, offset, (offset / 512 + 1) * 512, (byte) 0);
     Path file = file(bytes);
     assertThatThrownBy(() -> entries(file)).hasMessageContaining("after the terminator");
-    TornTailRepair.truncate(file, ENTRY_MAX);
+    truncate(file);
     assertThat(entries(file)).isEqualTo(1);
   }
 
@@ -112,7 +112,7 @@ class TornTailRepairTest {
   void truncate_fileEndsWithinLastEntry_removesThatEntry() throws IOException {
     byte[] bytes = segment(700, 3_000);
     Path file = file(Arrays.copyOf(bytes, starts.get(2) - 100));
-    TornTailRepair.truncate(file, ENTRY_MAX);
+    truncate(file);
     assertThat(entries(file)).isEqualTo(1);
   }
 
@@ -121,7 +121,7 @@ class TornTailRepairTest {
     byte[] bytes = segment(3_000);
     Arrays.fill(bytes, 1_024, 1_536, (byte) 0);
     Path file = file(bytes);
-    TornTailRepair.truncate(file, ENTRY_MAX);
+    truncate(file);
     assertThat(entries(file)).isZero();
   }
 
@@ -132,7 +132,7 @@ class TornTailRepairTest {
       byte[] bytes = segment(700, 3_000, 90);
       bytes[starts.get(entry) + 50] ^= 4;
       Path file = file(bytes);
-      assertThatThrownBy(() -> TornTailRepair.truncate(file, ENTRY_MAX))
+      assertThatThrownBy(() -> truncate(file))
           .hasMessageContainingAll(
               file.toString(), "damaged at byte " + starts.get(entry), "acknowledged");
       assertThat(file).hasBinaryContent(bytes);
@@ -146,7 +146,13 @@ class TornTailRepairTest {
     bytes[starts.get(0) + 1] ^= (byte) 0x80;
     Path file = file(bytes);
     assertThat(entries(file)).isZero();
-    assertThatThrownBy(() -> TornTailRepair.truncate(file, ENTRY_MAX))
-        .hasMessageContaining("damaged");
+    assertThatThrownBy(() -> truncate(file)).hasMessageContaining("damaged");
+  }
+
+  private static void truncate(Path file) throws IOException {
+    TornTailRepair.Tear tear = TornTailRepair.find(file, ENTRY_MAX).orElse(null);
+    if (tear != null) {
+      tear.truncate();
+    }
   }
 }

@@ -147,6 +147,11 @@ final class FeedEntryApplier {
     Source.Builder source = sessions.findSource(group.getSource());
     Feeder.Builder feeder =
         source == null ? null : FeederSessions.findFeeder(source, group.getFeeder());
+    if (feeder != null && feeder.getSession() == ForcedResync.ENDED_SESSION) {
+      return resendAfter(
+          feeder.getLastSequence(),
+          "the cluster has lost updates; open the stream again and resync");
+    }
     if (source == null || feeder == null || feeder.getSession() != group.getSession()) {
       return GroupResult.newBuilder()
           .setRefusal(

@@ -256,13 +256,15 @@ public final class FeederSessions {
         .build();
   }
 
+  static void write(RowBatch batch, Source.Builder source) {
+    batch.put(
+        ColumnFamily.SOURCE,
+        Keys.source(source.getName()),
+        MetaRowCodec.encodeMessage(source.build()));
+  }
+
   void writeTo(RowBatch batch) {
-    sources.forEach(
-        (name, source) ->
-            batch.put(
-                ColumnFamily.SOURCE,
-                Keys.source(name),
-                MetaRowCodec.encodeMessage(source.build())));
+    sources.values().forEach(source -> write(batch, source));
     gaps.writeTo(batch);
     if (isSourceIdAssigned && rules.countsLeases()) {
       LeaseCounts.create(batch, (int) sourceId);

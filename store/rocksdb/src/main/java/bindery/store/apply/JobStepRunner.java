@@ -9,6 +9,7 @@ import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.SweepOrBuilder;
 import bindery.model.LeaseKey;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
@@ -73,7 +74,8 @@ final class JobStepRunner {
   /** Runs the requested step, or does nothing if its cursor is not the job's current one. */
   StepResult runStep(Step request) {
     if (request.getJob() == PURGE) {
-      return new RetentionPurge(reader, overlay, sources, settings, jobLimits, now).step();
+      long trusted = ClockGuard.withoutJump(reader, ClusterTime.ofSecond(now)).second();
+      return new RetentionPurge(reader, overlay, sources, settings, jobLimits, trusted).step();
     }
     return jobs.find(
             job -> job.getId() == request.getJob() && job.getCursor().equals(request.getCursor()))

@@ -65,7 +65,8 @@ final class LeasePeriodTracker {
       started.add(lease.key()); // its period already has the target's line
     }
     // An earlier lease of this exchange may have restarted the period.
-    return history.startPeriod(lease, holder.leases().getOrDefault(lease.key(), existing).since());
+    return history.startPeriod(
+        lease, history.periodStart(holder.leases().getOrDefault(lease.key(), existing)));
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.

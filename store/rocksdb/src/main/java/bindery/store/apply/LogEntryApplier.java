@@ -3,6 +3,7 @@ package bindery.store.apply;
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
 import bindery.log.v1.Feeder;
+import bindery.log.v1.ForceResync;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Link;
 import bindery.log.v1.LinkResult;
@@ -56,6 +57,7 @@ public final class LogEntryApplier {
 
   private final JobLimits jobLimits;
   private final EntryLimits entryLimits;
+  private final ClockGuard clock;
 
   /**
    * Creates an applier.
@@ -64,6 +66,11 @@ public final class LogEntryApplier {
    * @param entryLimits bounds one entry, from the cluster level that enforces these limits
    */
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
+    this(jobLimits, entryLimits, new ClockGuard(ClockGuard.JUMP_MIN));
+  }
+
+  public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits, ClockGuard clock) {
+    this.clock = clock;
     this.jobLimits = jobLimits;
     this.entryLimits = entryLimits;
   }
@@ -81,9 +88,14 @@ public final class LogEntryApplier {
       AppliedIndex position,
       Command command,
       Runnable writeBatch) {
-    long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
-    ClusterTime time = new ClusterTime(Math.max(before, command.getProposedAtMillis()));
     LevelRules rules = new LevelRules(MetaRowCodec.readNumber(reader, MetaKey.LEVEL), entryLimits);
+    ClusterTime time =
+        rules.repairsItself()
+            ? clock.advance(reader, batch, position.index(), command, writeBatch)
+            : new ClusterTime(
+                Math.max(
+                    MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME),
+                    command.getProposedAtMillis()));
     Result.Builder result =
         Result.newBuilder().setRevision(position.index()).setClusterTimeMillis(time.unixMillis());
     HistoryCoverage.closeGap(reader, batch, time);
@@ -106,6 +118,7 @@ public final class LogEntryApplier {
           removeSource(reader, rules, batch, command.getRemoveSource(), time, result);
       case REMOVE_FEEDER ->
           removeFeeder(reader, rules, batch, command.getRemoveFeeder(), time, result);
+      case FORCE_RESYNC -> forceResync(reader, rules, batch, command.getForceResync(), time);
       case SKIPPED -> skip(reader, batch, position, result);
       case KIND_NOT_SET ->
           result.setRefusal(
@@ -113,10 +126,7 @@ public final class LogEntryApplier {
                   .setCode(Refusal.Code.NOT_SUPPORTED)
                   .setMessage("the log entry has a type that this cluster level does not support"));
     }
-    batch.put(
-        ColumnFamily.META,
-        MetaKey.CLUSTER_TIME.toBytes(),
-        MetaRowCodec.encodeNumber(time.unixMillis()));
+    ClockGuard.putTime(batch, time.unixMillis());
     return result.build();
   }
 
@@ -160,6 +170,16 @@ public final class LogEntryApplier {
     } else if (outcome.result() != null) {
       result.setOpen(outcome.result());
       sessions.writeTo(batch);
+    }
+  }
+
+  private static void forceResync(
+      RowReader reader, LevelRules rules, RowBatch batch, ForceResync request, ClusterTime time) {
+    if (rules.repairsItself()) {
+      List<Source.Builder> sources =
+          FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
+      ForcedResync.apply(reader, batch, sources, request.getIncarnation(), time);
+      sources.forEach(source -> FeederSessions.write(batch, source));
     }
   }
 

@@ -31,8 +31,9 @@ public final class CoverageTracker {
 
   public static FeederState stateOf(Feeder.Builder feeder) {
     FeederCoverage coverage = feeder.getCoverage();
+    long ahead = ServerClock.secondsAhead(feeder);
     return new FeederState(
-        ServerClock.secondsAhead(feeder),
+        ahead < -CLOCK_BEHIND_SECONDS_MAX ? 0 : ahead, // cluster time may be the wrong one
         coverage.getConfirmed() ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil()) : 0,
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())

@@ -7,6 +7,7 @@ import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.List;
  *
  * <p>History starts when the cluster reaches {@code LevelRules.LEVEL_OF_HISTORY}, and the purge
  * moves that start. A restore or recovery leaves a gap: from the last entry of the restored data to
- * the first entry of the new cluster.
+ * the first entry of the new cluster. So does a wrong cluster time.
  */
 public final class HistoryCoverage {
   private static final long OPEN = Long.MAX_VALUE;
@@ -80,6 +81,34 @@ public final class HistoryCoverage {
     if (time > MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM)) {
       batch.put(ColumnFamily.META, MetaKey.HISTORY_FROM.toBytes(), MetaRowCodec.encodeNumber(time));
     }
+  }
+
+  /** Marks the times from {@code wrongFrom} to {@code now} as a gap, and forgets later ones. */
+  public static void rewind(RowReader reader, RowBatch batch, long wrongFrom, long now) {
+    List<Long> gaps = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS));
+    gaps.replaceAll(time -> Math.min(time, now));
+    gaps.addAll(List.of(wrongFrom, now));
+    batch.put(ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(gaps));
+    for (MetaKey start : List.of(MetaKey.HISTORY_FROM, MetaKey.TIMELINE_FROM)) {
+      if (MetaRowCodec.readNumber(reader, start) > now) {
+        batch.put(ColumnFamily.META, start.toBytes(), MetaRowCodec.encodeNumber(now + 1));
+      }
+    }
+  }
+
+  /** Returns the last second of the last gap; 0 if there is none. */
+  static long lastGapEnd(RowReader reader) {
+    List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
+    return gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1);
+  }
+
+  /**
+   * Returns the start of a lease's period. One that began at a wrong time begins after that gap.
+   */
+  static long periodStart(RowReader reader, LeaseRecord lease, long now) {
+    return lease.since() > now && MetaRowCodec.readRules(reader).repairsItself()
+        ? Math.min(now, lastGapEnd(reader))
+        : lease.since();
   }
 
   public static void openGap(RowReader reader, RowBatch batch) {

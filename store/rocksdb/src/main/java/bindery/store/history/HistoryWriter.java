@@ -96,7 +96,8 @@ public final class HistoryWriter {
     if (!lease.hasOpenPeriod(now)) {
       return;
     }
-    long until = Math.max(lease.since(), Math.min(endTime, lease.validEnd()));
+    long since = HistoryCoverage.periodStart(reader, lease, now);
+    long until = Math.max(since, Math.min(endTime, lease.validEnd()));
     // Times have whole seconds, so a range of one second is exact.
     boolean isUncertain = rules.provesHistory() && earliest < until - 1;
     LeasePeriod.Builder period =
@@ -104,7 +105,7 @@ public final class HistoryWriter {
             .addPeriodsBuilder()
             .setKind(lease.key().kind().code())
             .setPrefix(prefix(lease.key()))
-            .setSince(DhcpTime.toUnixSeconds(lease.since()))
+            .setSince(DhcpTime.toUnixSeconds(since))
             .setUntil(DhcpTime.toUnixSeconds(until))
             .setCltt(DhcpTime.toUnixSeconds(cltt))
             .setReason(
@@ -115,6 +116,11 @@ public final class HistoryWriter {
     if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
     }
+  }
+
+  /** Returns the start of a stored lease's period. */
+  public long periodStart(LeaseRecord lease) {
+    return HistoryCoverage.periodStart(reader, lease, now);
   }
 
   private static Prefix.Builder prefix(LeaseKey lease) {

@@ -20,7 +20,9 @@ public final class ServerClock {
   /** Records the server's clock from a batch, in milliseconds since 1970. */
   public static void observe(Feeder.Builder feeder, long clockMillis, ClusterTime time) {
     long sample = clockMillis - time.unixMillis();
-    boolean isFirst = !feeder.hasClock();
+    // No delivery takes that long, so one of the clocks has jumped.
+    boolean isFirst =
+        !feeder.hasClock() || sample < feeder.getClock().getCurrent() - 2 * WINDOW_MILLIS;
     FeederClock.Builder clock = feeder.getClockBuilder();
     if (isFirst || time.millisSince(clock.getWindowStartMillis()) >= WINDOW_MILLIS) {
       clock.setPrevious(isFirst ? sample : clock.getCurrent());

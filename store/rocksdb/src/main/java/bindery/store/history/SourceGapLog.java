@@ -173,6 +173,18 @@ public final class SourceGapLog {
         .build();
   }
 
+  /** Moves every time after {@code now} back to it, in seconds since 1970. */
+  public static void rewind(RowReader reader, RowBatch batch, long now) {
+    SourceGaps.Builder gaps = SourceGaps.newBuilder().addAllGaps(read(reader));
+    gaps.getGapsBuilderList()
+        .forEach(
+            gap ->
+                gap.setSince(Math.min(gap.getSince(), now))
+                    .setUntil(Math.min(gap.getUntil(), now)));
+    batch.put(
+        ColumnFamily.META, MetaKey.SOURCE_GAPS.toBytes(), MetaRowCodec.encodeMessage(gaps.build()));
+  }
+
   static List<SourceGap> read(RowReader reader) {
     byte[] row = reader.get(MetaKey.SOURCE_GAPS);
     return row == null

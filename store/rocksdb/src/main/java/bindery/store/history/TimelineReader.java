@@ -50,6 +50,7 @@ public final class TimelineReader {
   private final RowReader reader;
   private final SourceCoverage coverage;
   private final long now;
+  private final long lastGapEnd;
   private final List<Period> periods = new ArrayList<>();
   private final List<Unknown> doubts = new ArrayList<>();
   private int recordsRead;
@@ -60,6 +61,7 @@ public final class TimelineReader {
   public TimelineReader(RowReader reader, List<Source> sources, ClusterTime time) {
     this.reader = reader;
     now = time.second();
+    lastGapEnd = HistoryCoverage.lastGapEnd(reader);
     coverage = new SourceCoverage(reader, sources, now);
   }
 
@@ -120,11 +122,12 @@ public final class TimelineReader {
   private List<Period> readPeriods(LeaseKey lease, long from, long to) {
     List<Period> found = new ArrayList<>();
     Set<List<Object>> starts = new HashSet<>();
+    boolean isInOrder = lastGapEnd < from; // a wrong cluster time misplaces records
     try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
       while (index.next() && hasBudget(found.size())) {
         byte[] row = record(index.key());
         for (Period period : recorded(HistoryEntry.decode(row), lease)) {
-          if (Math.min(period.since(), period.cltt()) > to) {
+          if (isInOrder && Math.min(period.since(), period.cltt()) > to) {
             return found;
           }
           // Below level 6, each import of a file recorded its ended periods again.
@@ -260,7 +263,7 @@ public final class TimelineReader {
             binding.hardwareAddress(),
             lease.hostname(),
             coverage.name(lease.firstSource()),
-            lease.since(),
+            HistoryCoverage.periodStart(reader, lease, now),
             lease.validEnd(),
             lease.cltt(),
             lease.isLive(now) ? LeasePeriod.Reason.REASON_UNSPECIFIED : LeasePeriod.Reason.EXPIRED,

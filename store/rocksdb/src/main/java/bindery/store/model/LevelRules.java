@@ -17,6 +17,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_MARKS = 5;
   public static final int LEVEL_OF_LINES = 6;
   public static final int LEVEL_OF_COVERAGE = 6;
+  public static final int LEVEL_OF_REPAIRS = 6;
 
   public LevelRules {
     limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
@@ -102,6 +103,11 @@ public record LevelRules(long level, EntryLimits limits) {
    */
   public boolean provesHistory() {
     return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** A jump of cluster time is not trusted at first, and can be undone. A resync can be forced. */
+  public boolean repairsItself() {
+    return level >= LEVEL_OF_REPAIRS;
   }
 
   /** The store counts the leases of each new source, so that a sweep can skip its scan. */

@@ -27,7 +27,7 @@ import java.util.List;
  * applied                           = format(1)=01 term(8) index(8)
  * skipped                           = format(1)=01 *index(8)
  * part                              = format(1)=01 term(8) index(8) group(4) item(4)
- * cluster-time                      = format(1)=01 milliseconds-since-1970(8)
+ * cluster-time, data-lost           = format(1)=01 milliseconds-since-1970(8)
  * level                             = format(1)=01 level(8)
  * links-changed                     = format(1)=01 index(8)
  * link-id, source-id, feeder-id     = format(1)=01 id(8)
@@ -36,7 +36,7 @@ import java.util.List;
  * history-gaps                      = format(1)=01 *( first(8) last(8) )
  * carried-relay-id, -remote-id      = format(1)=01
  * identity, settings, jobs          = format(1)=01 message    ; bindery.log.v1, protobuf
- * source-gaps                       = format(1)=01 message    ; bindery.log.v1, protobuf
+ * source-gaps, clock-jump           = format(1)=01 message    ; bindery.log.v1, protobuf
  * link, source, history             = format(1)=01 message    ; bindery.log.v1, protobuf
  * </pre>
  *

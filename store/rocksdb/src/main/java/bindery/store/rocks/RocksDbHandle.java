@@ -284,6 +284,9 @@ public final class RocksDbHandle {
     if (status != null && status.getCode() == Status.Code.Corruption) {
       return "; a file of the store is corrupt: " + StoreException.REMEDY;
     }
+    if (text.contains("No such file or directory")) {
+      return "; a file of the store is missing: " + StoreException.REMEDY;
+    }
     if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
       return "; the disk is full: free some space, then restart the node";
     }

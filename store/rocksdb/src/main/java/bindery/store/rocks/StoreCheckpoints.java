@@ -23,7 +23,7 @@ public final class StoreCheckpoints {
   private StoreCheckpoints() {}
 
   /**
-   * Creates a checkpoint with hard links.
+   * Creates a checkpoint with hard links, and verifies its checksums, which reads all of it.
    *
    * @param database the caller holds a reference
    * @param target must not exist
@@ -36,6 +36,7 @@ public final class StoreCheckpoints {
       Path databasePath = StoreDirectory.firstDatabase(target);
       checkpoint.createCheckpoint(databasePath.toString());
       StoreDirectory.setCurrent(target, databasePath);
+      StoreChecksums.verifyClosed(target);
       return readAppliedIndex(target);
     } catch (RocksDBException e) {
       StoreDirectory.delete(target);

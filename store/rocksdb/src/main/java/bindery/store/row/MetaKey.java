@@ -29,6 +29,10 @@ public enum MetaKey {
   HISTORY_GAPS("history-gaps"),
   /** The time at which the cluster reached level 5, and later level 6. */
   TIMELINE_FROM("timeline-from"),
+  /** The last large step of cluster time; see {@code ClockGuard}. */
+  CLOCK_JUMP("clock-jump"),
+  /** The cluster time at which the loss of committed updates was last found. */
+  DATA_LOST("data-lost"),
   /** The times in which sources may have missed updates; see {@code SourceGapLog}. */
   SOURCE_GAPS("source-gaps"),
   /** Present if a binding carried a relay-ID; see {@code CarriedIdTracker}. */

@@ -123,9 +123,11 @@ final class ContentHasher {
             MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS, MetaKey.TIMELINE_FROM)) {
       MetaRowCodec.readNumbers(reader, key).forEach(out::u64);
     }
-    byte[] sourceGaps = reader.get(MetaKey.SOURCE_GAPS);
-    if (sourceGaps != null) {
-      out.bytes(sourceGaps);
+    for (MetaKey key : List.of(MetaKey.SOURCE_GAPS, MetaKey.CLOCK_JUMP, MetaKey.DATA_LOST)) {
+      byte[] row = reader.get(key);
+      if (row != null) {
+        out.bytes(row);
+      }
     }
     updateDigest();
     for (byte[] prefix :

@@ -45,6 +45,7 @@ import bindery.store.scan.BindingSelector;
 import bindery.store.tool.StoreVerifier;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,10 +82,14 @@ public final class ApplyFixture implements AutoCloseable {
   }
 
   public ApplyFixture(Path directory, JobLimits limits) {
-    this(directory, new LogEntryApplier(limits, EntryLimits.STANDARD));
+    // Tests skip days without the entries that a running cluster would log meanwhile.
+    this(
+        directory,
+        new LogEntryApplier(
+            limits, EntryLimits.STANDARD, new ClockGuard(Duration.ofDays(100_000))));
   }
 
-  ApplyFixture(Path directory, LogEntryApplier applier) {
+  public ApplyFixture(Path directory, LogEntryApplier applier) {
     this.directory = directory;
     this.applier = applier;
     store = BindingStore.open(directory, SMALL, applier);
@@ -172,6 +177,13 @@ public final class ApplyFixture implements AutoCloseable {
       GroupResult result = ApplyFixture.this.group(group(last + 1, item));
       last = result.getLastSequence();
       return result.getItemsCount() == 0 ? ItemResult.getDefaultInstance() : result.getItems(0);
+    }
+
+    /** Sends an item with the server's clock, as a test time. */
+    public GroupResult sendWithClock(Item item, long clock) {
+      GroupResult result = ApplyFixture.this.group(group(last + 1, item).setSourceClockMillis((START + clock) * 1_000));
+      last = result.getLastSequence();
+      return result;
     }
 
     public ItemResult send(ExchangeBuilder exchange) {

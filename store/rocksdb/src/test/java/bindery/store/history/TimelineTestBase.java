@@ -38,7 +38,11 @@ abstract class TimelineTestBase {
   final ApplyFixture cluster;
 
   TimelineTestBase(Path directory) {
-    cluster = new ApplyFixture(directory);
+    this(new ApplyFixture(directory));
+  }
+
+  TimelineTestBase(ApplyFixture cluster) {
+    this.cluster = cluster;
   }
 
   @AfterEach

@@ -1,0 +1,218 @@
+package bindery.deploy.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.PackagedProgram;
+import bindery.deploy.PackagedProgram.CommandResult;
+import bindery.deploy.kea.RestartableProcess;
+import bindery.v1.HashResponse;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/**
+ * Injects one fault that a cluster must repair without a command, while a feeder follows a Kea lease
+ * file: {@code SelfHealingRun DIR FAULT}. Meanwhile each query must fail or have every lease.
+ */
+final class SelfHealingRun {
+  private static final List<Integer> ALL = List.of(1, 2, 3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final String LINK = "2001:db8:77::";
+
+  enum Fault {
+    /** Two of three clocks are a year ahead for some seconds. */
+    CLOCKS_AHEAD,
+    /** All nodes boot with their clocks in 1970. */
+    CLOCKS_AT_1970,
+    /** A byte changes in a table file of a running node. */
+    BIT_ROT,
+    /** A node gets a copy of its directory from before its last start. */
+    REVERTED_DISK,
+    /** The same with a copy from after its last start, so that the cluster loses updates. */
+    REVERTED_DISK_UNNOTICED
+  }
+
+  private final PackagedProgram program;
+  private final FaultCluster cluster;
+  private final Path directory;
+  private final Path file;
+  private int leases;
+
+  private SelfHealingRun(PackagedProgram program, FaultCluster cluster, Path directory) {
+    this.program = program;
+    this.cluster = cluster;
+    this.directory = directory;
+    file = directory.resolve("leases.csv");
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
+      new SelfHealingRun(program, cluster, directory).run(Fault.valueOf(arguments[1]));
+    }
+  }
+
+  private void run(Fault fault) throws Exception {
+    assertThat(bindery(1, "link", "put", "a", LINK + "/64").exitCode()).isZero();
+    Files.writeString(
+        file,
+        "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
+            + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,pool_id\n");
+    List<String> feed = new ArrayList<>(List.of("feed", "kea-csv", file.toString(), "--follow", "--source=kea", "--position=" + directory.resolve("position")));
+    ALL.forEach(host -> feed.add("--server=" + api(host)));
+    try (RestartableProcess feeder = new RestartableProcess("feeder", program.commandLine(feed.toArray(String[]::new)), Map.of(), directory.resolve("feeder.log"))) {
+      feeder.start();
+      grant(1_000, ALL);
+      switch (fault) {
+        case CLOCKS_AHEAD -> setClocksAhead();
+        case CLOCKS_AT_1970 -> bootIn1970();
+        case BIT_ROT -> damageStore();
+        case REVERTED_DISK -> revertDisk();
+        case REVERTED_DISK_UNNOTICED -> revertDiskUnnoticed(feeder);
+      }
+      grant(10, ALL);
+      assertThat(cluster.awaitHealthy()).isEmpty();
+      assertThat(cluster.hashes().values().stream().map(HashResponse::getHash).distinct()).hasSize(1);
+      System.out.println(fault + ": all nodes have the " + leases + " leases");
+    }
+  }
+
+  private static String api(int host) {
+    return SimulatedNetwork.address(host) + ":" + FaultCluster.API_PORT;
+  }
+
+  private CommandResult bindery(int host, String... arguments) {
+    return program.run(Stream.concat(Stream.of(arguments), Stream.of("--server", api(host))).toArray(String[]::new));
+  }
+
+  /** Returns the number of leases in a host's answer; -1 if the query fails. */
+  private long query(int host) {
+    CommandResult answer = program.run("query", "link", LINK + "1", "--server", SimulatedNetwork.address(host) + ":" + FaultCluster.QUERY_PORT);
+    return answer.exitCode() == 0 || answer.exitCode() == 4 ? answer.out().lines().filter(line -> line.contains(LINK)).count() : -1;
+  }
+
+  private void append(int count) throws IOException {
+    StringBuilder rows = new StringBuilder();
+    long expiry = Instant.now().getEpochSecond() + 7_200;
+    for (int end = leases + count; leases < end; leases++) {
+      rows.append("%s1:%x,00:03:00:01:02:00:00:00:%02x:%02x,7200,%d,1,3600,0,1,128,0,0,,,0,,1,0,0\n".formatted(LINK, leases, leases >> 8, leases & 0xff, expiry));
+    }
+    Files.writeString(file, rows, StandardOpenOption.APPEND);
+  }
+
+  private void grant(int count, List<Integer> hosts) throws IOException {
+    append(count);
+    hosts.forEach(host -> await().atMost(TIMEOUT).until(() -> query(host) == leases));
+  }
+
+  private void awaitWithRightAnswers(int leasesMin, Callable<Boolean> condition) {
+    await()
+        .atMost(TIMEOUT)
+        .pollInSameThread()
+        .until(
+            () -> {
+              ALL.forEach(host -> assertThat(query(host)).as("leases at host %d", host).matches(count -> count < 0 || count >= leasesMin));
+              return condition.call();
+            });
+  }
+
+  private void setClocksAhead() throws Exception {
+    int before = leases;
+    cluster.node(1).setClock(Duration.ofDays(365));
+    cluster.node(2).setClock(Duration.ofDays(365));
+    awaitWithRightAnswers(before, () -> bindery(3, "health").err().contains("has jumped"));
+    append(10);
+    long during = Instant.now().getEpochSecond();
+    awaitWithRightAnswers(before, () -> Instant.now().getEpochSecond() > during + 5);
+    cluster.all().forEach(node -> node.setClock(Duration.ZERO));
+    awaitWithRightAnswers(before, () -> query(3) == leases);
+
+    assertThat(bindery(3, "lease", "history", LINK + "2:1", "--at", "@" + during).exitCode()).isEqualTo(6);
+    await().atMost(TIMEOUT).until(() -> bindery(3, "lease", "history", LINK + "1:1", "--at", "now").exitCode() == 0);
+  }
+
+  private void bootIn1970() {
+    cluster.all().forEach(NodeProcess::kill);
+    for (NodeProcess node : cluster.all()) {
+      node.setClock(Duration.between(Instant.now(), Instant.EPOCH.plusSeconds(600)));
+      node.start();
+    }
+    awaitWithRightAnswers(leases, () -> query(1) == leases && bindery(1, "health").err().contains("ahead of the members' clocks"));
+    cluster.all().forEach(node -> node.setClock(Duration.ZERO));
+  }
+
+  private void damageStore() throws Exception {
+    NodeProcess damaged = cluster.node(1);
+    assertThat(damaged.stop()).isTrue(); // flushes the store
+    damaged.start();
+    grant(10, ALL);
+    try (Stream<Path> files = Files.walk(damaged.dataDirectory().resolve("store"));
+        RandomAccessFile table =
+            new RandomAccessFile(files.filter(path -> path.toString().endsWith(".sst")).max(Comparator.comparingLong(path -> path.toFile().length())).orElseThrow().toFile(), "rw")) {
+      table.seek(table.length() / 4);
+      int original = table.read();
+      table.seek(table.length() / 4);
+      table.write(original ^ 1);
+    }
+    awaitWithRightAnswers(leases, () -> damaged.hasLogged("event=store_repaired"));
+  }
+
+  private void copyDirectory(NodeProcess node) {
+    SystemCommands.run("cp -a " + node.dataDirectory() + " " + directory.resolve("copy"));
+  }
+
+  /** Lets only n1 and n2 commit updates, kills them, and puts the copy of n2 back. */
+  private void loseUpdates() throws IOException {
+    assertThat(cluster.node(3).stop()).isTrue();
+    grant(1_000, List.of(1, 2));
+    long granted = System.nanoTime();
+    await().until(() -> System.nanoTime() - granted > Duration.ofSeconds(3).toNanos()); // for the watermark
+    cluster.node(1).kill();
+    cluster.node(2).kill();
+    SystemCommands.run("rm -rf " + cluster.node(2).dataDirectory());
+    SystemCommands.run("cp -a " + directory.resolve("copy") + " " + cluster.node(2).dataDirectory());
+  }
+
+  private void revertDisk() throws Exception {
+    assertThat(cluster.node(2).stop()).isTrue();
+    copyDirectory(cluster.node(2));
+    cluster.node(2).start();
+    grant(10, ALL);
+    loseUpdates();
+    cluster.node(2).start();
+    cluster.node(3).start();
+
+    awaitWithRightAnswers(leases, () -> cluster.node(2).hasLogged("event=member_reverted"));
+    await().during(Duration.ofSeconds(15)).atMost(TIMEOUT).until(() -> cluster.leader().isEmpty());
+    cluster.node(1).start();
+    awaitWithRightAnswers(leases, () -> query(2) == leases);
+  }
+
+  private void revertDiskUnnoticed(RestartableProcess feeder) throws Exception {
+    cluster.node(2).pause();
+    copyDirectory(cluster.node(2));
+    cluster.node(2).resume();
+    loseUpdates();
+    feeder.signal("STOP"); // it would notice the loss itself
+    cluster.node(2).start();
+    cluster.node(3).start();
+    await().atMost(TIMEOUT).until(() -> query(3) == leases - 1_000);
+
+    cluster.node(1).start();
+    await().atMost(TIMEOUT).until(() -> cluster.node(1).hasLogged("event=store_repaired"));
+    assertThat(cluster.node(2).hasLogged("event=data_lost") || cluster.node(3).hasLogged("event=data_lost")).isTrue();
+    feeder.signal("CONT");
+  }
+}

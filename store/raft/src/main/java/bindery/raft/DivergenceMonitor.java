@@ -1,0 +1,132 @@
+package bindery.raft;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.ForceResync;
+import bindery.peer.v1.Position;
+import bindery.peer.v1.Progress;
+import bindery.raft.model.PeriodicTask;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.RevertDetector;
+import bindery.raft.ratis.RatisServer;
+import bindery.raft.storage.StoreRepair;
+import bindery.store.StoreView;
+import bindery.store.model.LevelRules;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds a member that has committed an entry that the cluster has lost, which takes a reverted or
+ * lying disk. The leader then makes every feeder resync, and the member replaces its store and log.
+ *
+ * <p>Only entries within the leader's log can be compared. Confined to the housekeeping thread.
+ */
+final class DivergenceMonitor implements PeriodicTask {
+  private static final Logger LOG = LoggerFactory.getLogger(DivergenceMonitor.class);
+
+  private final ReplicaAssembly parts;
+  private final RatisServer ratis;
+  private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+
+  DivergenceMonitor(ReplicaAssembly parts) {
+    this.parts = parts;
+    ratis = parts.ratis;
+  }
+
+  @Override
+  public void run() throws IOException {
+    for (String member : parts.peers.others()) {
+      Progress theirs =
+          parts.heartbeats.lastReply(member).map(PeerHeartbeats.Reply::progress).orElse(null);
+      if (theirs != null) {
+        exitIfReported(member, theirs);
+        if (pending.isDone() && ratis.isLeaderReady() && !isReported(member, theirs)) {
+          findLost(theirs).ifPresent(lost -> pending = report(member, theirs, lost));
+        }
+      }
+    }
+  }
+
+  private void exitIfReported(String leader, Progress theirs) throws IOException {
+    Long start = theirs.getDivergedMap().get(parts.options.identity().node());
+    if (start != null && start == RevertDetector.currentId(parts.reverts.report())) {
+      new StoreRepair(parts.directory).requestStoreAndLog(leader);
+      parts.fatal.report(
+          "this node has committed entries that the other members have lost; it takes their data when it starts again, and the feeders resync");
+    }
+  }
+
+  private boolean isReported(String member, Progress theirs) {
+    Long start = parts.progress.get().getDivergedMap().get(member);
+    return start != null && start == RevertDetector.currentId(theirs.getStarts());
+  }
+
+  private Optional<Position> findLost(Progress theirs) {
+    Position applied =
+        Position.newBuilder()
+            .setTerm(theirs.getAppliedTerm())
+            .setIndex(theirs.getAppliedIndex())
+            .build();
+    return Stream.of(theirs.getCommittedAtStart(), applied).filter(this::isLost).findFirst();
+  }
+
+  private boolean isLost(Position committed) {
+    if (committed.getIndex() <= 0 || committed.getTerm() > ratis.term()) {
+      return false;
+    }
+    TermIndex last = ratis.log().getLastEntryTermIndex();
+    TermIndex own = ratis.log().getTermIndex(committed.getIndex());
+    return own == null
+        ? last != null && committed.getIndex() > last.getIndex()
+        : own.getTerm() != committed.getTerm();
+  }
+
+  // A deposed leader also lacks committed entries, so a quorum must first confirm this one.
+  private CompletableFuture<?> report(String member, Progress theirs, Position lost) {
+    long term = ratis.term();
+    long start = RevertDetector.currentId(theirs.getStarts());
+    return parts
+        .barriers
+        .loggedBarrier()
+        .thenCompose(
+            point -> {
+              if (!ratis.isLeaderReady() || ratis.term() != term) {
+                return CompletableFuture.completedFuture(null);
+              }
+              return forceResync(start, lost).thenRun(() -> markDiverged(member, start, lost));
+            });
+  }
+
+  private CompletableFuture<?> forceResync(long start, Position lost) {
+    try (StoreView view = parts.store.view()) {
+      if (!view.rules().repairsItself()) {
+        return CompletableFuture.completedFuture(null);
+      }
+    }
+    ByteBuffer incarnation =
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(start).putLong(lost.getIndex());
+    return parts.proposer.propose(
+        Command.newBuilder()
+            .setLevel(LevelRules.LEVEL_OF_REPAIRS)
+            .setForceResync(
+                ForceResync.newBuilder().setIncarnation(ByteString.copyFrom(incarnation.flip())))
+            .build());
+  }
+
+  private void markDiverged(String member, long start, Position lost) {
+    parts.progress.markDiverged(member, start);
+    LOG.error(
+        "event=data_lost member {} has committed log entry {} of term {}, which the cluster has"
+            + " lost, so acknowledged updates are missing; the feeders resync; repeat any imports and"
+            + " recent changes to links and settings, and find the disk that was reverted",
+        member,
+        lost.getIndex(),
+        lost.getTerm());
+  }
+}

@@ -1,0 +1,125 @@
+package bindery.raft.peer;
+
+import bindery.peer.v1.Start;
+import bindery.peer.v1.Starts;
+import bindery.raft.storage.StartsFile;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects a member whose data directory went back in time, as in a reverted virtual machine. It has
+ * forgotten entries that it acknowledged, so it must not take part in an election until it has
+ * caught up.
+ *
+ * <p>Each member remembers the latest start of every other member. A directory that lacks that
+ * start is a copy from before it. A copy from after it goes unnoticed. Thread-safe.
+ */
+public final class RevertDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(RevertDetector.class);
+  private static final int IDS_MAX = 32;
+  private static final SecureRandom IDS = new SecureRandom();
+
+  private final String node;
+  private final StartsFile file;
+  private final Map<String, Boolean> isRevertedByMember = new ConcurrentHashMap<>();
+  private final Object writeLock = new Object();
+  private volatile Starts own;
+  private volatile boolean isOwnReverted;
+  private volatile BooleanSupplier isCaughtUp = () -> false;
+
+  /** Records a new start durably. */
+  public RevertDetector(String node, StartsFile file) throws IOException {
+    this.node = node;
+    this.file = file;
+    Starts before = file.read();
+    List<Long> ids = before.getIdsList();
+    own =
+        before.toBuilder()
+            .setCount(before.getCount() + 1)
+            .clearIds()
+            .addAllIds(ids.subList(Math.max(0, ids.size() + 1 - IDS_MAX), ids.size()))
+            .addIds(IDS.nextLong())
+            .build();
+    file.write(own);
+  }
+
+  /** Sets the condition that this node has had everything that a leader had committed. */
+  public void setCaughtUp(BooleanSupplier condition) {
+    isCaughtUp = condition;
+  }
+
+  /** Returns the id of the current start; 0 from an older version. */
+  public static long currentId(Starts starts) {
+    return starts.getIdsCount() == 0 ? 0 : starts.getIds(starts.getIdsCount() - 1);
+  }
+
+  public Starts report() {
+    return own.toBuilder().setReverted(isReverted()).setCaughtUp(isCaughtUp.getAsBoolean()).build();
+  }
+
+  private boolean isReverted() {
+    return isOwnReverted && !isCaughtUp.getAsBoolean();
+  }
+
+  /** Compares a member's heartbeat with this node's memory, in both directions. May fsync. */
+  public void onHeartbeat(String member, Starts theirs) {
+    Start ofThisNode = theirs.getKnownMap().get(node);
+    if (ofThisNode != null && !includes(own, ofThisNode) && !isOwnReverted) {
+      isOwnReverted = true;
+      logReverted(node);
+    }
+    Start known = own.getKnownMap().get(member);
+    boolean isReverted =
+        theirs.getCount() > 0
+            && !theirs.getCaughtUp()
+            && (theirs.getReverted() || (known != null && !includes(theirs, known)));
+    if (!Boolean.TRUE.equals(isRevertedByMember.put(member, isReverted)) && isReverted) {
+      logReverted(member);
+    }
+    Start current =
+        Start.newBuilder().setNumber(theirs.getCount()).setId(currentId(theirs)).build();
+    if (!isReverted && theirs.getCount() > 0 && !current.equals(known)) {
+      remember(member, current);
+    }
+  }
+
+  private static void logReverted(String member) {
+    LOG.warn(
+        "event=member_reverted the data directory of {} is older than at its last start, or new; it"
+            + " takes no part in elections until it has caught up with a leader; start all other"
+            + " members, and never revert a node's disk",
+        member);
+  }
+
+  private static boolean includes(Starts chain, Start start) {
+    long later = chain.getCount() - start.getNumber();
+    return later >= chain.getIdsCount()
+        || (later >= 0 && chain.getIds(chain.getIdsCount() - 1 - (int) later) == start.getId());
+  }
+
+  private void remember(String member, Start start) {
+    synchronized (writeLock) {
+      Starts next = own.toBuilder().putKnown(member, start).build();
+      own = next; // first, so that a stalled disk blocks only one heartbeat
+      try {
+        file.write(next);
+      } catch (IOException e) {
+        LOG.debug(
+            "cannot record the start of {}, which the disk monitor explains: {}",
+            member,
+            e.toString());
+      }
+    }
+  }
+
+  /** Returns true if this node may consider a candidate's request for its vote. */
+  boolean mayVoteFor(String candidate) {
+    return !isReverted() && Boolean.FALSE.equals(isRevertedByMember.get(candidate));
+  }
+}

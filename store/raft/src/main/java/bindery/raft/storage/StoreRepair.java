@@ -1,0 +1,116 @@
+package bindery.raft.storage;
+
+import bindery.base.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Records across a restart that the store must be replaced, and how often that has happened.
+ *
+ * <pre>
+ * DATA/damaged          exists until the repair; names the leader if the log is wrong too
+ * DATA/damaged-store/   the last store that was replaced
+ * DATA/repairs          the time of each recent repair, in seconds since 1970, one on each line
+ * </pre>
+ */
+public final class StoreRepair {
+  private static final int REPAIRS_MAX = 2;
+  private static final Duration WINDOW = Duration.ofDays(30);
+
+  private final DataDirectory directory;
+
+  public StoreRepair(DataDirectory directory) {
+    this.directory = directory;
+  }
+
+  public Path requestFile() {
+    return directory.path().resolve("damaged");
+  }
+
+  public Path replacedStore() {
+    return directory.path().resolve("damaged-store");
+  }
+
+  private Path repairsFile() {
+    return directory.path().resolve("repairs");
+  }
+
+  /** Requests a new store at the next start. */
+  public void requestStore() throws IOException {
+    if (!Files.exists(requestFile())) {
+      DurableFiles.write(requestFile(), "");
+    }
+  }
+
+  /** Requests this leader's store, and the removal of a log that contradicts the leader's. */
+  public void requestStoreAndLog(String leader) throws IOException {
+    DurableFiles.write(requestFile(), leader);
+  }
+
+  /** Returns the request, if any: the leader's name, or an empty string if the log is right. */
+  public Optional<String> request() throws IOException {
+    try {
+      return Optional.of(Files.readString(requestFile()).strip());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Checks that another repair is worthwhile.
+   *
+   * @throws IOException if the store was repaired too often
+   */
+  public void checkNotRepeated() throws IOException {
+    if (recentRepairs().size() >= REPAIRS_MAX) {
+      throw new IOException(
+          "the store in "
+              + directory.store()
+              + " is damaged again, after "
+              + REPAIRS_MAX
+              + " repairs within "
+              + WINDOW.toDays()
+              + " days; replace the disk and the member (bindery member replace), or delete "
+              + repairsFile()
+              + " to repair it once more");
+    }
+  }
+
+  // The file is on a disk that damages data, so unreadable lines are expected.
+  private List<String> recentRepairs() throws IOException {
+    long since = Instant.now().minus(WINDOW).getEpochSecond();
+    return Files.exists(repairsFile())
+        ? Files.readAllLines(repairsFile(), StandardCharsets.ISO_8859_1).stream()
+            .filter(line -> line.matches("\\d{1,18}") && Long.parseLong(line) >= since)
+            .toList()
+        : List.of();
+  }
+
+  /** Returns the time of the last recent repair, in seconds since 1970; 0 if there is none. */
+  public long lastRepairSeconds() throws IOException {
+    return recentRepairs().stream().mapToLong(Long::parseLong).max().orElse(0);
+  }
+
+  /** Moves the store aside. Call this only when a verified checkpoint is ready. */
+  public void setStoreAside() throws IOException {
+    if (Files.exists(directory.store())) {
+      DurableFiles.delete(replacedStore());
+      DurableFiles.move(directory.store(), replacedStore());
+    }
+  }
+
+  public void finish() throws IOException {
+    List<String> repairs = new ArrayList<>(recentRepairs());
+    repairs.add(String.valueOf(Instant.now().getEpochSecond()));
+    Files.delete(requestFile());
+    DurableFiles.write(repairsFile(), String.join("\n", repairs) + "\n");
+  }
+}

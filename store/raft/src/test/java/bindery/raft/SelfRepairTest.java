@@ -1,0 +1,190 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.base.DurableFiles;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.StoreView;
+import bindery.store.model.StoreException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how members deal with damaged files and reverted data directories. */
+class SelfRepairTest {
+  private final Path directory;
+  private final TestCluster cluster;
+
+  SelfRepairTest(@TempDir Path directory) throws Exception {
+    this.directory = directory;
+    cluster = new TestCluster(directory, 3).with(TestCluster::withEarlyPurge).startAll();
+    cluster.makeLeader("n1");
+    commit("before");
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void commit(String link) throws Exception {
+    cluster.awaitApplied(TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link(link)).getRevision());
+  }
+
+  private void awaitLinks(String node, String... links) {
+    await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> assertThat(TestCluster.links(cluster.get(node))).containsExactlyInAnyOrder(links));
+  }
+
+  private List<Path> files(String node, String pattern) throws IOException {
+    try (Stream<Path> files = Files.walk(cluster.dataDirectory(node))) {
+      return files.filter(file -> file.getFileName().toString().matches(pattern) && !file.toString().contains("damaged-store")).sorted().toList();
+    }
+  }
+
+  private static void flip(Path file, long position) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(position);
+      int original = open.read();
+      open.seek(position);
+      open.write(original ^ 1);
+    }
+  }
+
+  private void damageTables(String node) throws Exception {
+    var unused = cluster.get(node).snapshot().get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    for (Path table : files(node, ".*\\.sst")) {
+      if (Files.readString(table, StandardCharsets.ISO_8859_1).contains("before")) {
+        flip(table, 3);
+      }
+    }
+  }
+
+  @Test
+  void damagedTable_isNeitherLentNorSaved_andIsReplacedAtTheNextStart() throws Exception {
+    cluster.purgeLog();
+    damageTables("n1");
+    Replica damaged = cluster.get("n1");
+    assertThatThrownBy(() -> damaged.writeSnapshot(position -> {}, OutputStream.nullOutputStream())).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> damaged.store().scrub(() -> false)).matches(StoreException::isDamage);
+
+    cluster.stop("n3");
+    DurableFiles.delete(cluster.dataDirectory("n3").resolve("store"));
+    cluster.start("n3").store().scrub(() -> false);
+    awaitLinks("n3", "before");
+
+    damaged.reportCorruption(damaged.knownDamage().orElseThrow());
+    cluster.stop("n1");
+    cluster.start("n1").store().scrub(() -> false);
+    awaitLinks("n1", "before");
+    assertThat(cluster.dataDirectory("n1").resolve("damaged-store")).isNotEmptyDirectory();
+    assertThat(cluster.get("n1").lastRepairSeconds()).isPositive();
+  }
+
+  @Test
+  void missingCurrentFile_isRepairedTwice_andThenTheDiskIsBlamed() throws Exception {
+    for (int repair = 0; repair < 2; repair++) {
+      cluster.stop("n3");
+      Files.delete(files("n3", "CURRENT").get(0));
+      cluster.start("n3");
+      awaitLinks("n3", "before");
+    }
+    cluster.stop("n3");
+    Files.delete(files("n3", "CURRENT").get(0));
+
+    assertThatThrownBy(() -> cluster.start("n3")).hasMessageContaining("replace the disk");
+    assertThat(cluster.dataDirectory("n3").resolve("store")).isNotEmptyDirectory();
+  }
+
+  @Test
+  void damagedClosedSegmentThatTheStoreCovers_isDeleted() throws Exception {
+    cluster.makeLeader("n2"); // a new term closes the segment
+    commit("after");
+    cluster.stop("n3");
+    Path segment = files("n3", "log_\\d+-\\d+").stream().max(Comparator.comparingLong(file -> file.toFile().lastModified())).orElseThrow();
+    flip(segment, Files.size(segment) / 2);
+
+    cluster.start("n3");
+    commit("last");
+
+    awaitLinks("n3", "before", "after", "last");
+    assertThat(segment).doesNotExist();
+  }
+
+  private void copy(Path from, Path to) throws IOException {
+    DurableFiles.delete(to);
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+
+  /** Commits a link on n1 and n2 only, and gives n2 its directory from before. */
+  private void revertN2(boolean n3SeesItsLastStart) throws Exception {
+    cluster.stop("n2");
+    copy(cluster.dataDirectory("n2"), directory.resolve("copy"));
+    if (n3SeesItsLastStart) {
+      long startNanos = System.nanoTime();
+      cluster.start("n2");
+      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.get("n3").parts().heartbeats.hasRepliedSince("n2", startNanos));
+      cluster.stop("n3");
+    } else {
+      cluster.stop("n3");
+      cluster.start("n2");
+    }
+    commit("lost");
+    cluster.stopAll();
+    copy(directory.resolve("copy"), cluster.dataDirectory("n2"));
+    cluster.start("n2");
+    cluster.start("n3");
+  }
+
+  @Test
+  void revertedMember_electsNobodyUntilItHasCaughtUp() throws Exception {
+    revertN2(true);
+
+    await()
+        .during(Duration.ofSeconds(6))
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> cluster.running().values().stream().noneMatch(node -> node.status().role() == ReplicaStatus.Role.LEADER));
+    cluster.start("n1");
+    awaitLinks("n2", "before", "lost");
+
+    await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.get("n2").parts().reverts.report().getReverted());
+    cluster.stop("n1");
+    commit("after");
+    assertThat(cluster.failures()).isEmpty();
+  }
+
+  @Test
+  void lostEntries_areFoundWhenTheirLastHolderReturns() throws Exception {
+    revertN2(false);
+    commit("after");
+    cluster.makeLeader("n3");
+    cluster.makeLeader("n2");
+
+    cluster.start("n1");
+    await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n1"));
+    cluster.stop("n1");
+    cluster.start("n1");
+
+    awaitLinks("n1", "before", "after");
+    try (StoreView view = cluster.get("n1").store().view()) {
+      assertThat(view.dataLostMillis()).isPositive();
+    }
+    assertThat(cluster.failures()).containsOnlyKeys("n1");
+  }
+}

@@ -1,0 +1,58 @@
+package bindery.store.apply;
+
+import bindery.log.v1.Identity;
+import bindery.log.v1.Source;
+import bindery.store.model.ClusterTime;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.MetaKey;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Makes every feeder resync after acknowledged updates were lost. It ends their sessions, and they
+ * find a new incarnation when they open the next. No source counts as complete until it has
+ * resynced.
+ */
+final class ForcedResync {
+  /** The session of a feeder that must open a new one. */
+  static final long ENDED_SESSION = -1;
+
+  private ForcedResync() {}
+
+  static ByteString incarnationOf(long index, long millis) {
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(millis).flip());
+  }
+
+  /** Changes the sources, which the caller writes. Does nothing if the incarnation is not new. */
+  static void apply(
+      RowReader reader,
+      RowBatch batch,
+      List<Source.Builder> sources,
+      ByteString incarnation,
+      ClusterTime now) {
+    byte[] row = reader.get(MetaKey.IDENTITY);
+    Identity identity = row == null ? null : MetaRowCodec.parseIdentity(row);
+    if (identity == null || identity.getIncarnation().equals(incarnation)) {
+      return;
+    }
+    batch.put(
+        ColumnFamily.META,
+        MetaKey.IDENTITY.toBytes(),
+        MetaRowCodec.encodeMessage(identity.toBuilder().setIncarnation(incarnation).build()));
+    batch.put(
+        ColumnFamily.META,
+        MetaKey.DATA_LOST.toBytes(),
+        MetaRowCodec.encodeNumber(now.unixMillis()));
+    for (Source.Builder source : sources) {
+      source.setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
+      source
+          .getFeedersBuilderList()
+          .forEach(feeder -> feeder.setSession(ENDED_SESSION).setSyncOpen(false));
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package bindery.store.history;
+
+import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
+import static bindery.store.apply.ApplyFixture.END_SYNC;
+import static bindery.store.apply.ApplyFixture.NOW;
+import static bindery.store.apply.ApplyFixture.START;
+import static bindery.store.apply.ApplyFixture.storeTime;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.EndSync;
+import bindery.log.v1.Item;
+import bindery.log.v1.RemoveFeeder;
+import bindery.log.v1.RemoveSource;
+import bindery.log.v1.Settings;
+import bindery.log.v1.SourceGap;
+import bindery.model.Bytes;
+import bindery.store.StoreSamples;
+import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.model.LevelRules;
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.MetaKey;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import bindery.log.v1.ForceResync;
+import bindery.log.v1.Identity;
+import bindery.log.v1.Refusal;
+import bindery.log.v1.SetCluster;
+import bindery.store.SyncState;
+import bindery.store.apply.JobLimits;
+import bindery.store.apply.LogEntryApplier;
+import bindery.store.model.EntryLimits;
+import com.google.protobuf.ByteString;
+import java.util.function.Function;
+
+/** Tests what the store does when the leader's timestamps jump, and when updates were lost. */
+final class ClockJumpTest extends TimelineTestBase {
+  private static final long YEAR = 365 * DAY;
+
+  ClockJumpTest(@TempDir Path directory) {
+    super(new ApplyFixture(directory, new LogEntryApplier(JobLimits.STANDARD, EntryLimits.STANDARD)));
+  }
+
+  private <T> T read(Function<StoreView, T> reader) {
+    try (StoreView view = cluster.view()) {
+      return reader.apply(view);
+    }
+  }
+
+  private long clusterTime() {
+    return read(StoreView::clusterTimeMillis) / 1_000 - START - NOW;
+  }
+
+  private ApplyFixture.Feed startWithLease(int level) {
+    ApplyFixture.Feed kea = start(level);
+    Identity.Builder identity = Identity.newBuilder().setCluster("test").setIncarnation(ByteString.copyFrom(new byte[16]));
+    var unused = cluster.apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setIdentity(identity)));
+    send(kea, 10, at(10, X).put(P, 7_200, 7_200).item());
+    return kea;
+  }
+
+  private void heartbeat(ApplyFixture.Feed feed, long stamp, long serverClock) {
+    cluster.setNow(NOW + stamp);
+    assertThat(feed.sendWithClock(alive(0), NOW + serverClock).hasRefusal()).isFalse();
+  }
+
+  @Test
+  void briefJump_destroysNothing_andIsUndone() {
+    ApplyFixture.Feed kea = startWithLease(6);
+    confirm(kea, 0, 20);
+    purgeAt(YEAR);
+    assertThat(read(StoreView::silentSince)).hasValue(storeTime(NOW + 20));
+    heartbeat(kea, YEAR + 2, 22);
+    assertThat(read(StoreView::isTimeContradicted)).isTrue();
+    send(kea, YEAR + 3, endedAt(23, at(10, X).end(P)));
+    purgeAt(YEAR + 4);
+
+    tick(30);
+    send(kea, 40, at(40, Y).put(P, 100, 100).item());
+    send(kea, 45, at(45, Y).end(P).item());
+    confirm(kea, 0, 50);
+
+    assertThat(clusterTime()).isEqualTo(50);
+    assertThat(read(StoreView::isTimeContradicted)).isFalse();
+    assertThat(read(StoreView::silentSince)).isEmpty();
+    assertThat(read(StoreView::syncState)).isEqualTo(SyncState.FED);
+    assertThat(periods(15, 15)).containsExactly("X 10..23 RELEASED");
+    assertThat(unknown(1, 49)).containsExactly("RESTORED 20..30");
+    assertThat(read(view -> view.historySince(storeTime(NOW + 15)))).isEmpty();
+  }
+
+  @Test
+  void outageOfDays_expiresLeasesOnceASourceConfirmsIt_andPurgesThemADayLater() {
+    ApplyFixture.Feed kea = startWithLease(6);
+    heartbeat(kea, 3 * DAY, 3 * DAY);
+    assertThat(read(StoreView::silentSince)).isEmpty();
+    tick(20); // one node has booted with the time of its shutdown
+    assertThat(clusterTime()).isEqualTo(3 * DAY);
+    purgeAt(3 * DAY + 1);
+    assertThat(cluster.binding(0, X)).isPresent();
+
+    for (long time = 3 * DAY; time <= 4 * DAY + 300; time += 300) {
+      heartbeat(kea, time, time);
+    }
+    purgeAt(4 * DAY + 400);
+
+    assertThat(cluster.binding(0, X)).isEmpty();
+  }
+
+  @Test
+  void jumpThatTheSourceShared_isUndoneWhenItsClockIsBackToo() {
+    ApplyFixture.Feed kea = startWithLease(6);
+    heartbeat(kea, YEAR, YEAR);
+    send(kea, YEAR, at(YEAR, Y).put(P, 100, 100).item());
+
+    heartbeat(kea, 30, 30);
+    send(kea, 40, at(40, Y).put(P, 100, 100).item());
+
+    assertThat(clusterTime()).isEqualTo(40);
+    assertThat(periods(35, 40)).contains("Y 30..140 REASON_UNSPECIFIED");
+  }
+
+  @Test
+  void clocksBehind_leaveClusterTimeWhereItIs() {
+    ApplyFixture.Feed kea = startWithLease(6);
+
+    heartbeat(kea, -2 * 3_600, 10);
+    heartbeat(kea, -1_800, -1_800);
+    heartbeat(kea, 600 - START - NOW, 600 - START - NOW);
+
+    assertThat(clusterTime()).isEqualTo(10);
+  }
+
+  @Test
+  void sourceWithAWrongClock_doesNotContradictAnOutage() {
+    heartbeat(startWithLease(6), 3 * DAY, 600 - START - NOW);
+
+    assertThat(read(StoreView::isTimeContradicted)).isFalse();
+  }
+
+  @Test
+  void clusterThatAnOlderLevelEmptied_isSetBackAndResynced() {
+    ApplyFixture.Feed kea = startWithLease(5);
+    purgeAt(YEAR);
+    assertThat(cluster.binding(0, X)).isEmpty();
+    Bytes incarnation = read(StoreView::incarnation);
+    cluster.setNow(NOW + 30);
+    var unused = cluster.apply(ApplyFixture.level(6));
+
+    assertThat(kea.sendWithClock(alive(0), NOW + 30).getRefusal().getCode()).isEqualTo(Refusal.Code.GAP);
+
+    assertThat(clusterTime()).isEqualTo(30);
+    assertThat(read(StoreView::incarnation)).isNotEqualTo(incarnation);
+    assertThat(read(StoreView::syncState)).isEqualTo(SyncState.PARTLY_FED);
+    ApplyFixture.Feed again = cluster.feed("kea", "new");
+    resync(again, 40, at(10, X).put(P, 7_200, 7_200));
+    confirm(again, 40, 50);
+    assertThat(read(StoreView::syncState)).isEqualTo(SyncState.FED);
+    assertThat(periods(45, 45)).containsExactly("X 10..7210 REASON_UNSPECIFIED");
+    assertThat(unknown(45, 45)).isEmpty();
+  }
+
+  @Test
+  void forcedResync_endsTheSessionsOnce() {
+    ApplyFixture.Feed kea = startWithLease(6);
+    Command.Builder force = Command.newBuilder().setForceResync(ForceResync.newBuilder().setIncarnation(ByteString.copyFromUtf8("0123456789abcdef")));
+
+    var unused = cluster.apply(force);
+    assertThat(kea.sendWithClock(alive(0), NOW).getRefusal().getCode()).isEqualTo(Refusal.Code.GAP);
+    assertThat(read(StoreView::dataLostMillis)).isPositive();
+    resync(cluster.feed("kea", "new"), 20, at(10, X).put(P, 7_200, 7_200));
+    var unused1 = cluster.apply(force);
+
+    assertThat(read(StoreView::syncState)).isEqualTo(SyncState.FED);
+  }
+}
