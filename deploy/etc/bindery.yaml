@@ -98,8 +98,8 @@ leasequery:
   #listen: "[::]:547"
 
   # Additional address for leasequery over TLS (without STARTTLS). A requestor must be listed in
-  # leasequery.requestors and present a viewer, operator or node certificate signed by tls.ca.
-  # Requires the tls section. Disabled if unset.
+  # leasequery.requestors and present a relay, viewer, operator or node certificate signed by
+  # tls.ca. Requires the tls section. Disabled if unset.
   # No default; an example:
   #tls-listen: "[::]:5473"
 
@@ -205,8 +205,10 @@ leasequery:
   # Addresses or prefixes that may send queries; the longest matching prefix applies. If unset, only
   # this host may query; if set, this host must be listed too. Besides from, an entry may set
   # query-types (1..5), links (names), relay-ids (allows only queries for these), hidden-options
-  # (option codes to omit), max-connections, max-queries, data-timeout and active (false denies
-  # active leasequery). Changes to this list in the file apply within seconds, without a restart.
+  # (option codes to omit), always-send (option codes to send even if not requested), server-ids
+  # (DUIDs of other servers that queries may name), max-connections, max-queries, data-timeout and
+  # active (false denies active leasequery). Changes to this list in the file apply within seconds,
+  # without a restart.
   # No default; an example:
   #requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::1", query-types: [ 3 ] } ]
 
@@ -332,6 +334,10 @@ store:
   # Memory for RocksDB memtables (data not yet flushed to disk). A larger value means fewer flushes
   # but a longer replay at startup.
   #memtables: 64MiB
+
+  # Time between background checks of the store's checksums, and of its hash against the other
+  # members. The first is at most an hour after the start.
+  #scrub-interval: 24h
 
 log:
   # Log format. text: one readable line per event. json: one JSON object per line, for log

@@ -23,6 +23,8 @@ metadata:
 spec:
   # The access list identifies relays by source address, so the load balancer must preserve it.
   type: LoadBalancer
+  # Relays use IPv6. The default is only the cluster's first family, which is often IPv4.
+  ipFamilyPolicy: PreferDualStack
   externalTrafficPolicy: Local
   selector: { app.kubernetes.io/name: bindery }
   ports:
@@ -54,7 +56,7 @@ data:
     http: { listen: "[::]:5472" }
     leasequery:
       tls-listen: "[::]:5473"
-      requestors: [ "::1", "127.0.0.1", "2001:db8:ff::/48" ]
+      requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::/48", always-send: [47] } ]
       # A stopping pod keeps answering until the load balancer has removed it.
       stop-delay: 15s
 ---

@@ -298,7 +298,7 @@ groups:
           summary: "{{ $labels.instance }} refused a requestor that is not listed in leasequery.requestors"
           runbook: docs/monitor.md#binderyunknownrequestor
       - alert: BinderyHeapFull
-        expr: jvm_memory_used_bytes{area="heap"} / jvm_memory_max_bytes{area="heap"} > 0.95
+        expr: jvm_memory_used_bytes{job="bindery", area="heap"} / jvm_memory_max_bytes{area="heap"} > 0.95
         for: 15m
         labels:
           severity: warning

@@ -416,6 +416,8 @@ tests:
     input_series:
       - { series: 'jvm_memory_used_bytes{job="bindery", instance="a", area="heap"}', values: '99x15' }
       - { series: 'jvm_memory_used_bytes{job="bindery", instance="b", area="heap"}', values: '50x15' }
+      - { series: 'jvm_memory_used_bytes{job="other", instance="c", area="heap"}', values: '99x15' }
+      - { series: 'jvm_memory_max_bytes{job="other", instance="c", area="heap"}', values: '100x15' }
       - { series: 'jvm_memory_max_bytes{job="bindery", instance="a", area="heap"}', values: '100x15' }
       - { series: 'jvm_memory_max_bytes{job="bindery", instance="b", area="heap"}', values: '100x15' }
     alert_rule_test:

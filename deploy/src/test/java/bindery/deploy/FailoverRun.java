@@ -77,7 +77,6 @@ final class FailoverRun {
 
   private void start() throws IOException {
     site.start();
-    site.awaitHealthy();
     PackagedProgram.CommandResult feed =
         program.runWithInput(
             JsonPutLines.of(0, BINDINGS),

@@ -61,6 +61,7 @@ final class FailoverSite {
       startKeepalived(node);
     }
     launch("haproxy", onHost("kea", "haproxy", "-db", "-f", etc("haproxy/haproxy.cfg").toString()));
+    NODES.forEach(node -> waitUntil(node + " is ready", () -> isReady(node)));
   }
 
   private static void addHost(String host, String address) {

@@ -99,6 +99,11 @@ final class MemberReplacementIT {
     assertThat(early.err()).contains("n4 does not respond").contains("join: true");
 
     cluster.startJoiningMember(4);
+    cluster.awaitListening(4);
+    program.runSuccessfully(
+        "member", "add", "n4", cluster.raftAddress(4), "--server", cluster.apiAddress(1));
+    cluster.awaitReady(4);
+    cluster.awaitBindings(4, "2001:db8:a::1", LINES); // a learner answers queries
     await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(

@@ -164,7 +164,28 @@ public final class SocketRequestor {
       int pauseAfter,
       Runnable onPause)
       throws IOException {
-    try (Socket socket = new Socket()) {
+    return send(
+        new Socket(), node, query, connectTimeoutMillis, readTimeoutMillis, pauseAfter, onPause);
+  }
+
+  /** Sends a query from one of this host's addresses. */
+  public static Answer sendFrom(String source, InetSocketAddress node, byte[] query)
+      throws IOException {
+    Socket socket = new Socket();
+    socket.bind(new InetSocketAddress(source, 0));
+    return send(socket, node, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS, 0, () -> {});
+  }
+
+  private static Answer send(
+      Socket socket,
+      InetSocketAddress node,
+      byte[] query,
+      int connectTimeoutMillis,
+      int readTimeoutMillis,
+      int pauseAfter,
+      Runnable onPause)
+      throws IOException {
+    try (socket) {
       socket.setReceiveBufferSize(64 << 10);
       socket.connect(node, connectTimeoutMillis);
       socket.setSoTimeout(readTimeoutMillis);

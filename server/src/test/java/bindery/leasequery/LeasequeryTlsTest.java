@@ -246,6 +246,13 @@ final class LeasequeryTlsTest {
   }
 
   @Test
+  void relayCertificate_isAccepted() throws Exception {
+    try (RawRequestor requestor = connect(edge.client("edge-8", Role.RELAY))) {
+      assertComplete(requestor.send(byLink(1)).readAnswer(), 1);
+    }
+  }
+
+  @Test
   void backupCertificate_isRefused() throws Exception {
     assertRefused(
         edge.client("nightly", Role.BACKUP), "backup nightly is not allowed to send leasequeries");

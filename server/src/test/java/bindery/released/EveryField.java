@@ -3,6 +3,7 @@ package bindery.released;
 import bindery.v1.Alive;
 import bindery.v1.Batch;
 import bindery.v1.BeginSync;
+import bindery.v1.Coverage;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.FeedGrpc;
@@ -74,8 +75,18 @@ public final class EveryField {
             item(ended(5, EndReason.EXPIRED)),
             item(ended(6, EndReason.REMOVED)),
             item(ended(7, EndReason.RELEASED)), // a lease that was never granted
+            item(onSecondLine()),
+            item(granted(9).setRelaysUnknown(true).setOneLeasePerAddress(true)),
+            item(exchange(9).addLeases(put(9).setOperation(Operation.END).setEndedAt(CLTT + 90))),
+            item(exchange(2).addLeases(put(0).setValid(INFINITE).setRegistered(true))),
             Item.newBuilder().setAlive(Alive.getDefaultInstance()).build(),
-            Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build(),
+            Item.newBuilder()
+                .setCoverage(
+                    Coverage.newBuilder()
+                        .setSince(CLTT)
+                        .setUntil(System.currentTimeMillis() / 1_000))
+                .build(),
+            Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build(),
             item(granted(8).setCopy(true)));
     CompletableFuture<FeedResponse> acked = new CompletableFuture<>();
     StreamObserver<FeedRequest> stream = FeedGrpc.newStub(channel).stream(new AckObserver(acked));
@@ -163,6 +174,13 @@ public final class EveryField {
                 .setPreferred(YEARS)
                 .setValid(YEARS)
                 .setOptions(hex("004300024001"))); // PD_EXCLUDE (RFC 6603)
+  }
+
+  /** Returns another lease of the same client, with another remote-ID and Interface-ID. */
+  private Exchange.Builder onSecondLine() throws UnknownHostException {
+    Exchange.Builder exchange = relayed().setCltt(CLTT + 1).clearLeases();
+    exchange.getRelaysBuilder(1).setOptions(hex("00120002653100250009" + "00007ed9706f727432"));
+    return exchange.addLeases(put(11).setPreferred(YEARS).setValid(YEARS));
   }
 
   private Exchange.Builder direct() throws UnknownHostException {

@@ -3,9 +3,11 @@ package bindery.deploy.kea;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +43,7 @@ final class GrantLedger {
   // What Kea stores, where its known rules make that differ from its replies.
   private final Map<String, Grant> keas = new HashMap<>();
   private final List<Grant> keasEarlier = new ArrayList<>();
+  private final Set<String> overrides = new HashSet<>();
   private final Map<String, Grant> confirmed = new HashMap<>();
 
   /** Returns the address of a lease, in hexadecimal. */
@@ -80,6 +83,16 @@ final class GrantLedger {
             && known.line().equals(grant.line()))) {
       confirmed.remove(address);
     }
+  }
+
+  /** Records the administrator's change. Kea may end it without a word to the client. */
+  void override(Grant grant) {
+    grant(grant, false);
+    overrides.add(grant.lease() + grant.from());
+  }
+
+  boolean isOverride(Grant grant) {
+    return overrides.contains(grant.lease() + grant.from());
   }
 
   /** Ends a lease that its client released or declined, or that was deleted. */

@@ -114,7 +114,8 @@ final class HistoryJudge {
     if (periods.isEmpty()) {
       long heldUntil = start;
       for (Grant grant : near) {
-        heldUntil = grant.from() <= heldUntil ? grant.until() : heldUntil;
+        heldUntil =
+            grant.from() <= heldUntil && !ledger.isOverride(grant) ? grant.until() : heldUntil;
       }
       return heldUntil < end;
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs one of the three Bindery nodes of the Kea tests, on the ports that {@code bindery dev} would
@@ -31,9 +32,11 @@ final class KeaTestbedNode {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final int number;
+  private final Path config;
   private final RestartableProcess process;
 
-  private KeaTestbedNode(int number, RestartableProcess process) {
+  private KeaTestbedNode(int number, Path config, RestartableProcess process) {
+    this.config = config;
     this.number = number;
     this.process = process;
   }
@@ -74,6 +77,7 @@ final class KeaTestbedNode {
                 leasequeryAddress(number)));
     return new KeaTestbedNode(
         number,
+        file,
         new RestartableProcess(
             "n" + number,
             program.commandLine("node", "--config", file.toString()),
@@ -114,6 +118,10 @@ final class KeaTestbedNode {
 
   String apiAddress() {
     return endpoint(number, API);
+  }
+
+  void editConfig(UnaryOperator<String> edit) throws IOException {
+    Files.writeString(config, edit.apply(Files.readString(config)));
   }
 
   String httpAddress() {

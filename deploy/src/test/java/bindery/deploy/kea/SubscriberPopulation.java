@@ -147,9 +147,8 @@ final class SubscriberPopulation {
     lease.put("valid-lft", ADMIN_SECONDS).put("preferred-lft", ADMIN_SECONDS).remove("cltt");
     long now = System.currentTimeMillis();
     require(kea.command("lease6-update", lease.toString()));
-    ledger.grant(
-        new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L),
-        false);
+    ledger.override(
+        new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L));
   }
 
   private static void require(JsonNode response) {

@@ -20,8 +20,8 @@ import java.util.TreeSet;
  * @param requestor the requestor's DUID, from the message's own CLIENTID option
  * @param key the query type and the value to search for
  * @param linkAddress {@code ::} for any link
- * @param requestedOptions the codes of the ORO inside LQ_QUERY, in ascending order; never
- *     LQ_BASE_TIME, see {@code baseTimeRequested}
+ * @param requestedOptions the codes of the OROs inside and outside LQ_QUERY, in ascending order;
+ *     never LQ_BASE_TIME, see {@code baseTimeRequested}
  * @param baseTimeRequested whether an ORO, inside or outside LQ_QUERY, lists LQ_BASE_TIME
  * @param startTime selects bindings changed at or after this time (RFC 7653 6.3.2)
  * @param endTime selects bindings changed at or before this time (RFC 7653 6.3.3)

@@ -3,6 +3,7 @@ package bindery.wire;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.OptionCode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,23 @@ public final class QueryDecoder {
    */
   public static Incoming decodeDatagram(byte[] message, Duid serverId) {
     return decode(message, serverId, Mode.UDP);
+  }
+
+  /** Returns the SERVERID of a message; empty if it has none, or is malformed. */
+  public static Optional<Duid> serverIdOf(byte[] message) {
+    try {
+      OctetReader reader = OctetReader.of(message, 0, message.length);
+      reader.slice(Frame.MESSAGE_SIZE_MIN, "header");
+      OptionReader options = new OptionReader(reader);
+      while (options.next()) {
+        if (options.code() == OptionCode.SERVER_ID) {
+          return Optional.of(options.data().duid("SERVERID"));
+        }
+      }
+      return Optional.empty();
+    } catch (MalformedMessageException e) {
+      return Optional.empty();
+    }
   }
 
   private static Incoming decode(byte[] message, Duid serverId, Mode mode) {

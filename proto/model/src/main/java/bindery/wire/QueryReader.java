@@ -232,6 +232,7 @@ final class QueryReader {
     if (lqQueries > 1) { // V-16
       throw malformed(lqQueries + " LQ_QUERY options (expected one)");
     }
+    requestedOptions.addAll(topLevelRequestedOptions); // some routers put their only ORO there
     if (isBulk) {
       baseTimeRequested = topLevelRequestedOptions.contains(OptionCode.LQ_BASE_TIME); // T-12
     } else { // U-17

@@ -73,7 +73,7 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
                 + String.join(", ", uris)
                 + " (expected one role in cluster "
                 + cluster
-                + ": node, feeder, operator, viewer or backup)");
+                + ": node, feeder, operator, viewer, relay or backup)");
       }
       role = found;
       name = matcher.group(3);
@@ -136,7 +136,7 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
     return switch (role) {
       case NODE, OPERATOR -> true;
       case FEEDER -> sources.contains(source);
-      case VIEWER, BACKUP -> false;
+      case VIEWER, RELAY, BACKUP -> false;
     };
   }
 

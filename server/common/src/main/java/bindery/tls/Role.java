@@ -14,13 +14,15 @@ public enum Role {
   OPERATOR,
   /** Has read-only access. */
   VIEWER,
+  /** May send leasequeries over TLS, and nothing else. */
+  RELAY,
   /** May save snapshots, and nothing else. */
   BACKUP;
 
   /** Returns whether this role may send leasequeries over TLS. */
   public boolean mayQuery() {
     return switch (this) {
-      case NODE, OPERATOR, VIEWER -> true;
+      case NODE, OPERATOR, VIEWER, RELAY -> true;
       case FEEDER, BACKUP -> false;
     };
   }

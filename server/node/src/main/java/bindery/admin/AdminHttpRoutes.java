@@ -42,6 +42,14 @@ final class AdminHttpRoutes implements PageProvider {
     return switch (request.path()) {
       case "/status.json" -> statusPage.status(request, access);
       case "/readyz" -> ready(request);
+      case "/queryz" ->
+          readiness
+              .queryObstacle(request.query().equals("quorum"))
+              .map(
+                  reason ->
+                      PageResponse.text(
+                          PageResponse.UNAVAILABLE, "cannot answer: " + reason + "\n"))
+              .orElse(PageResponse.text(PageResponse.OK, "can answer\n"));
       case "/metrics" ->
           new PageResponse(
               PageResponse.OK,

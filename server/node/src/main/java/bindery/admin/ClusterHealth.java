@@ -76,7 +76,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
   /**
    * An older version does not report its readiness, so it counts as ready while it is reachable.
    */
-  static boolean isReady(MemberStatus member) {
+  public static boolean isReady(MemberStatus member) {
     return ReplicaHealthChecks.isRecentlySeen(member)
         && member.report().map(NodeReport::getReady).orElse(true);
   }

@@ -1,6 +1,7 @@
 package bindery.admin;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,18 @@ public interface Readiness {
    * on all nodes at once. Reads the store.
    */
   List<HealthCheck> advisoryChecks();
+
+  /**
+   * Returns why a leasequery would not be answered now; empty if it would. Reads the store.
+   *
+   * @param needsQuorum true if an answer from older data does not count
+   */
+  default Optional<String> queryObstacle(boolean needsQuorum) {
+    return readinessChecks().stream()
+        .filter(check -> !check.isOk())
+        .map(HealthCheck::text)
+        .findFirst();
+  }
 
   default List<HealthCheck> checks() {
     return Stream.concat(readinessChecks().stream(), advisoryChecks().stream()).toList();

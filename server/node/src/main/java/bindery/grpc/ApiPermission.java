@@ -56,6 +56,7 @@ enum ApiPermission {
       case NODE, OPERATOR -> true;
       case FEEDER -> this == VIEW_STATUS || this == FEED;
       case VIEWER -> this == VIEW_STATUS || this == READ;
+      case RELAY -> false;
       case BACKUP -> this == SAVE_SNAPSHOT;
     };
   }

@@ -210,10 +210,17 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
             .active()
             .filter(activeContext -> activeContext.options().isOffered(isTls))
             .isPresent();
+    Duid addressee =
+        access
+            .get()
+            .find(requestor.address())
+            .orElse(lastRule)
+            .scope()
+            .addressee(message, serverId);
     Incoming incoming =
         isActiveOffered
-            ? QueryDecoder.decodeActive(message, serverId)
-            : QueryDecoder.decode(message, serverId);
+            ? QueryDecoder.decodeActive(message, addressee)
+            : QueryDecoder.decode(message, addressee);
     dispatch(ctx, incoming, serverId);
     hasReceived = true;
   }
@@ -467,7 +474,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf>
   private void answer(Incoming incoming, QueryScope scope) {
     AnswerFactory answers = serverContext.answers();
     if (incoming instanceof Incoming.Query request) {
-      LeaseQuery query = request.query();
+      LeaseQuery query = scope.complete(request.query());
       AnswerOpener opener =
           (point, endReason) ->
               point == null || endReason != null

@@ -237,6 +237,11 @@ public final class LeasequeryServer implements AutoCloseable {
     return listening.isDone() && !listening.isCompletedExceptionally();
   }
 
+  /** Returns true if queries are answered now even without a quorum. */
+  public boolean allowsStaleRead() {
+    return gate.allowsStaleRead();
+  }
+
   private void checkReadiness() {
     gate.pass(false)
         .whenComplete(

@@ -1,10 +1,12 @@
 package bindery.leasequery;
 
+import bindery.model.LineLimit;
 import bindery.model.TlsLimits;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.ReloadingTls;
+import bindery.tls.Role;
 import bindery.tls.TlsRejectionLog;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
@@ -19,14 +21,18 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the TLS handlers of leasequery connections, authorizes client certificates, and closes
  * connections whose certificate is revoked. Thread-safe.
  */
 final class LeasequeryTls {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasequeryTls.class);
   private static final long HANDSHAKE_TIMEOUT_MILLIS = 10_000;
   private static final AttributeKey<Requestor> REQUESTOR =
       AttributeKey.valueOf(LeasequeryTls.class, "requestor");
@@ -34,6 +40,7 @@ final class LeasequeryTls {
   private final CertificateAuthenticator authenticator;
   private final SslContext context;
   private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final LineLimit viewerWarnings = new LineLimit(20, Duration.ofHours(1), System::nanoTime);
   private final TlsRejectionLog refusals = new TlsRejectionLog("leasequery");
 
   LeasequeryTls(LeasequeryTlsOptions options) throws IOException {
@@ -76,13 +83,20 @@ final class LeasequeryTls {
   }
 
   /** Returns why the session's certificate may not query; empty if it may. */
-  Optional<String> rejectionReason(SSLSession session) {
+  Optional<String> rejectionReason(SSLSession session, Requestor from) {
     try {
       CertificatePrincipal principal = authenticator.authenticate(session);
+      if (principal.role() == Role.VIEWER && viewerWarnings.admits()) {
+        LOG.warn(
+            "event=viewer_leasequery from={} name={} this requestor has a viewer certificate, which can"
+                + " also export every lease; if it is a relay, issue one with --role relay and revoke this one",
+            from,
+            principal.name());
+      }
       return !principal.role().mayQuery()
           ? Optional.of(
               principal
-                  + " is not allowed to send leasequeries (expected a viewer, operator or node"
+                  + " is not allowed to send leasequeries (expected a relay, viewer, operator or node"
                   + " certificate)")
           : Optional.empty();
     } catch (CertificateException e) {

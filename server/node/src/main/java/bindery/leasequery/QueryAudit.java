@@ -9,7 +9,9 @@ import bindery.wire.Status;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,19 +25,23 @@ import org.slf4j.LoggerFactory;
  * of its own.
  *
  * <p>{@code event=query by=tcp from=[2001:db8:ff::1]:49152 xid=0a1b2c type=3 relay=00:03:00:01:aa
- * link=:: revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered}
+ * link=:: revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered options=47}
  *
  * <p>Behind a proxy, {@code from} is the requestor's own address, and {@code proxy=} follows it.
  */
 final class QueryAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
 
+  private static final int LOGGED_OPTIONS_MAX = 32;
+
   private final Transport transport;
   private final InetSocketAddress from;
   private final int transactionId;
   private final Supplier<String> description;
   private final Supplier<String> summary;
-  private @Nullable InetSocketAddress proxy; // set before the record is shared
+  // These two are set before the record is shared.
+  private @Nullable InetSocketAddress proxy;
+  private Set<Integer> options = Set.of();
 
   private QueryAudit(
       Transport transport,
@@ -88,16 +94,34 @@ final class QueryAudit {
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, LeaseQuery query) {
     return new QueryAudit(
-        transport, from, query.transactionId(), () -> describe(query), () -> summarize(query));
+            transport, from, query.transactionId(), () -> describe(query), () -> summarize(query))
+        .requesting(query.requestedOptions());
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, ActiveQuery query) {
     return new QueryAudit(
-        transport,
-        from,
-        query.transactionId(),
-        () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"),
-        () -> "active " + query.filter().map(QueryAudit::summarize).orElse("all"));
+            transport,
+            from,
+            query.transactionId(),
+            () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"),
+            () -> "active " + query.filter().map(QueryAudit::summarize).orElse("all"))
+        .requesting(query.requestedOptions());
+  }
+
+  private QueryAudit requesting(Set<Integer> codes) {
+    options = codes;
+    return this;
+  }
+
+  private String formatOptions() {
+    String listed =
+        options.stream()
+            .limit(LOGGED_OPTIONS_MAX)
+            .map(String::valueOf)
+            .collect(Collectors.joining(","));
+    return options.isEmpty()
+        ? "none"
+        : listed + (options.size() > LOGGED_OPTIONS_MAX ? ",..." : "");
   }
 
   private static String describe(LeaseQuery query) {
@@ -176,7 +200,7 @@ final class QueryAudit {
     if (LOG.isInfoEnabled()) {
       LOG.info(
           "event=query by={} from={} xid={} {} revision={} bindings={} octets={} ms={}"
-              + " outcome={}{}",
+              + " outcome={}{} options={}",
           transport.label(),
           new Requestor(from, proxy),
           String.format(Locale.ROOT, "%06x", transactionId),
@@ -186,7 +210,8 @@ final class QueryAudit {
           bytesSent,
           elapsedNanos / 1_000_000,
           outcomeName,
-          status.isSuccess() ? "" : " status=\"" + status + "\"");
+          status.isSuccess() ? "" : " status=\"" + status + "\"",
+          formatOptions());
     }
   }
 }

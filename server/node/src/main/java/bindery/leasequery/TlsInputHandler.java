@@ -111,7 +111,8 @@ final class TlsInputHandler extends ChannelDuplexHandler {
       ChannelHandlerContext context, SslHandshakeCompletionEvent handshake) {
     Optional<String> rejectionReason =
         handshake.isSuccess()
-            ? tls.rejectionReason(context.pipeline().get(SslHandler.class).engine().getSession())
+            ? tls.rejectionReason(
+                context.pipeline().get(SslHandler.class).engine().getSession(), requestor)
             : Optional.of(HandshakeDiagnoser.explainAtServer(handshake.cause()));
     if (rejectionReason.isPresent()) {
       stats.count(LeasequeryCounter.TURNED_AWAY);

@@ -14,5 +14,7 @@ public enum UdpDropReason {
   RELAYED,
   /** It is malformed, or a message that gets no reply (U-01, U-04). */
   DISCARDED,
+  /** A relay forwarded a DHCPv6 client's message. It counts against no limit, and is not logged. */
+  CLIENT_MESSAGE,
   UNSENT
 }

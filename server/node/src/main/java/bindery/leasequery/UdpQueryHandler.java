@@ -7,6 +7,7 @@ import bindery.query.UdpReplyFactory;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MalformedMessageException;
+import bindery.wire.MessageType;
 import bindery.wire.QueryDecoder;
 import bindery.wire.RelayPath;
 import io.netty.buffer.Unpooled;
@@ -56,6 +57,12 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket datagram) {
     InetSocketAddress from = datagram.sender();
+    byte[] bytes = new byte[datagram.content().readableBytes()];
+    datagram.content().readBytes(bytes);
+    if (isRelayedClientMessage(bytes)) {
+      stats.countDrop(UdpDropReason.CLIENT_MESSAGE);
+      return;
+    }
     Optional<RequestorRule> rule = access.get().find(from);
     if (rule.isEmpty()) {
       drop(UdpDropReason.NOT_LISTED, from, "the sender is not in leasequery.requestors");
@@ -65,12 +72,22 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
       drop(UdpDropReason.TOO_MANY, from, "the sender exceeded leasequery.udp-max-rate");
       return;
     }
-    byte[] bytes = new byte[datagram.content().readableBytes()];
-    datagram.content().readBytes(bytes);
     try {
       dispatch(ctx, from, rule.get(), RelayPath.read(bytes));
     } catch (MalformedMessageException e) {
       drop(UdpDropReason.DISCARDED, from, "malformed message: " + e.getMessage());
+    }
+  }
+
+  // A router that lists this address as a DHCPv6 server relays all its clients' messages here.
+  private static boolean isRelayedClientMessage(byte[] datagram) {
+    try {
+      RelayPath path = RelayPath.read(datagram);
+      return path.isRelayed()
+          && !path.message().isEmpty()
+          && path.message().at(0) != MessageType.LEASEQUERY.code();
+    } catch (MalformedMessageException e) {
+      return false;
     }
   }
 
@@ -92,9 +109,11 @@ final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> 
     }
     Duid serverId =
         serverContext.answers().serverId().orElseThrow(); // known before the server listens
-    Incoming incoming = QueryDecoder.decodeDatagram(path.message().toArray(), serverId);
+    byte[] message = path.message().toArray();
+    Incoming incoming =
+        QueryDecoder.decodeDatagram(message, rule.scope().addressee(message, serverId));
     if (incoming instanceof Incoming.Query request) {
-      LeaseQuery query = request.query();
+      LeaseQuery query = rule.scope().complete(request.query());
       answer(ctx, UdpQuery.of(from, path, query.transactionId(), incoming), query, rule);
     } else if (incoming instanceof Incoming.Refused refused) {
       UdpQuery query = UdpQuery.of(from, path, refused.transactionId(), incoming);

@@ -1,5 +1,6 @@
 package bindery.node;
 
+import bindery.admin.ClusterHealth;
 import bindery.admin.FeederActivity;
 import bindery.admin.HealthCheck;
 import bindery.admin.HealthCheck.CheckType;
@@ -10,6 +11,7 @@ import bindery.leasequery.LeasequeryServer;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.store.SyncState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -84,6 +86,38 @@ final class NodeHealth implements Readiness {
       checks.add(nodeTls.healthCheck());
     }
     return checks;
+  }
+
+  @Override
+  public Optional<String> queryObstacle(boolean needsQuorum) {
+    Optional<String> unready = Readiness.super.queryObstacle(needsQuorum);
+    Replica running = replica;
+    LeasequeryServer leasequery = leasequeryServer;
+    if (running == null
+        || leasequery == null
+        || state.get() != Node.State.SERVING
+        || !leasequery.isListening()) {
+      return unready;
+    }
+    // A member that is ready has newer data, and should get the queries.
+    if (unready.isPresent()
+        && (needsQuorum || !leasequery.allowsStaleRead() || isOtherMemberReady(running))) {
+      return unready;
+    }
+    try (StoreView view = running.store().view()) {
+      if (view.isTimeContradicted()) {
+        return Optional.of("cluster time has jumped ahead of the DHCPv6 servers' clocks");
+      }
+      SyncState sync = view.syncState();
+      return sync == SyncState.NEVER_FED || sync == SyncState.FIRST_SYNC
+          ? Optional.of("no source has completed its first resync")
+          : Optional.empty();
+    }
+  }
+
+  private static boolean isOtherMemberReady(Replica running) {
+    return running.status().members().stream()
+        .anyMatch(member -> !member.self() && ClusterHealth.isReady(member));
   }
 
   private Optional<String> storeProblem() {

@@ -206,7 +206,8 @@ public final class ActiveAnswerService implements AutoCloseable {
   }
 
   RequestedOptions requestedOptions(ActiveQuery query, QueryScope scope) {
-    return RequestedOptions.of(query.requestedOptions(), scope.allHiddenOptions(sensitiveOptions));
+    return RequestedOptions.of(
+        scope.withAlwaysSent(query.requestedOptions()), scope.allHiddenOptions(sensitiveOptions));
   }
 
   AnswerPlan plan(ActiveQuery query, QueryScope scope, StoreView view) {

@@ -3,6 +3,7 @@ package bindery.query;
 import bindery.model.Duid;
 import bindery.model.OptionCode;
 import bindery.wire.LeaseQuery;
+import bindery.wire.QueryDecoder;
 import bindery.wire.QueryKey;
 import java.util.HashSet;
 import java.util.List;
@@ -18,12 +19,26 @@ import java.util.Set;
  * @param relayIds if not empty, only queries by these relay-IDs are allowed
  * @param hiddenOptions option codes hidden in addition to the sensitive ones (S-53). Code 47 hides
  *     relay data; the options inside it cannot be hidden separately
+ * @param alwaysSent option codes that every query counts as requesting
+ * @param serverIds the DUIDs of other servers that a query may be addressed to
  */
 public record QueryScope(
-    Set<Integer> queryTypes, List<String> links, Set<Duid> relayIds, Set<Integer> hiddenOptions) {
+    Set<Integer> queryTypes,
+    List<String> links,
+    Set<Duid> relayIds,
+    Set<Integer> hiddenOptions,
+    Set<Integer> alwaysSent,
+    Set<Duid> serverIds) {
   public static final QueryScope ALL = new QueryScope(Set.of(), List.of(), Set.of(), Set.of());
 
+  public QueryScope(
+      Set<Integer> queryTypes, List<String> links, Set<Duid> relayIds, Set<Integer> hiddenOptions) {
+    this(queryTypes, links, relayIds, hiddenOptions, Set.of(), Set.of());
+  }
+
   public QueryScope {
+    alwaysSent = Set.copyOf(alwaysSent);
+    serverIds = Set.copyOf(serverIds);
     queryTypes = Set.copyOf(queryTypes);
     links = List.copyOf(links);
     relayIds = Set.copyOf(relayIds);
@@ -49,6 +64,11 @@ public record QueryScope(
     }
   }
 
+  public static boolean canAlwaysSend(int code) {
+    RequestedOptions selected = RequestedOptions.of(Set.of(code), Set.of());
+    return selected.wantsRelayData() || selected.wantsOptions();
+  }
+
   /** Returns why the query is not allowed, as text for the requestor; empty if it is allowed. */
   Optional<String> denialReason(LeaseQuery query) {
     int type = query.type().code();
@@ -62,8 +82,29 @@ public record QueryScope(
         : Optional.of("this requestor may query only by its own relay-ID");
   }
 
+  /** Returns the query as if it also requested the options that are always sent. */
+  public LeaseQuery complete(LeaseQuery query) {
+    return alwaysSent.isEmpty()
+        ? query
+        : query.requesting(withAlwaysSent(query.requestedOptions()));
+  }
+
+  /** Returns the accepted server ID that a message names, or else the cluster's own. */
+  public Duid addressee(byte[] message, Duid own) {
+    return serverIds.isEmpty()
+        ? own
+        : QueryDecoder.serverIdOf(message).filter(serverIds::contains).orElse(own);
+  }
+
+  Set<Integer> withAlwaysSent(Set<Integer> requested) {
+    Set<Integer> all = new HashSet<>(requested);
+    all.addAll(alwaysSent);
+    return all;
+  }
+
   QueryScope restrictToLink(String name) {
-    return new QueryScope(queryTypes, List.of(name), relayIds, hiddenOptions);
+    return new QueryScope(
+        queryTypes, List.of(name), relayIds, hiddenOptions, alwaysSent, serverIds);
   }
 
   Set<Integer> allHiddenOptions(Set<Integer> sensitiveOptions) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Staleness is measured from when the last successful barrier was <i>sent</i>. The store has
  * everything acknowledged before then, so the snapshot is never older than that.
+ *
+ * <p>Once a barrier has found no quorum, a query that may be stale does not wait for another. A
+ * barrier in the background notices when the quorum is back.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -39,6 +43,9 @@ public final class ReadGate {
   private final AtomicReference<@Nullable ReadPoint> lastReadPoint = new AtomicReference<>();
   private final LongAdder staleReads = new LongAdder();
   private final AtomicLong lastLogNanos;
+  private final AtomicBoolean isProbing = new AtomicBoolean();
+  private volatile @Nullable Throwable
+      quorumFailure; // null unless the last barrier found no quorum
 
   /**
    * Creates the gate.
@@ -73,6 +80,11 @@ public final class ReadGate {
    * @return the read point, or a failure with {@link ReadRefusedException}
    */
   public CompletionStage<ReadPoint> pass(boolean isTimed) {
+    Throwable knownFailure = quorumFailure;
+    if (knownFailure != null && allowsStaleRead()) {
+      probe();
+      return CompletableFuture.completedStage(knownFailure).thenCompose(this::withoutBarrier);
+    }
     CompletionStage<ReadPoint> result;
     try {
       result = isTimed ? barrier.timedBarrier() : barrier.barrier();
@@ -83,6 +95,7 @@ public final class ReadGate {
         .handle(
             (point, failure) -> {
               if (failure != null) {
+                recordFailure(failure);
                 return withoutBarrier(failure);
               }
               recordReadPoint(point);
@@ -99,8 +112,49 @@ public final class ReadGate {
     ReadPoint latest = lastReadPoint.get();
     boolean isDue = latest == null || nanoClock.getAsLong() - latest.sentNanos() >= age.toNanos();
     if (mode.kind() != ReadMode.Kind.LINEARIZABLE && isDue) {
-      barrier.barrier().thenAccept(this::recordReadPoint);
+      probe();
     }
+  }
+
+  private void probe() {
+    if (isProbing.compareAndSet(false, true)) {
+      var unused =
+          CompletableFuture.completedStage(barrier)
+              .thenCompose(ReadBarrier::barrier)
+              .whenComplete(
+                  (point, failure) -> {
+                    if (failure == null) {
+                      recordReadPoint(point);
+                    } else {
+                      recordFailure(failure);
+                    }
+                    isProbing.set(false);
+                  });
+    }
+  }
+
+  /** Returns true if a query would be answered from local data when its barrier fails. */
+  public boolean allowsStaleRead() {
+    ReadPoint latest = lastReadPoint.get();
+    return switch (mode.kind()) {
+      case LINEARIZABLE -> false;
+      case BOUNDED ->
+          latest != null
+              && nanoClock.getAsLong() - latest.sentNanos() <= mode.maxStaleness().toNanos();
+      case UNLIMITED -> true;
+    };
+  }
+
+  // A node that only lags has a quorum, and waiting gives it a current answer.
+  private void recordFailure(Throwable failure) {
+    Throwable cause = FutureFailure.cause(failure);
+    quorumFailure = cause instanceof ReadRefusedException ? null : cause;
+  }
+
+  private static String reason(Throwable cause) {
+    return cause instanceof ReadRefusedException
+        ? String.valueOf(cause.getMessage())
+        : "this node cannot reach a quorum: " + cause.getMessage();
   }
 
   public long staleReads() {
@@ -108,6 +162,7 @@ public final class ReadGate {
   }
 
   private void recordReadPoint(ReadPoint point) {
+    quorumFailure = null;
     lastReadPoint.accumulateAndGet(
         point,
         (latest, candidate) ->
@@ -118,10 +173,7 @@ public final class ReadGate {
 
   private CompletionStage<ReadPoint> withoutBarrier(Throwable failure) {
     Throwable cause = FutureFailure.cause(failure);
-    String reason =
-        cause instanceof ReadRefusedException
-            ? String.valueOf(cause.getMessage())
-            : "this node cannot reach a quorum: " + cause.getMessage();
+    String reason = reason(cause);
     ReadPoint latest = lastReadPoint.get();
     return switch (mode.kind()) {
       case LINEARIZABLE -> throw new ReadRefusedException(reason, cause);

@@ -16,6 +16,11 @@ import org.junit.jupiter.api.Test;
 /** Tests which roles may make which API calls. */
 final class ApiPermissionTest {
   @Test
+  void relayRole_mayCallNothing() {
+    assertThat(ApiPermission.values()).noneMatch(permission -> permission.isGrantedTo(Role.RELAY));
+  }
+
+  @Test
   void backupRole_mayOnlySaveSnapshots() {
     Stream<String> allowed =
         Stream.of(

@@ -157,6 +157,41 @@ final class AccessControlTest {
     assertThat(answer.get(0).clientOptions(23)).hasSize(1);
   }
 
+  @Test
+  void option_alwaysSentOrRequestedAtTheTopLevel_isSent() throws IOException {
+    allow(new QueryScope(Set.of(), List.of(), Set.of(), Set.of(), Set.of(23), Set.of()));
+    Message unrequested = sendQuery(4, LINK_A, "").get(0);
+    assertThat(unrequested.clientOptions(23)).hasSize(1);
+    assertThat(unrequested.clientOptions(39)).isEmpty();
+
+    assertThat(sendWithTopLevel(option(6, "0027")).get(0).clientOptions(39)).hasSize(1);
+  }
+
+  @Test
+  void queryForAnotherServer_isAnsweredOnlyIfThatIsListed() throws IOException {
+    allow(
+        new QueryScope(
+            Set.of(), List.of(), Set.of(), Set.of(), Set.of(), Set.of(Duid.parse(OTHER))));
+
+    assertThat(addresses(sendWithTopLevel(option(2, OTHER)))).hasSize(1);
+    assertThat(sendWithTopLevel(option(2, OWN))).isEmpty();
+  }
+
+  private List<Message> sendWithTopLevel(String options) throws IOException {
+    try (RawRequestor requestor = fixture.connect()) {
+      return requestor
+          .send(
+              RawRequestor.frame(
+                  14,
+                  1,
+                  option(1, RawRequestor.REQUESTOR)
+                      + options
+                      + RawRequestor.lqQuery(4, LINK_A, "")))
+          .halfClose()
+          .readAll();
+    }
+  }
+
   // S-53, S-56: this hides all options that relays added.
   @Test
   void hiddenRelayData_isOmittedAndOptionsAreSent() throws IOException {

@@ -102,6 +102,22 @@ final class UdpDropTest {
   }
 
   @Test
+  void relayedClientMessages_countAgainstNoLimit() throws IOException {
+    fixture.udp = options(false, 256, 64, 2);
+    fixture.start();
+
+    try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
+      for (int i = 0; i < 20; i++) {
+        requestor.send(
+            "0c00" + LINK_A + ON_A + option(9, "01000001" + option(1, RawRequestor.REQUESTOR)));
+      }
+
+      assertThat(requestor.send(byAddress(7, ANY, ON_A)).read().has(45)).isTrue();
+      assertThat(fixture.stats().udp().dropped(UdpDropReason.CLIENT_MESSAGE)).isEqualTo(20);
+    }
+  }
+
+  @Test
   @DisplayName("U-12: a repeated query is answered again, but only once while in progress")
   void retransmission_whileInFlight_isAnsweredOnce() throws IOException {
     CompletableFuture<ReadPoint> barrier = new CompletableFuture<>();

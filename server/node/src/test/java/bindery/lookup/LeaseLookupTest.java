@@ -247,7 +247,10 @@ final class LeaseLookupTest {
     assertThat(lines.list)
         .extracting(line -> line.getFormattedMessage().replaceAll(" ms=\\d+", ""))
         .containsExactly(
+            start.replace("=lookup", "=lookup_started") + "search=\"value 2001:db8:a::/64\"",
             start + "search=\"value 2001:db8:a::/64\" results=2 outcome=complete",
+            start.replace("=lookup", "=lookup_started")
+                + "search=\"value x\\\" results=0\\nevent=lookup\"",
             start + "search=\"value x\\\" results=0\\nevent=lookup\" results=0 outcome=invalid");
   }
 }

@@ -122,6 +122,25 @@ final class ReadGateTest {
   }
 
   @Test
+  void pass_boundedAndKnownToLackAQuorum_answersAtOnceAndProbesInTheBackground() {
+    ReadGate gate = gate(ReadMode.bounded(Duration.ofSeconds(30)));
+    pass(gate);
+    loseQuorum();
+    pass(gate);
+    CompletableFuture<ReadPoint> pending = new CompletableFuture<>();
+    outcome = pending;
+    barriers.set(0);
+
+    assertThat(gate.pass(false).toCompletableFuture()).isCompletedWithValue(POINT);
+    assertThat(gate.pass(true).toCompletableFuture()).isCompletedWithValue(POINT);
+    assertThat(barriers).hasValue(1);
+
+    pending.complete(POINT);
+    outcome = new CompletableFuture<>();
+    assertThat(gate.pass(false).toCompletableFuture()).isNotDone();
+  }
+
+  @Test
   void pass_boundedAfterARestart_isRefusedSinceTheAgeIsUnknown() {
     ReadGate gate = gate(ReadMode.bounded(Duration.ofSeconds(30)));
     loseQuorum();

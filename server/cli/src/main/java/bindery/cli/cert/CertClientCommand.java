@@ -21,21 +21,21 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code bindery cert client}, which issues a certificate for a feeder, operator, viewer
- * or backup job.
+ * Implements {@code bindery cert client}, which issues a certificate for a feeder, operator,
+ * viewer, relay or backup job.
  */
 @Command(
     name = "client",
     description = {
-      "Issues a certificate for a feeder, operator, viewer or backup job. Writes NAME.crt and NAME.key.",
+      "Issues a certificate for a feeder, operator, viewer, relay or backup job. Writes NAME.crt and NAME.key.",
       "A feeder may feed the given sources and manage their links. An operator may do everything. A"
-          + " viewer may read status, links, sources and hashes, and use leasequery over TLS. The role backup may only save snapshots."
+          + " viewer may read status and all leases. A relay may only use leasequery over TLS. The role backup may only save snapshots."
     },
     footer = {
       "",
       "Example: bindery cert client kea-1 --role feeder --source kea1",
       "         bindery cert client alice --role operator",
-      "         bindery cert client edge-7 --role viewer",
+      "         bindery cert client edge-7 --role relay",
       "         bindery cert client backup-1 --role backup"
     },
     mixinStandardHelpOptions = true)
@@ -54,7 +54,7 @@ final class CertClientCommand implements Callable<Integer> {
 
   @Option(
       names = "--role",
-      paramLabel = "feeder|operator|viewer|backup",
+      paramLabel = "feeder|operator|viewer|relay|backup",
       required = true,
       description = "Role that sets the client's permissions.")
   private Role role = Role.VIEWER;
@@ -71,7 +71,7 @@ final class CertClientCommand implements Callable<Integer> {
     String name = CertArguments.checkFileName(client, spec.commandLine());
     if (role == Role.NODE) {
       throw usageError(
-          "--role node (expected feeder, operator, viewer or backup; for nodes: bindery cert node)");
+          "--role node (expected feeder, operator, viewer, relay or backup; for nodes: bindery cert node)");
     }
     if (role == Role.FEEDER && sources.isEmpty()) {
       throw usageError(

@@ -66,7 +66,7 @@ final class FeedKeaCsvCommandTest {
     assertThat(run.err())
         .contains(file + ":3: the row has 1 column (expected 18")
         .contains("read 4 lines, accepted 2, already known 0, rejected 1, left out IA_TA 1");
-    assertThat(node.exchanges).hasSize(1);
+    assertThat(node.exchanges).hasSize(2);
   }
 
   @Test

@@ -30,7 +30,7 @@ public final class LeasequerySettings {
           SettingType.LISTEN_ADDRESS,
           "[::]:5473",
           "Additional address for leasequery over TLS (without STARTTLS). A requestor must be"
-              + " listed in leasequery.requestors and present a viewer, operator or node"
+              + " listed in leasequery.requestors and present a relay, viewer, operator or node"
               + " certificate signed by tls.ca. Requires the tls section. Disabled if unset.");
 
   static final Setting<InetSocketAddress> UDP_LISTEN =
@@ -240,7 +240,7 @@ public final class LeasequerySettings {
               + " from, an entry may set query-types (1.."
               + QueryType.Assigned.CODE_MAX
               + "), links (names), relay-ids (allows only queries for these), hidden-options"
-              + " (option codes to omit), max-connections, max-queries, data-timeout and active"
+              + " (option codes to omit), always-send (option codes to send even if not requested), server-ids (DUIDs of other servers that queries may name), max-connections, max-queries, data-timeout and active"
               + " (false denies active leasequery). Changes to this list in the file apply within"
               + " seconds, without a restart.");
 

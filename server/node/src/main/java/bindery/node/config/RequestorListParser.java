@@ -43,6 +43,8 @@ final class RequestorListParser {
   private static final String LINKS = "links";
   private static final String RELAY_IDS = "relay-ids";
   private static final String HIDDEN_OPTIONS = "hidden-options";
+  private static final String ALWAYS_SEND = "always-send";
+  private static final String SERVER_IDS = "server-ids";
   private static final String MAX_CONNECTIONS = "max-connections";
   private static final String MAX_QUERIES = "max-queries";
   private static final String DATA_TIMEOUT = "data-timeout";
@@ -55,6 +57,8 @@ final class RequestorListParser {
               LINKS,
               RELAY_IDS,
               HIDDEN_OPTIONS,
+              ALWAYS_SEND,
+              SERVER_IDS,
               MAX_CONNECTIONS,
               MAX_QUERIES,
               DATA_TIMEOUT,
@@ -193,8 +197,10 @@ final class RequestorListParser {
             Set.of(),
             () -> numbers(element, QUERY_TYPES, 1, QueryType.Assigned.CODE_MAX));
     List<String> links = errors.collect(LINKS, List.of(), () -> links(element));
-    Set<Duid> relays = errors.collect(RELAY_IDS, Set.of(), () -> relayIds(element));
+    Set<Duid> relays = errors.collect(RELAY_IDS, Set.of(), () -> duids(element, RELAY_IDS));
+    Set<Duid> servers = errors.collect(SERVER_IDS, Set.of(), () -> duids(element, SERVER_IDS));
     Set<Integer> hidden = errors.collect(HIDDEN_OPTIONS, Set.of(), () -> hiddenOptions(element));
+    Set<Integer> always = errors.collect(ALWAYS_SEND, Set.of(), () -> alwaysSent(element, hidden));
     OptionalInt connections =
         errors.collect(MAX_CONNECTIONS, OptionalInt.empty(), () -> count(element, MAX_CONNECTIONS));
     OptionalInt queries =
@@ -205,7 +211,7 @@ final class RequestorListParser {
     errors.throwIfAny();
     return new RequestorRule(
         element.path(FROM).asText(),
-        new QueryScope(types, links, relays, hidden),
+        new QueryScope(types, links, relays, hidden, always, servers),
         connections,
         queries,
         timeout,
@@ -255,6 +261,19 @@ final class RequestorListParser {
     return codes;
   }
 
+  private static Set<Integer> alwaysSent(JsonNode element, Set<Integer> hidden) {
+    Set<Integer> codes = numbers(element, ALWAYS_SEND, 1, 65_535);
+    for (int code : codes) {
+      if (hidden.contains(code) || !QueryScope.canAlwaysSend(code)) {
+        throw new IllegalArgumentException(
+            "option "
+                + code
+                + " is hidden, or cannot be requested by itself (expected 47 for the relay data, or a client's option such as 39)");
+      }
+    }
+    return codes;
+  }
+
   private static List<String> strings(JsonNode element, String key) {
     List<String> strings = new ArrayList<>();
     for (JsonNode item : list(element, key)) {
@@ -272,9 +291,9 @@ final class RequestorListParser {
     return names;
   }
 
-  private static Set<Duid> relayIds(JsonNode element) {
+  private static Set<Duid> duids(JsonNode element, String key) {
     Set<Duid> ids = new HashSet<>();
-    strings(element, RELAY_IDS).forEach(text -> ids.add(Duid.parse(text)));
+    strings(element, key).forEach(text -> ids.add(Duid.parse(text)));
     return ids;
   }
 

@@ -53,6 +53,23 @@ class ReplicationStallDetectorTest {
   }
 
   @Test
+  void findStalled_followerWithAStalledDisk_isEmpty() {
+    for (long seconds : new long[] {0, 60}) {
+      long nanos = Duration.ofSeconds(seconds).toNanos();
+      replies.put(
+          "n2",
+          new PeerHeartbeats.Reply(
+              nanos, Progress.newBuilder().setAppliedIndex(90).setUnfitToLead(true).build()));
+      replies.put(
+          "n3",
+          new PeerHeartbeats.Reply(
+              nanos, Progress.newBuilder().setAppliedIndex(90).setCommittedIndex(95).build()));
+
+      assertThat(detector.findStalled(OTHERS, COMMITTED, nanos)).isEmpty();
+    }
+  }
+
+  @Test
   void findStalled_unreachableFollower_isEmpty() {
     followerStalledAt(0, 90, false);
     assertThat(detector.findStalled(OTHERS, COMMITTED, Duration.ofSeconds(60).toNanos())).isEmpty();

@@ -411,7 +411,11 @@ final class ExchangeApplier {
       return false;
     }
     LeaseRecord before = target.leases().get(decision.update.key());
-    return before == null || before.isLineAssumed() || before.validEnd() < exchange.cltt();
+    // Kea drops a lease's relay data only when it ends, so the client may have moved since.
+    return before == null
+        || before.isLineAssumed()
+        || before.validEnd() < exchange.cltt()
+        || (exchange.relaysUnknown() && exchange.cltt() > before.cltt());
   }
 
   private void endReplaced(

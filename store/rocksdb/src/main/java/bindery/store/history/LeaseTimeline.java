@@ -57,7 +57,7 @@ public record LeaseTimeline(
    * @param cltt the client's last exchange about the lease
    * @param end {@code REASON_UNSPECIFIED} if the lease is still held
    * @param certainUntil before {@code until} if the lease ended at an unknown time between them
-   * @param isLineAssumed true if no exchange of the period had relay data
+   * @param isLineAssumed true if the server had no relay data at the end of the period
    */
   public record Period(
       LeaseKey lease,

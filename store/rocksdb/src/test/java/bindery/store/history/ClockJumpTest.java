@@ -1,49 +1,35 @@
 package bindery.store.history;
 
-import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
-import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Command;
-import bindery.log.v1.EndSync;
-import bindery.log.v1.Item;
-import bindery.log.v1.RemoveFeeder;
-import bindery.log.v1.RemoveSource;
-import bindery.log.v1.Settings;
-import bindery.log.v1.SourceGap;
-import bindery.model.Bytes;
-import bindery.store.StoreSamples;
-import bindery.store.StoreView;
-import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
-import bindery.store.rocks.PinnedSnapshot;
-import bindery.store.row.ColumnFamily;
-import bindery.store.row.MetaKey;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import bindery.log.v1.ForceResync;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.SetCluster;
+import bindery.model.Bytes;
+import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.JobLimits;
 import bindery.store.apply.LogEntryApplier;
 import bindery.store.model.EntryLimits;
 import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the store does when the leader's timestamps jump, and when updates were lost. */
 final class ClockJumpTest extends TimelineTestBase {
   private static final long YEAR = 365 * DAY;
 
   ClockJumpTest(@TempDir Path directory) {
-    super(new ApplyFixture(directory, new LogEntryApplier(JobLimits.STANDARD, EntryLimits.STANDARD)));
+    super(
+        new ApplyFixture(directory, new LogEntryApplier(JobLimits.STANDARD, EntryLimits.STANDARD)));
   }
 
   private <T> T read(Function<StoreView, T> reader) {
@@ -58,8 +44,11 @@ final class ClockJumpTest extends TimelineTestBase {
 
   private ApplyFixture.Feed startWithLease(int level) {
     ApplyFixture.Feed kea = start(level);
-    Identity.Builder identity = Identity.newBuilder().setCluster("test").setIncarnation(ByteString.copyFrom(new byte[16]));
-    var unused = cluster.apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setIdentity(identity)));
+    Identity.Builder identity =
+        Identity.newBuilder().setCluster("test").setIncarnation(ByteString.copyFrom(new byte[16]));
+    var unused =
+        cluster.apply(
+            Command.newBuilder().setSetCluster(SetCluster.newBuilder().setIdentity(identity)));
     send(kea, 10, at(10, X).put(P, 7_200, 7_200).item());
     return kea;
   }
@@ -91,7 +80,8 @@ final class ClockJumpTest extends TimelineTestBase {
     assertThat(read(StoreView::syncState)).isEqualTo(SyncState.FED);
     assertThat(periods(15, 15)).containsExactly("X 10..23 RELEASED");
     assertThat(unknown(1, 49)).containsExactly("RESTORED 20..30");
-    assertThat(read(view -> view.historySince(storeTime(NOW + 15)))).isEmpty();
+    boolean canCatchUp = read(view -> view.historySince(storeTime(NOW + 15)).isPresent());
+    assertThat(canCatchUp).isFalse();
   }
 
   @Test
@@ -152,7 +142,8 @@ final class ClockJumpTest extends TimelineTestBase {
     cluster.setNow(NOW + 30);
     var unused = cluster.apply(ApplyFixture.level(6));
 
-    assertThat(kea.sendWithClock(alive(0), NOW + 30).getRefusal().getCode()).isEqualTo(Refusal.Code.GAP);
+    assertThat(kea.sendWithClock(alive(0), NOW + 30).getRefusal().getCode())
+        .isEqualTo(Refusal.Code.GAP);
 
     assertThat(clusterTime()).isEqualTo(30);
     assertThat(read(StoreView::incarnation)).isNotEqualTo(incarnation);
@@ -168,7 +159,11 @@ final class ClockJumpTest extends TimelineTestBase {
   @Test
   void forcedResync_endsTheSessionsOnce() {
     ApplyFixture.Feed kea = startWithLease(6);
-    Command.Builder force = Command.newBuilder().setForceResync(ForceResync.newBuilder().setIncarnation(ByteString.copyFromUtf8("0123456789abcdef")));
+    Command.Builder force =
+        Command.newBuilder()
+            .setForceResync(
+                ForceResync.newBuilder()
+                    .setIncarnation(ByteString.copyFromUtf8("0123456789abcdef")));
 
     var unused = cluster.apply(force);
     assertThat(kea.sendWithClock(alive(0), NOW).getRefusal().getCode()).isEqualTo(Refusal.Code.GAP);

@@ -210,6 +210,19 @@ final class TimelineReaderTest extends TimelineTestBase {
   }
 
   @Test
+  void newerCopyWhoseRelayDataKeaDropped_makesTheLineAssumed() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).fromKea().line("port 7", "fe80::1").put(P, 100, 100).item());
+    assertThat(timeline(IN_P, 10, 10).periods()).noneMatch(LeaseTimeline.Period::isLineAssumed);
+
+    send(kea, 30, at(20, X).fromKea().copy().put(P, 100, 100).item());
+
+    assertThat(timeline(IN_P, 25, 25).periods())
+        .singleElement()
+        .matches(LeaseTimeline.Period::isLineAssumed);
+  }
+
+  @Test
   void lateRelease_putsTheRestOfThePeriodInDoubt() {
     ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 100, 100).item());

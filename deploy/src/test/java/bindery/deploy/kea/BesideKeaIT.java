@@ -1,0 +1,20 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the setups that keep Kea's own leasequery: the pilot, and HAProxy's last resort. */
+final class BesideKeaIT {
+  private static final Path PILOT_DOC = Path.of("..", "docs", "pilot.md");
+
+  @Test
+  void pilotAndLastResort_answerListedRelaysOnly(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
+        BesideKeaRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES,
+        directory.toString(),
+        PILOT_DOC.toRealPath().toString());
+  }
+}

@@ -1,0 +1,252 @@
+package bindery.deploy.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.DocCommands;
+import bindery.deploy.SocketRequestor;
+import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.kea.Subscriber.Ia;
+import bindery.deploy.kea.SubscriberNetwork.Port;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the commands of docs/pilot.md beside a real Kea. Then stops the nodes of a cluster one by
+ * one, while many relays query through the packaged HAProxy configuration, and prints the longest
+ * wait.
+ *
+ * <p>Arguments: {@code DIRECTORY DOCUMENT}.
+ */
+final class BesideKeaRun {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int CLIENTS = 20;
+  private static final int RELAYS = 200;
+  private static final String RELAY_PREFIX = "2001:db8:fe::";
+  private static final String UNLISTED = "3fff:bad::1";
+  private static final String PILOT_ROUTER = "2001:db8:ff::7";
+  private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
+  private static final InetSocketAddress PROXY =
+      new InetSocketAddress(KeaTestbed.KEA_ADDRESS, 6_547);
+  // Like many routers, it does not ask for the relay data.
+  private static final byte[] QUERY =
+      SocketRequestor.byLink(SimulatedRelayHop.parseAddress(Port.FIBRE.link), false);
+
+  private final KeaTestbed testbed;
+  private final Path keaHome;
+
+  private BesideKeaRun(KeaTestbed testbed, Path keaHome) {
+    this.testbed = testbed;
+    this.keaHome = keaHome;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path home = Path.of(arguments[0], "kea");
+    SubscriberNetwork.createPorts();
+    KeaTestbed.run(
+        Path.of(arguments[0]),
+        KeaProcess.onHost(
+            0, KeaVersion.SID, SubscriberNetwork.keaConfig(false, List.of()), home, Map.of()),
+        testbed -> {
+          BesideKeaRun run = new BesideKeaRun(testbed, home);
+          run.prepareNetworkAndLeases();
+          run.followPilotPage(Path.of(arguments[1]));
+          run.stopNodesBehindHaproxy();
+        });
+  }
+
+  private void prepareNetworkAndLeases() throws IOException {
+    for (String address : List.of(UNLISTED, PILOT_ROUTER)) {
+      SystemCommands.run("ip address add " + address + "/128 dev lo nodad preferred_lft 0");
+    }
+    SystemCommands.run("ip -6 route add local " + RELAY_PREFIX + "/64 dev lo");
+    Files.writeString(Path.of("/proc/sys/net/ipv6/ip_nonlocal_bind"), "1");
+    for (int number = 1; number <= CLIENTS; number++) {
+      new Subscriber(
+              SubscriberPopulation.duid(0, number),
+              List.of(new Ia(RawDhcpMessage.IA_PD, 1)),
+              new SubscriberLine(Port.FIBRE, number),
+              new GrantLedger())
+          .ask(RawDhcpMessage.REQUEST);
+    }
+  }
+
+  private static void assertWhole(SocketRequestor.Answer answer) {
+    assertThat(answer.finalStatus()).isZero();
+    assertThat(answer.clientData())
+        .hasSize(CLIENTS)
+        .allMatch(client -> !client.relayData().isEmpty());
+  }
+
+  private static void assertRefused(InetSocketAddress server) {
+    assertThatThrownBy(() -> SocketRequestor.sendFrom(UNLISTED, server, QUERY))
+        .isInstanceOf(IOException.class);
+  }
+
+  // One shell runs all steps, because they share its jobs. It waits for the router after the third.
+  private void followPilotPage(Path document) throws IOException {
+    Path work = Files.createDirectory(testbed.directory().resolve("pilot"));
+    List<DocCommands.Step> steps = DocCommands.read(document);
+    StringBuilder script = new StringBuilder("cd " + work + "\n");
+    for (DocCommands.Step step : steps) {
+      script.append(
+          switch (step.target()) {
+            case "install" -> "";
+            // A reader waits for the feeder and the router.
+            case "repeat" ->
+                "until {\n"
+                    + step.commands()
+                    + "} >step.out 2>&1; do sleep 1; done; cat step.out\n";
+            default -> step.commands();
+          });
+    }
+    RestartableProcess shell =
+        testbed.startFeeder(
+            "pilot",
+            List.of(
+                "bash",
+                "-ec",
+                script
+                    .toString()
+                    .replace("/var/lib/kea", keaHome.resolve("var-lib").toString())
+                    .replace("/etc/kea", keaHome.resolve("etc").toString())
+                    .replace("2001:db8:a::1", Port.FIBRE.link)
+                    .replace("--server 2001:db8:ff::1", "--server [::1]:5547")
+                    .replace("dev eth0", "dev lo")),
+            Map.of(
+                "PATH",
+                testbed.program().binDirectory() + ":" + System.getenv("PATH"),
+                "HOME",
+                work.toString()));
+    await()
+        .atMost(TIMEOUT)
+        .failFast(shell::requireAlive)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertRefused(PILOT);
+              assertWhole(SocketRequestor.sendFrom(PILOT_ROUTER, PILOT, QUERY));
+            });
+    await().atMost(TIMEOUT).until(() -> !shell.isAlive());
+    assertThat(shell.stop()).as(shell.log()).isZero();
+    steps.stream()
+        .filter(step -> !step.expectedOutput().isEmpty())
+        .forEach(step -> step.assertOutput(shell.log()));
+    assertThat(work.resolve("query.pcap")).isNotEmptyFile();
+  }
+
+  private void stopNodesBehindHaproxy() throws Exception {
+    List<KeaTestbedNode> nodes = testbed.nodes();
+    for (KeaTestbedNode node : nodes) {
+      node.editConfig(
+          config ->
+              config.replaceFirst(
+                      "  requestors: .*",
+                      "  requestors: [ { from: \""
+                          + RELAY_PREFIX
+                          + "/64\", always-send: [47] } ]\n  proxies: [ \"127.0.0.1\", \""
+                          + KeaTestbed.KEA_ADDRESS
+                          + "\" ]")
+                  + (node.equals(nodes.get(2)) ? "  reads: bounded\n  max-staleness: 1h\n" : ""));
+    }
+    nodes.get(2).process().kill();
+    nodes.get(2).process().start();
+    List<String> feed =
+        new ArrayList<>(
+            List.of(
+                "feed",
+                "kea-csv",
+                keaHome.resolve("var-lib/kea-leases6.csv").toString(),
+                "--follow",
+                "--source=kea1",
+                "--kea-config=" + keaHome.resolve("etc/kea-dhcp6.conf")));
+    feed.addAll(KeaTestbed.serverOptions());
+    var unused = testbed.startFeeder("kea-csv", feed);
+    RestartableProcess haproxy =
+        testbed.startFeeder(
+            "haproxy", List.of("haproxy", "-db", "-f", haproxyConfig().toString()), Map.of());
+
+    awaitUp(haproxy, "leasequery", 3);
+    queryFromAllRelays("all nodes up");
+    nodes.get(0).process().kill();
+    awaitUp(haproxy, "leasequery", 2);
+    queryFromAllRelays("one node down");
+    nodes.get(1).process().kill();
+    awaitUp(haproxy, "leasequery", 0);
+    awaitUp(haproxy, "without-quorum", 1);
+    queryFromAllRelays("two nodes down");
+    assertThat(nodes.get(2).process().log()).contains("event=stale_read");
+    nodes.get(2).process().kill();
+    awaitUp(haproxy, "without-quorum", 0);
+    queryFromAllRelays("all nodes down");
+  }
+
+  private Path haproxyConfig() throws IOException {
+    String config =
+        Files.readString(testbed.program().binDirectory().resolveSibling("etc/haproxy/haproxy.cfg"))
+            .replace("bind [::]:547", "bind [::]:" + PROXY.getPort())
+            .replace("src 2001:db8:ff::7", "src " + RELAY_PREFIX + "/64");
+    for (int number = 1; number <= KeaTestbed.NODE_COUNT; number++) {
+      KeaTestbedNode node = testbed.nodes().get(number - 1);
+      config =
+          config.replace(
+              "[2001:db8:ff::1" + number + "]:547",
+              node.leasequeryAddress() + " addr " + node.httpAddress().replace(":", " port "));
+    }
+    return Files.writeString(testbed.directory().resolve("haproxy.cfg"), config);
+  }
+
+  // HAProxy starts with every server up, so the first wait needs a whole answer too.
+  private static void awaitUp(RestartableProcess haproxy, String backend, int count) {
+    await()
+        .atMost(TIMEOUT)
+        .failFast(haproxy::requireAlive)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertWhole(SocketRequestor.sendFrom(RELAY_PREFIX + "1", PROXY, QUERY));
+              assertThat(List.of("n1", "n2", "n3"))
+                  .filteredOn(node -> isUp(haproxy, backend + "/" + node))
+                  .hasSize(count);
+            });
+  }
+
+  private static boolean isUp(RestartableProcess haproxy, String server) {
+    return !haproxy
+        .log()
+        .lines()
+        .filter(line -> line.contains("Server " + server + " is "))
+        .reduce("", (first, second) -> second)
+        .contains(" is DOWN");
+  }
+
+  private static void queryFromAllRelays(String state) throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(RELAYS);
+    List<Future<SocketRequestor.Answer>> answers = new ArrayList<>();
+    long start = System.nanoTime();
+    for (int relay = 1; relay <= RELAYS; relay++) {
+      String address = RELAY_PREFIX + Integer.toHexString(relay);
+      answers.add(threads.submit(() -> SocketRequestor.sendFrom(address, PROXY, QUERY)));
+    }
+    threads.shutdown();
+    assertThat(threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    System.out.printf(
+        "%s: %d relays answered after %d ms%n",
+        state, RELAYS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+    for (Future<SocketRequestor.Answer> answer : answers) {
+      assertWhole(answer.get());
+    }
+    assertRefused(PROXY);
+  }
+}
