@@ -44,19 +44,21 @@ public final class FlowControl implements AutoCloseable {
   // A step of a job is a few bytes long, but writes about as many rows as a full feed entry.
   private static final int JOB_STEP_BYTES = 96 << 10;
 
+  private static final String TIMED_OUT = "the proposal has timed out";
+
   /**
    * A proposal that is to be appended.
    *
    * @param client together with {@code call} identifies the proposal, see {@link
    *     LocalLogAppender#append}
-   * @param isWanted false once the proposer has received a timeout
+   * @param tryStart called just before the append; returns false if the proposer has given up
    */
   record Request(
       ClientId client,
       long call,
       CommandMessage message,
       ProposalPriority priority,
-      BooleanSupplier isWanted) {}
+      BooleanSupplier tryStart) {}
 
   private record Waiting(
       Request request, long bytes, long sinceNanos, CompletableFuture<ProposeReply> reply) {}
@@ -113,7 +115,10 @@ public final class FlowControl implements AutoCloseable {
   CompletableFuture<ProposeReply> append(Request request) {
     long bytes = costBytes(request.message().command());
     if (bytes == 0) {
-      return log.append(request.client(), request.call(), request.message());
+      return request.tryStart().getAsBoolean()
+          ? log.append(request.client(), request.call(), request.message())
+          : CompletableFuture.completedFuture(
+              LocalLogAppender.notAppended(request.call(), Outcome.NOT_TAKEN, TIMED_OUT));
     }
     Waiting proposal = new Waiting(request, bytes, System.nanoTime(), new CompletableFuture<>());
     if (queue.size() < WAITING_MAX) {
@@ -173,10 +178,10 @@ public final class FlowControl implements AutoCloseable {
     boolean hasWork = queue.size() > 0;
     while (queue.size() > 0 && current.hasCapacity(System.nanoTime())) {
       Waiting next = queue.next();
-      if (next.request().isWanted().getAsBoolean()) {
+      if (next.request().tryStart().getAsBoolean()) {
         appendNow(next, current);
       } else {
-        reject(next, Outcome.NOT_TAKEN, "the proposal has timed out");
+        reject(next, Outcome.NOT_TAKEN, TIMED_OUT);
       }
     }
     if (hasWork) {

@@ -6,7 +6,6 @@ import bindery.raft.model.ProposalPriority;
 import bindery.raft.ratis.CommandMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the state of one proposed command across its attempts, until it completes or times out. */
@@ -18,9 +17,12 @@ final class Proposal {
   private final byte[] encoded;
   private final long startNanos = System.nanoTime();
   private final CompletableFuture<Result> result = new CompletableFuture<>();
-  private volatile boolean isOutcomeUnknown;
-  private volatile @Nullable BooleanSupplier currentAttempt;
   private volatile @Nullable Future<?> timeoutTask;
+
+  // Guarded by this.
+  private boolean isOutcomeUnknown;
+  private boolean isAttemptRunning;
+  private boolean isWithdrawn;
 
   Proposal(
       long call,
@@ -76,17 +78,30 @@ final class Proposal {
     }
   }
 
-  void attemptStarted(BooleanSupplier mayBeLogged) {
-    currentAttempt = mayBeLogged;
+  /**
+   * Records that the command is about to be sent or appended.
+   *
+   * @return false if it has been withdrawn, and so must not be
+   */
+  synchronized boolean tryStartAttempt() {
+    isAttemptRunning = !isWithdrawn;
+    return isAttemptRunning;
   }
 
-  void attemptEnded(boolean maybeLogged) {
+  synchronized void attemptEnded(boolean maybeLogged) {
     isOutcomeUnknown |= maybeLogged;
-    currentAttempt = null;
+    isAttemptRunning = false;
   }
 
-  boolean mayBeLogged() {
-    BooleanSupplier attempt = currentAttempt;
-    return isOutcomeUnknown || (attempt != null && attempt.getAsBoolean());
+  /**
+   * Prevents further attempts, so that a proposal that is reported as not accepted cannot commit
+   * afterwards.
+   *
+   * @return whether an earlier attempt may have logged the command
+   */
+  synchronized boolean withdraw() {
+    isWithdrawn = true;
+    isOutcomeUnknown |= isAttemptRunning;
+    return isOutcomeUnknown;
   }
 }

@@ -74,7 +74,9 @@ public final class ProposalDispatcher implements AutoCloseable {
   private final TreeMap<Long, Proposal> waiting = new TreeMap<>();
   private @Nullable ProposalStream stream;
   private boolean isRetryScheduled;
-  private Duration pause = PAUSE_MIN;
+
+  // Grows with each retry. A success or a new leader resets it; a lost reset only delays one retry.
+  private volatile Duration pause = PAUSE_MIN;
 
   /**
    * Creates a proposer.
@@ -155,7 +157,7 @@ public final class ProposalDispatcher implements AutoCloseable {
       fail(proposal, stopping());
     }
     if (closed) {
-      fail(proposal, stopping());
+      failAll();
     }
     return proposal.result();
   }
@@ -165,7 +167,7 @@ public final class ProposalDispatcher implements AutoCloseable {
   }
 
   private void expire(Proposal proposal, Duration timeout) {
-    fail(proposal, ProposalException.timedOut(proposal.mayBeLogged(), timeout));
+    fail(proposal, ProposalException.timedOut(proposal.withdraw(), timeout));
   }
 
   private void fail(Proposal proposal, ProposalException failure) {
@@ -206,17 +208,15 @@ public final class ProposalDispatcher implements AutoCloseable {
       return;
     }
     if (leadership.isLeader()) {
-      CommandMessage message = proposal.message();
-      proposal.attemptStarted(message::mayBeLogged);
       var unused =
           flowControl
               .append(
                   new FlowControl.Request(
                       client,
                       proposal.call(),
-                      message,
+                      proposal.message(),
                       proposal.priority(),
-                      () -> pending.contains(proposal)))
+                      proposal::tryStartAttempt))
               .thenAccept(reply -> onReply(proposal, reply));
       return;
     }
@@ -267,6 +267,7 @@ public final class ProposalDispatcher implements AutoCloseable {
   }
 
   private void applied(Proposal proposal, ProposeReply reply) {
+    pause = PAUSE_MIN;
     try {
       Result result = Result.parseFrom(reply.getResult());
       commits.add(proposal.ageNanos());
@@ -287,8 +288,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     fail(
         proposal,
         new ProposalException(
-            proposal.mayBeLogged() ? ProposalException.Kind.INDETERMINATE : kind,
-            reply.getMessage()));
+            proposal.withdraw() ? ProposalException.Kind.INDETERMINATE : kind, reply.getMessage()));
   }
 
   private void deferLater(Proposal proposal) {
@@ -329,9 +329,6 @@ public final class ProposalDispatcher implements AutoCloseable {
     List<Proposal> proposals = List.copyOf(waiting.values());
     waiting.clear();
     proposals.forEach(this::attempt);
-    if (waiting.isEmpty()) {
-      pause = PAUSE_MIN;
-    }
   }
 
   /** Retries the waiting proposals immediately, after a change of the connection. */
@@ -347,6 +344,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     runOnCommandThread(
         () -> {
           flowControl.leaderChanged();
+          pause = PAUSE_MIN;
           ProposalStream current = stream;
           boolean isLeaderChanged =
               current != null
@@ -411,7 +409,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     for (Proposal proposal : pending) {
       fail(
           proposal,
-          proposal.mayBeLogged()
+          proposal.withdraw()
               ? new ProposalException(
                   ProposalException.Kind.INDETERMINATE,
                   "this node is stopping; the write may still be committed")

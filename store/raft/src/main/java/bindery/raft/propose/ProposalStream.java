@@ -54,7 +54,8 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
   }
 
   /**
-   * Sends a proposal. Call from one thread only, which determines the order.
+   * Sends a proposal, unless it has been withdrawn. Call from one thread only, which determines the
+   * order.
    *
    * @return false if it was not sent because there is no connection
    */
@@ -69,8 +70,10 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
       return false;
     }
     connected = true;
+    if (!proposal.tryStartAttempt()) {
+      return true;
+    }
     outstanding.put(proposal.call(), proposal);
-    proposal.attemptStarted(() -> true);
     try {
       stream.onNext(
           ProposeRequest.newBuilder()

@@ -91,6 +91,28 @@ class ProposalStreamTest {
   }
 
   @Test
+  void send_proposalReportedAsNotAccepted_isNotSent() {
+    ProposalStream stream = openStream();
+    Proposal proposal = proposal(1);
+
+    assertThat(proposal.withdraw()).isFalse();
+    assertThat(stream.send(proposal)).isTrue();
+    stream.abandon();
+
+    assertThat(replies).isEmpty();
+    assertThat(proposal.withdraw()).isFalse();
+  }
+
+  @Test
+  void withdraw_afterSend_reportsThatItMayCommit() {
+    Proposal proposal = proposal(1);
+
+    assertThat(openStream().send(proposal)).isTrue();
+
+    assertThat(proposal.withdraw()).isTrue();
+  }
+
+  @Test
   void abandon_unansweredProposals_reportsThemUnknownImmediately() {
     ProposalStream stream = openStream();
     assertThat(stream.send(proposal(1))).isTrue();
