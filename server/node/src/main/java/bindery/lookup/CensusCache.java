@@ -22,8 +22,12 @@ final class CensusCache {
   private final ReentrantLock refreshLock = new ReentrantLock();
   private volatile @Nullable Entry last;
 
-  /** A census, with the description of the snapshot that was counted. */
-  record Count(BindingCensus census, LookupSummary summary) {}
+  /**
+   * A census, with the description of the snapshot that was counted.
+   *
+   * @param scanNanos the duration of the scan, without the wait for other scans
+   */
+  record Count(BindingCensus census, LookupSummary summary, long scanNanos) {}
 
   private record Entry(Count count, long validUntilNanos) {
     boolean isValid(long now) {
@@ -54,10 +58,9 @@ final class CensusCache {
 
   /** Counts now, and caches the result. */
   Count refresh(Supplier<Count> counter) {
-    long start = nanoClock.getAsLong();
     Count fresh = counter.get();
     long now = nanoClock.getAsLong();
-    last = new Entry(fresh, now + Math.max(TTL_NANOS_MIN, TTL_TO_COST_RATIO * (now - start)));
+    last = new Entry(fresh, now + Math.max(TTL_NANOS_MIN, TTL_TO_COST_RATIO * fresh.scanNanos()));
     return fresh;
   }
 }

@@ -207,9 +207,13 @@ public final class LeaseLookup implements AutoCloseable {
   private static CensusCache.Count count(LookupSnapshot snapshot, ScanPacer pacer) {
     StoreView view = snapshot.view();
     pacer.expectRows(view.bindingsEstimate() * (view.hasCarriedRelayIds() ? 2 : 1));
+    long start = System.nanoTime();
+    BindingCensus census =
+        view.search(pacer::onRow).census(view.revision(), snapshot.now(), Long.MAX_VALUE);
     return new CensusCache.Count(
-        view.search(pacer::onRow).census(view.revision(), snapshot.now(), Long.MAX_VALUE),
-        snapshot.summary().addAllWarnings(snapshot.warnings()).build());
+        census,
+        snapshot.summary().addAllWarnings(snapshot.warnings()).build(),
+        System.nanoTime() - start);
   }
 
   /** Reports who held an address or prefix during a time range. */

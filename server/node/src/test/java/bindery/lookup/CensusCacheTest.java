@@ -60,7 +60,8 @@ final class CensusCacheTest {
     try (StoreView view = store.view()) {
       return new CensusCache.Count(
           view.search(() -> {}).census(view.revision(), 0, Long.MAX_VALUE),
-          LookupSummary.getDefaultInstance());
+          LookupSummary.getDefaultInstance(),
+          0);
     }
   }
 
@@ -69,6 +70,24 @@ final class CensusCacheTest {
       assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void get_afterACountThatWaitedForOtherScans_expiresAsUsual(@TempDir Path directory) {
+    AtomicLong nanos = new AtomicLong();
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
+      CensusCache cache = new CensusCache(nanos::get);
+      CensusCache.Count queued =
+          cache.refresh(
+              () -> {
+                nanos.addAndGet(TimeUnit.SECONDS.toNanos(90));
+                return count(store);
+              });
+
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(31));
+
+      assertThat(cache.get(() -> count(store))).isNotSameAs(queued);
     }
   }
 

@@ -114,6 +114,7 @@ final class LeaseExportCommand extends LookupCommand {
     }
     // A temporary file has mode 0600.
     Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
+    partial.toFile().deleteOnExit(); // Ctrl-C does not run the finally block
     try {
       LookupSummary summary;
       try {

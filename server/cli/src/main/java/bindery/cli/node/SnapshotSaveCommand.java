@@ -119,6 +119,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
             file.getFileName() + ".",
             ".part",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    tempFile.toFile().deleteOnExit(); // Ctrl-C does not run the finally block
     try {
       long revision;
       try (OutputStream out = Files.newOutputStream(tempFile)) {

@@ -43,6 +43,7 @@ public final class JobDriver {
   private long ticks;
   // For each sweep, the tick at which its count was first seen.
   private final Map<Long, Long> countedAtTick = new HashMap<>();
+  private final Map<Long, Job.KindCase> kinds = new HashMap<>();
   private long idleAtIndex = -1; // the applied index at which no step was due
 
   public JobDriver(
@@ -89,7 +90,9 @@ public final class JobDriver {
         due.add(Step.newBuilder().setJob(PURGE).build());
       }
       countedAtTick.keySet().retainAll(view.jobs().stream().map(Job::getId).toList());
+      kinds.clear();
       for (Job job : view.jobs()) {
+        kinds.put(job.getId(), job.getKindCase());
         if (isNewlyCounted(job)) {
           isSweepPaused = true;
         } else if (job.getSweep().getPhase() != Sweep.Phase.HELD) {
@@ -125,12 +128,25 @@ public final class JobDriver {
             .whenCompleteAsync((result, failure) -> onStepCompleted(step, result, failure), worker);
   }
 
+  private String describe(long jobId) {
+    if (jobId == PURGE) {
+      return "the purge of ended leases";
+    }
+    return switch (kinds.getOrDefault(jobId, Job.KindCase.KIND_NOT_SET)) {
+      case REHOME -> "the move of leases to changed links";
+      case SWEEP -> "the sweep after a resync";
+      case REMOVAL -> "the removal of a source";
+      case KIND_NOT_SET -> "a background job";
+    };
+  }
+
   private void onStepCompleted(Step step, @Nullable Result result, @Nullable Throwable failure) {
     if (failure != null || result == null) {
       // The next tick retries, on whichever node leads then.
       LOG.info(
-          "event=step-failed job={}: a step of this background job failed and will be retried: {}",
+          "event=step-failed job={}: a step of {} failed and will be retried: {}",
           step.getJob(),
+          describe(step.getJob()),
           String.valueOf(failure));
       isBusy.set(false);
       return;
