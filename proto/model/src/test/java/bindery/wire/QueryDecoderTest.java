@@ -305,7 +305,7 @@ final class QueryDecoderTest {
     assertThat(inside.baseTimeRequested()).isTrue();
     assertThat(inside.requestedOptions()).containsExactly(39, 47);
     assertThat(beside.baseTimeRequested()).isTrue();
-    assertThat(beside.requestedOptions()).isEmpty();
+    assertThat(beside.requestedOptions()).containsExactly(39);
     assertThat(assertQuery(query(4, LINK, options())).baseTimeRequested()).isFalse();
   }
 

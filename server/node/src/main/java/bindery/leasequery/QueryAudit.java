@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * of its own.
  *
  * <p>{@code event=query by=tcp from=[2001:db8:ff::1]:49152 xid=0a1b2c type=3 relay=00:03:00:01:aa
- * link=:: revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered options=47}
+ * link=:: options=47 revision=4711 bindings=25000 octets=5012345 ms=23 outcome=answered}
  *
  * <p>Behind a proxy, {@code from} is the requestor's own address, and {@code proxy=} follows it.
  */
@@ -199,19 +199,19 @@ final class QueryAudit {
             .build());
     if (LOG.isInfoEnabled()) {
       LOG.info(
-          "event=query by={} from={} xid={} {} revision={} bindings={} octets={} ms={}"
-              + " outcome={}{} options={}",
+          "event=query by={} from={} xid={} {} options={} revision={} bindings={} octets={} ms={}"
+              + " outcome={}{}",
           transport.label(),
           new Requestor(from, proxy),
           String.format(Locale.ROOT, "%06x", transactionId),
           description.get(),
+          formatOptions(),
           revision,
           bindings,
           bytesSent,
           elapsedNanos / 1_000_000,
           outcomeName,
-          status.isSuccess() ? "" : " status=\"" + status + "\"",
-          formatOptions());
+          status.isSuccess() ? "" : " status=\"" + status + "\"");
     }
   }
 }

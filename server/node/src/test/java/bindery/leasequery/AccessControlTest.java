@@ -262,7 +262,8 @@ final class AccessControlTest {
     assertThat(lines.list.get(0).getFormattedMessage())
         .startsWith("event=query by=tcp from=127.0.0.1:")
         .contains(" xid=000001 type=3 relay=" + Duid.parse(OWN) + " link=2001:db8:b::")
-        .containsPattern(" revision=[1-9][0-9]* bindings=1 octets=[1-9][0-9]* ms=[0-9]+ ")
+        .containsPattern(
+            " options=none revision=[1-9][0-9]* bindings=1 octets=[1-9][0-9]* ms=[0-9]+ ")
         .endsWith("outcome=answered");
     assertThat(lines.list.get(1).getFormattedMessage()).endsWith("outcome=empty");
     assertThat(lines.list.get(2).getFormattedMessage())
