@@ -14,6 +14,11 @@ final class PartialFailureLong {
   @EnumSource(PartialFailure.class)
   void partialFailure_held_leavesTheOtherNodesAvailable(
       PartialFailure failure, @TempDir Path directory) throws Exception {
-    NamespaceRunner.run(PartialFailureRun.class, MINUTES_MAX + CUTS, directory.toString(), failure.name(), String.valueOf(CUTS));
+    NamespaceRunner.run(
+        PartialFailureRun.class,
+        MINUTES_MAX + CUTS,
+        directory.toString(),
+        failure.name(),
+        String.valueOf(CUTS));
   }
 }

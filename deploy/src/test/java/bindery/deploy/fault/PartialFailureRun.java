@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sustains one {@link PartialFailure} in a cluster under feed and query load: {@code
- * PartialFailureRun DIR FAILURE CUTS}. Checks every answer, which nodes answer, that the feed continues,
- * and how often the leader changes. Exits with 1 if a check fails.
+ * PartialFailureRun DIR FAILURE CUTS}. Checks every answer, which nodes answer, that the feed
+ * continues, and how often the leader changes. Exits with 1 if a check fails.
  */
 final class PartialFailureRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -54,7 +54,8 @@ final class PartialFailureRun {
       cluster.putLinks(FaultWorkload.FEEDERS);
       try (FaultWorkload workload =
           FaultWorkload.start(cluster, report, failure.name().hashCode())) {
-        new PartialFailureRun(program, cluster, workload, report).run(failure, Integer.parseInt(arguments[2]));
+        new PartialFailureRun(program, cluster, workload, report)
+            .run(failure, Integer.parseInt(arguments[2]));
       }
     }
     System.out.println("failure=" + failure + " " + report.summary());
@@ -142,7 +143,12 @@ final class PartialFailureRun {
       cluster.network().reconnect(host);
       long startNanos = System.nanoTime();
       awaitAnswers(ALL);
-      report.log("cut " + cut + ": all answer after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
+      report.log(
+          "cut "
+              + cut
+              + ": all answer after "
+              + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
+              + " ms");
     }
   }
 

@@ -22,8 +22,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
- * Injects one fault that a cluster must repair without a command, while a feeder follows a Kea lease
- * file: {@code SelfHealingRun DIR FAULT}. Meanwhile each query must fail or have every lease.
+ * Injects one fault that a cluster must repair without a command, while a feeder follows a Kea
+ * lease file: {@code SelfHealingRun DIR FAULT}. Meanwhile each query must fail or have every lease.
  */
 final class SelfHealingRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -70,9 +70,22 @@ final class SelfHealingRun {
         file,
         "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
             + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,pool_id\n");
-    List<String> feed = new ArrayList<>(List.of("feed", "kea-csv", file.toString(), "--follow", "--source=kea", "--position=" + directory.resolve("position")));
+    List<String> feed =
+        new ArrayList<>(
+            List.of(
+                "feed",
+                "kea-csv",
+                file.toString(),
+                "--follow",
+                "--source=kea",
+                "--position=" + directory.resolve("position")));
     ALL.forEach(host -> feed.add("--server=" + api(host)));
-    try (RestartableProcess feeder = new RestartableProcess("feeder", program.commandLine(feed.toArray(String[]::new)), Map.of(), directory.resolve("feeder.log"))) {
+    try (RestartableProcess feeder =
+        new RestartableProcess(
+            "feeder",
+            program.commandLine(feed.toArray(String[]::new)),
+            Map.of(),
+            directory.resolve("feeder.log"))) {
       feeder.start();
       grant(1_000, ALL);
       switch (fault) {
@@ -84,7 +97,8 @@ final class SelfHealingRun {
       }
       grant(10, ALL);
       assertThat(cluster.awaitHealthy()).isEmpty();
-      assertThat(cluster.hashes().values().stream().map(HashResponse::getHash).distinct()).hasSize(1);
+      assertThat(cluster.hashes().values().stream().map(HashResponse::getHash).distinct())
+          .hasSize(1);
       System.out.println(fault + ": all nodes have the " + leases + " leases");
     }
   }
@@ -94,20 +108,32 @@ final class SelfHealingRun {
   }
 
   private CommandResult bindery(int host, String... arguments) {
-    return program.run(Stream.concat(Stream.of(arguments), Stream.of("--server", api(host))).toArray(String[]::new));
+    return program.run(
+        Stream.concat(Stream.of(arguments), Stream.of("--server", api(host)))
+            .toArray(String[]::new));
   }
 
   /** Returns the number of leases in a host's answer; -1 if the query fails. */
   private long query(int host) {
-    CommandResult answer = program.run("query", "link", LINK + "1", "--server", SimulatedNetwork.address(host) + ":" + FaultCluster.QUERY_PORT);
-    return answer.exitCode() == 0 || answer.exitCode() == 4 ? answer.out().lines().filter(line -> line.contains(LINK)).count() : -1;
+    CommandResult answer =
+        program.run(
+            "query",
+            "link",
+            LINK + "1",
+            "--server",
+            SimulatedNetwork.address(host) + ":" + FaultCluster.QUERY_PORT);
+    return answer.exitCode() == 0 || answer.exitCode() == 4
+        ? answer.out().lines().filter(line -> line.contains(LINK)).count()
+        : -1;
   }
 
   private void append(int count) throws IOException {
     StringBuilder rows = new StringBuilder();
     long expiry = Instant.now().getEpochSecond() + 7_200;
     for (int end = leases + count; leases < end; leases++) {
-      rows.append("%s1:%x,00:03:00:01:02:00:00:00:%02x:%02x,7200,%d,1,3600,0,1,128,0,0,,,0,,1,0,0\n".formatted(LINK, leases, leases >> 8, leases & 0xff, expiry));
+      rows.append(
+          "%s1:%x,00:03:00:01:02:00:00:00:%02x:%02x,7200,%d,1,3600,0,1,128,0,0,,,0,,1,0,0\n"
+              .formatted(LINK, leases, leases >> 8, leases & 0xff, expiry));
     }
     Files.writeString(file, rows, StandardOpenOption.APPEND);
   }
@@ -123,7 +149,11 @@ final class SelfHealingRun {
         .pollInSameThread()
         .until(
             () -> {
-              ALL.forEach(host -> assertThat(query(host)).as("leases at host %d", host).matches(count -> count < 0 || count >= leasesMin));
+              ALL.forEach(
+                  host ->
+                      assertThat(query(host))
+                          .as("leases at host %d", host)
+                          .matches(count -> count < 0 || count >= leasesMin));
               return condition.call();
             });
   }
@@ -139,8 +169,11 @@ final class SelfHealingRun {
     cluster.all().forEach(node -> node.setClock(Duration.ZERO));
     awaitWithRightAnswers(before, () -> query(3) == leases);
 
-    assertThat(bindery(3, "lease", "history", LINK + "2:1", "--at", "@" + during).exitCode()).isEqualTo(6);
-    await().atMost(TIMEOUT).until(() -> bindery(3, "lease", "history", LINK + "1:1", "--at", "now").exitCode() == 0);
+    assertThat(bindery(3, "lease", "history", LINK + "2:1", "--at", "@" + during).exitCode())
+        .isEqualTo(6);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> bindery(3, "lease", "history", LINK + "1:1", "--at", "now").exitCode() == 0);
   }
 
   private void bootIn1970() {
@@ -149,7 +182,11 @@ final class SelfHealingRun {
       node.setClock(Duration.between(Instant.now(), Instant.EPOCH.plusSeconds(600)));
       node.start();
     }
-    awaitWithRightAnswers(leases, () -> query(1) == leases && bindery(1, "health").err().contains("ahead of the members' clocks"));
+    awaitWithRightAnswers(
+        leases,
+        () ->
+            query(1) == leases
+                && bindery(1, "health").err().contains("ahead of the members' clocks"));
     cluster.all().forEach(node -> node.setClock(Duration.ZERO));
   }
 
@@ -160,7 +197,13 @@ final class SelfHealingRun {
     grant(10, ALL);
     try (Stream<Path> files = Files.walk(damaged.dataDirectory().resolve("store"));
         RandomAccessFile table =
-            new RandomAccessFile(files.filter(path -> path.toString().endsWith(".sst")).max(Comparator.comparingLong(path -> path.toFile().length())).orElseThrow().toFile(), "rw")) {
+            new RandomAccessFile(
+                files
+                    .filter(path -> path.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(path -> path.toFile().length()))
+                    .orElseThrow()
+                    .toFile(),
+                "rw")) {
       table.seek(table.length() / 4);
       int original = table.read();
       table.seek(table.length() / 4);
@@ -178,11 +221,15 @@ final class SelfHealingRun {
     assertThat(cluster.node(3).stop()).isTrue();
     grant(1_000, List.of(1, 2));
     long granted = System.nanoTime();
-    await().until(() -> System.nanoTime() - granted > Duration.ofSeconds(3).toNanos()); // for the watermark
+    await()
+        .until(
+            () ->
+                System.nanoTime() - granted > Duration.ofSeconds(3).toNanos()); // for the watermark
     cluster.node(1).kill();
     cluster.node(2).kill();
     SystemCommands.run("rm -rf " + cluster.node(2).dataDirectory());
-    SystemCommands.run("cp -a " + directory.resolve("copy") + " " + cluster.node(2).dataDirectory());
+    SystemCommands.run(
+        "cp -a " + directory.resolve("copy") + " " + cluster.node(2).dataDirectory());
   }
 
   private void revertDisk() throws Exception {
@@ -212,7 +259,10 @@ final class SelfHealingRun {
 
     cluster.node(1).start();
     await().atMost(TIMEOUT).until(() -> cluster.node(1).hasLogged("event=store_repaired"));
-    assertThat(cluster.node(2).hasLogged("event=data_lost") || cluster.node(3).hasLogged("event=data_lost")).isTrue();
+    assertThat(
+            cluster.node(2).hasLogged("event=data_lost")
+                || cluster.node(3).hasLogged("event=data_lost"))
+        .isTrue();
     feeder.signal("CONT");
   }
 }

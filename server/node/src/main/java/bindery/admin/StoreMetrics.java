@@ -36,8 +36,14 @@ public final class StoreMetrics {
         "cluster_time_seconds",
         "Cluster time (the latest timestamp in the applied Raft log), in Unix seconds.",
         view -> view.clusterTimeMillis() / 1e3);
-    metrics.gauge("cluster_time_contradicted", "1 if cluster time has jumped ahead of the sources' clocks, so that queries are refused, otherwise 0.", view -> view.isTimeContradicted() ? 1 : 0);
-    metrics.gauge("data_lost_timestamp_seconds", "Cluster time at which the loss of acknowledged updates was last found; 0 if never.", view -> view.dataLostMillis() / 1e3);
+    metrics.gauge(
+        "cluster_time_contradicted",
+        "1 if cluster time has jumped ahead of the sources' clocks, so that queries are refused, otherwise 0.",
+        view -> view.isTimeContradicted() ? 1 : 0);
+    metrics.gauge(
+        "data_lost_timestamp_seconds",
+        "Cluster time at which the loss of acknowledged updates was last found; 0 if never.",
+        view -> view.dataLostMillis() / 1e3);
     metrics.gauge(
         "bindings",
         "Estimated number of stored bindings.",

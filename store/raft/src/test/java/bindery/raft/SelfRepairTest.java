@@ -41,16 +41,27 @@ class SelfRepairTest {
   }
 
   private void commit(String link) throws Exception {
-    cluster.awaitApplied(TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link(link)).getRevision());
+    cluster.awaitApplied(
+        TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link(link)).getRevision());
   }
 
   private void awaitLinks(String node, String... links) {
-    await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> assertThat(TestCluster.links(cluster.get(node))).containsExactlyInAnyOrder(links));
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(TestCluster.links(cluster.get(node))).containsExactlyInAnyOrder(links));
   }
 
   private List<Path> files(String node, String pattern) throws IOException {
     try (Stream<Path> files = Files.walk(cluster.dataDirectory(node))) {
-      return files.filter(file -> file.getFileName().toString().matches(pattern) && !file.toString().contains("damaged-store")).sorted().toList();
+      return files
+          .filter(
+              file ->
+                  file.getFileName().toString().matches(pattern)
+                      && !file.toString().contains("damaged-store"))
+          .sorted()
+          .toList();
     }
   }
 
@@ -64,7 +75,8 @@ class SelfRepairTest {
   }
 
   private void damageTables(String node) throws Exception {
-    var unused = cluster.get(node).snapshot().get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    var unused =
+        cluster.get(node).snapshot().get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     for (Path table : files(node, ".*\\.sst")) {
       if (Files.readString(table, StandardCharsets.ISO_8859_1).contains("before")) {
         flip(table, 3);
@@ -77,7 +89,8 @@ class SelfRepairTest {
     cluster.purgeLog();
     damageTables("n1");
     Replica damaged = cluster.get("n1");
-    assertThatThrownBy(() -> damaged.writeSnapshot(position -> {}, OutputStream.nullOutputStream())).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> damaged.writeSnapshot(position -> {}, OutputStream.nullOutputStream()))
+        .isInstanceOf(StoreException.class);
     assertThatThrownBy(() -> damaged.store().scrub(() -> false)).matches(StoreException::isDamage);
 
     cluster.stop("n3");
@@ -113,7 +126,10 @@ class SelfRepairTest {
     cluster.makeLeader("n2"); // a new term closes the segment
     commit("after");
     cluster.stop("n3");
-    Path segment = files("n3", "log_\\d+-\\d+").stream().max(Comparator.comparingLong(file -> file.toFile().lastModified())).orElseThrow();
+    Path segment =
+        files("n3", "log_\\d+-\\d+").stream()
+            .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+            .orElseThrow();
     flip(segment, Files.size(segment) / 2);
 
     cluster.start("n3");
@@ -139,7 +155,9 @@ class SelfRepairTest {
     if (n3SeesItsLastStart) {
       long startNanos = System.nanoTime();
       cluster.start("n2");
-      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.get("n3").parts().heartbeats.hasRepliedSince("n2", startNanos));
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.get("n3").parts().heartbeats.hasRepliedSince("n2", startNanos));
       cluster.stop("n3");
     } else {
       cluster.stop("n3");
@@ -159,11 +177,16 @@ class SelfRepairTest {
     await()
         .during(Duration.ofSeconds(6))
         .atMost(TestCluster.TIMEOUT)
-        .until(() -> cluster.running().values().stream().noneMatch(node -> node.status().role() == ReplicaStatus.Role.LEADER));
+        .until(
+            () ->
+                cluster.running().values().stream()
+                    .noneMatch(node -> node.status().role() == ReplicaStatus.Role.LEADER));
     cluster.start("n1");
     awaitLinks("n2", "before", "lost");
 
-    await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.get("n2").parts().reverts.report().getReverted());
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> !cluster.get("n2").parts().reverts.report().getReverted());
     cluster.stop("n1");
     commit("after");
     assertThat(cluster.failures()).isEmpty();

@@ -8,7 +8,6 @@ import bindery.peer.v1.CheckpointFile;
 import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
 import bindery.peer.v1.OpenCheckpoint;
-import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;

@@ -1,10 +1,5 @@
 package bindery.raft.member;
 
-import java.util.ArrayList;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,11 +20,16 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.storage.DirectoryMarker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests membership changes and leadership transfers on a running cluster. */
 class MemberChangeExecutorTest {
@@ -148,12 +148,18 @@ class MemberChangeExecutorTest {
   // Any two majorities then share a member, whichever configuration a new leader has.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void replace_changesOneVoterAtATime(boolean isOldAlive, @TempDir Path directory) throws Exception {
+  void replace_changesOneVoterAtATime(boolean isOldAlive, @TempDir Path directory)
+      throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
       String old = cluster.follower();
       if (!isOldAlive) {
         cluster.stop(old);
-        await().atMost(TestCluster.TIMEOUT).until(() -> cluster.lastSeenMillis(cluster.leader(), old) > 5_000 || cluster.lastSeenMillis(cluster.leader(), old) < 0);
+        await()
+            .atMost(TestCluster.TIMEOUT)
+            .until(
+                () ->
+                    cluster.lastSeenMillis(cluster.leader(), old) > 5_000
+                        || cluster.lastSeenMillis(cluster.leader(), old) < 0);
       }
       Member joining = cluster.joiningMember("n4");
       String leader = cluster.leader();

@@ -181,7 +181,9 @@ public final class ApplyFixture implements AutoCloseable {
 
     /** Sends an item with the server's clock, as a test time. */
     public GroupResult sendWithClock(Item item, long clock) {
-      GroupResult result = ApplyFixture.this.group(group(last + 1, item).setSourceClockMillis((START + clock) * 1_000));
+      GroupResult result =
+          ApplyFixture.this.group(
+              group(last + 1, item).setSourceClockMillis((START + clock) * 1_000));
       last = result.getLastSequence();
       return result;
     }
