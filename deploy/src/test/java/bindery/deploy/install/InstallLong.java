@@ -7,7 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests installing and upgrading from the Debian package and from the tar, by following
- * docs/install.md, docs/kea.md and docs/operate.md.
+ * docs/install.md, docs/kea.md, docs/pilot.md and docs/operate.md.
  */
 final class InstallLong {
   private static final Path DOCS = Path.of("..", "docs");
@@ -18,6 +18,16 @@ final class InstallLong {
       @TempDir Path directory) throws Exception {
     NamespaceRunner.run(
         InstallRun.class,
+        MINUTES_MAX,
+        directory.toString(),
+        DOCS.toRealPath().toString(),
+        System.getProperty("bindery.debs"));
+  }
+
+  @Test
+  void pilotPage_fromTheDebianPackage_answersOneRouter(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
+        PilotRun.class,
         MINUTES_MAX,
         directory.toString(),
         DOCS.toRealPath().toString(),

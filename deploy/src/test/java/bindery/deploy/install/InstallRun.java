@@ -106,7 +106,7 @@ final class InstallRun {
     assertThat(scp.toFile().setExecutable(true)).isTrue();
   }
 
-  private static Path find(Path packages, String name) throws IOException {
+  static Path find(Path packages, String name) throws IOException {
     try (Stream<Path> files = Files.list(packages)) {
       return files
           .filter(file -> file.getFileName().toString().matches(name + "\\.deb"))

@@ -18,7 +18,7 @@ final class KeaGuide {
   private static final Pattern JSON_BLOCK = Pattern.compile("(?ms)^```json\\n(.*?)^```$");
 
   // Starts a Kea without hooks that has the one lease shown in the guide.
-  private static final String KEA_SETUP =
+  static final String KEA_SETUP =
       """
       install -d -m 0750 -o _kea -g _kea /var/lib/kea
       cat > /etc/kea/kea-dhcp6.conf <<END

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.DocCommands;
+import bindery.deploy.PilotPage;
 import bindery.deploy.SocketRequestor;
 import bindery.deploy.fault.SystemCommands;
 import bindery.deploy.kea.Subscriber.Ia;
@@ -94,31 +94,16 @@ final class BesideKeaRun {
         .isInstanceOf(IOException.class);
   }
 
-  // One shell runs all steps, because they share its jobs. It waits for the router after the third.
   private void followPilotPage(Path document) throws IOException {
     Path work = Files.createDirectory(testbed.directory().resolve("pilot"));
-    List<DocCommands.Step> steps = DocCommands.read(document);
-    StringBuilder script = new StringBuilder("cd " + work + "\n");
-    for (DocCommands.Step step : steps) {
-      script.append(
-          switch (step.target()) {
-            case "install" -> "";
-            // A reader waits for the feeder and the router.
-            case "repeat" ->
-                "until {\n"
-                    + step.commands()
-                    + "} >step.out 2>&1; do sleep 1; done; cat step.out\n";
-            default -> step.commands();
-          });
-    }
+    PilotPage page = PilotPage.read(document, step -> !step.target().equals("install"));
     RestartableProcess shell =
         testbed.startFeeder(
             "pilot",
             List.of(
                 "bash",
                 "-ec",
-                script
-                    .toString()
+                ("cd " + work + "\n" + page.script())
                     .replace("/var/lib/kea", keaHome.resolve("var-lib").toString())
                     .replace("/etc/kea", keaHome.resolve("etc").toString())
                     .replace("2001:db8:a::1", Port.FIBRE.link)
@@ -140,9 +125,7 @@ final class BesideKeaRun {
             });
     await().atMost(TIMEOUT).until(() -> !shell.isAlive());
     assertThat(shell.stop()).as(shell.log()).isZero();
-    steps.stream()
-        .filter(step -> !step.expectedOutput().isEmpty())
-        .forEach(step -> step.assertOutput(shell.log()));
+    page.assertOutput(shell.log());
     assertThat(work.resolve("query.pcap")).isNotEmptyFile();
   }
 

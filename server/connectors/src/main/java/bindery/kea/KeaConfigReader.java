@@ -156,8 +156,10 @@ public final class KeaConfigReader {
           link.prefixes().stream().map(byPrefix::get).filter(Objects::nonNull).distinct().toList();
       LinkBuilder joined = earlier.isEmpty() ? new LinkBuilder() : earlier.get(0);
       List<KeaLink> added = new ArrayList<>();
-      earlier.stream().skip(1).forEach(other -> added.add(other.build(link.name())));
-      earlier.stream().skip(1).forEach(names::remove);
+      for (LinkBuilder other : earlier.stream().skip(1).toList()) {
+        added.add(other.build(link.name()));
+        names.remove(other);
+      }
       added.add(link);
       for (KeaLink each : added) {
         joined.add(each);

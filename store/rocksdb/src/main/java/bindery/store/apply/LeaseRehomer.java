@@ -127,9 +127,10 @@ final class LeaseRehomer {
 
   private boolean takesAttributes(BindingRecord to, BindingRecord from) {
     boolean hasLine = ClientLine.of(from).isKnown();
-    return overlay.rules().storesLinePerLease() && hasLine != ClientLine.of(to).isKnown()
-        ? hasLine
-        : from.cltt() > to.cltt();
+    if (overlay.rules().storesLinePerLease() && hasLine != ClientLine.of(to).isKnown()) {
+      return hasLine;
+    }
+    return from.cltt() > to.cltt();
   }
 
   private int move(BindingRecord from, LeaseKey key, int link) {

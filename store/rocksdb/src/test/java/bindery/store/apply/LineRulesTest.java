@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,13 +46,14 @@ final class LineRulesTest {
   private static final LeaseKey SECOND = prefix("3fff:1:0:200::/56");
   private static final LeaseKey LONGER = prefix("3fff:1:0:100::/60");
 
-  @TempDir private Path directory;
+  private Path directory;
   private ApplyFixture store;
   private ApplyFixture.Feed kea;
   private int link;
 
   @BeforeEach
-  void open() {
+  void open(@TempDir Path temporary) {
+    directory = temporary;
     store = new ApplyFixture(directory);
     store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES - 1));
     link =
@@ -190,7 +192,8 @@ final class LineRulesTest {
     assertThat(List.of(lineOf(FIRST), lineOf(SECOND))).containsExactly("a", "b");
     assertThat(bindingOf(SECOND).isDirect()).isFalse();
     assertThat(bindingOf(SECOND).relayIds()).containsExactly(StoreSamples.RELAY);
-    assertThat(bindingOf(SECOND).leases().get(SECOND).isLineAssumed()).isTrue();
+    assertThat(Objects.requireNonNull(bindingOf(SECOND).leases().get(SECOND)).isLineAssumed())
+        .isTrue();
   }
 
   @Test

@@ -1,0 +1,42 @@
+package bindery.deploy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Turns the steps of docs/pilot.md into one script, because they share one shell's jobs. */
+public final class PilotPage {
+  private final List<DocCommands.Step> steps;
+
+  private PilotPage(List<DocCommands.Step> steps) {
+    this.steps = steps;
+  }
+
+  /** Reads the steps that apply to a test's host. */
+  public static PilotPage read(Path document, Predicate<DocCommands.Step> applies)
+      throws IOException {
+    return new PilotPage(DocCommands.read(document).stream().filter(applies).toList());
+  }
+
+  /** Returns the script. It waits where a reader waits, for the feeder and for the router. */
+  public String script() {
+    return steps.stream()
+        .map(step -> step.target().equals("repeat") ? repeated(step) : step.commands())
+        .collect(Collectors.joining());
+  }
+
+  private static String repeated(DocCommands.Step step) {
+    return "for _ in $(seq 120); do {\n"
+        + step.commands()
+        + "} >step.out 2>&1 && break; sleep 1; done; cat step.out\n";
+  }
+
+  /** Asserts that the script printed everything that the page shows. */
+  public void assertOutput(String output) {
+    steps.stream()
+        .filter(step -> !step.expectedOutput().isEmpty())
+        .forEach(step -> step.assertOutput(output));
+  }
+}
