@@ -9,6 +9,7 @@ import bindery.deploy.kea.RestartableProcess;
 import bindery.v1.HashResponse;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,6 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
  * Injects one fault that a cluster must repair without a command, while a feeder follows a Kea
@@ -37,6 +47,8 @@ final class SelfHealingRun {
     CLOCKS_AT_1970,
     /** A byte changes in a table file of a running node. */
     BIT_ROT,
+    /** One node's store lacks a binding that the others have, with valid checksums. */
+    DIVERGED_STORE,
     /** A node gets a copy of its directory from before its last start. */
     REVERTED_DISK,
     /** The same with a copy from after its last start, so that the cluster loses updates. */
@@ -92,6 +104,7 @@ final class SelfHealingRun {
         case CLOCKS_AHEAD -> setClocksAhead();
         case CLOCKS_AT_1970 -> bootIn1970();
         case BIT_ROT -> damageStore();
+        case DIVERGED_STORE -> divergeStore();
         case REVERTED_DISK -> revertDisk();
         case REVERTED_DISK_UNNOTICED -> revertDiskUnnoticed(feeder);
       }
@@ -210,6 +223,55 @@ final class SelfHealingRun {
       table.write(original ^ 1);
     }
     awaitWithRightAnswers(leases, () -> damaged.hasLogged("event=store_repaired"));
+  }
+
+  private void divergeStore() throws Exception {
+    NodeProcess diverged = cluster.node(2);
+    assertThat(diverged.stop()).isTrue();
+    deleteFirstBinding(diverged.dataDirectory().resolve("store"));
+    diverged.start();
+
+    await().atMost(TIMEOUT).until(() -> diverged.hasLogged("event=store_repaired"));
+    assertThat(diverged.hasLogged("differs from that of the majority")).isTrue();
+    assertThat(cluster.node(1).hasLogged("event=store_repaired")).isFalse();
+    assertThat(cluster.node(3).hasLogged("event=store_repaired")).isFalse();
+  }
+
+  // Only the comparison of the hashes can find this. Until then, the node omits the binding.
+  private static void deleteFirstBinding(Path store) throws IOException, RocksDBException {
+    String path;
+    try (Stream<Path> files = Files.walk(store)) {
+      path =
+          files
+              .filter(each -> Files.exists(each.resolve("CURRENT")))
+              .findFirst()
+              .orElseThrow()
+              .toString();
+    }
+    List<ColumnFamilyHandle> handles = new ArrayList<>();
+    try (Options options = new Options().setDisableAutoCompactions(true);
+        ColumnFamilyOptions familyOptions = new ColumnFamilyOptions(options);
+        DBOptions databaseOptions = new DBOptions(options);
+        FlushOptions flush = new FlushOptions();
+        RocksDB database =
+            RocksDB.open(
+                databaseOptions,
+                path,
+                RocksDB.listColumnFamilies(options, path).stream()
+                    .map(name -> new ColumnFamilyDescriptor(name, familyOptions))
+                    .toList(),
+                handles)) {
+      for (ColumnFamilyHandle family : handles) {
+        if (new String(family.getName(), StandardCharsets.US_ASCII).equals("binding")) {
+          try (RocksIterator rows = database.newIterator(family)) {
+            rows.seekToFirst();
+            database.delete(family, rows.key());
+          }
+          database.flush(flush, family);
+        }
+        family.close();
+      }
+    }
   }
 
   private void copyDirectory(NodeProcess node) {

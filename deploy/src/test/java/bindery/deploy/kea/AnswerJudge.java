@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -150,7 +151,7 @@ final class AnswerJudge {
         expect(
             address,
             SocketRequestor.byClient(HEX.parseHex(client), ANY_LINK, true),
-            lease -> ours.get(lease).client().equals(client));
+            lease -> Objects.requireNonNull(ours.get(lease)).client().equals(client));
       }
       for (Grant grant : ledger.latest()) {
         if (clients.contains(grant.client())) {
@@ -181,7 +182,10 @@ final class AnswerJudge {
         expect(
             node,
             query,
-            lease -> ours.get(lease).line() != null && matches.test(ours.get(lease).line()));
+            lease ->
+                Optional.ofNullable(Objects.requireNonNull(ours.get(lease)).line())
+                    .filter(matches)
+                    .isPresent());
     Set<String> right = new TreeSet<>(queryKea(query).keySet());
     right.removeIf(
         lease ->

@@ -60,12 +60,13 @@ final class GrantLedger {
     String address = address(grant.lease());
     Grant before = latest.put(address, grant);
     Grant stored = keas.get(address);
-    boolean keepsLine = !storesLine && stored != null && stored.client().equals(grant.client());
+    Grant withLine =
+        !storesLine && stored != null && stored.client().equals(grant.client()) ? stored : grant;
     Grant inKea =
         new Grant(
             grant.lease(),
             grant.client(),
-            keepsLine ? stored.line() : grant.line(),
+            withLine.line(),
             grant.isRegistered(),
             grant.from(),
             grant.until());

@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -112,7 +113,9 @@ final class Subscriber {
   void giveBack(int type, List<Integer> iaTypes) throws IOException {
     List<Ia> ias =
         held.keySet().stream()
-            .filter(ia -> iaTypes.contains(ia.type()) && !held.get(ia).isEmpty())
+            .filter(
+                ia ->
+                    iaTypes.contains(ia.type()) && !Objects.requireNonNull(held.get(ia)).isEmpty())
             .toList();
     if (!ias.isEmpty()) {
       long sent = System.currentTimeMillis();
@@ -160,7 +163,8 @@ final class Subscriber {
       data.writeBytes(ByteBuffer.allocate(IA_HEADER_OCTETS).putInt(ia.id()).array());
       int code =
           ia.type() == RawDhcpMessage.IA_NA ? RawDhcpMessage.IAADDR : RawDhcpMessage.IAPREFIX;
-      held.get(ia).forEach(it -> data.writeBytes(RawDhcpMessage.option(code, it.body().octets())));
+      Objects.requireNonNull(held.get(ia))
+          .forEach(it -> data.writeBytes(RawDhcpMessage.option(code, it.body().octets())));
       message.addOption(ia.type(), data.toByteArray());
     }
     return message;

@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
 final class SubscriberNetwork {
   static final String SERVER_DUID = "000200007ed90a0b0c";
   static final long DSL_LIFETIME_SECONDS = 4;
+
+  @SuppressWarnings("AddressSelection") // Kea listens only on the IPv6 loopback address
   static final InetSocketAddress KEA_LEASEQUERY = new InetSocketAddress("::1", 5_547);
 
   /** One address in each of Kea's subnets. */

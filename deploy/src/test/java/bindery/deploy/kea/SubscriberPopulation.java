@@ -12,6 +12,7 @@ import java.util.Random;
 
 /** Chooses, from a seed, what a group of clients and Kea's administrator do. */
 final class SubscriberPopulation {
+  private static final List<Port> PORTS = List.of(Port.values());
   private static final int SIZE = 30;
   private static final int LINES_MAX = 256;
   private static final int ADMIN_SECONDS = 7_200;
@@ -35,7 +36,7 @@ final class SubscriberPopulation {
     this.lines = lines;
     nextLine = group * LINES_MAX + 1;
     for (int number = 0; number < SIZE; number++) {
-      Port port = number == 0 ? Port.VLAN : Port.values()[number % Port.values().length];
+      Port port = number == 0 ? Port.VLAN : PORTS.get(number % PORTS.size());
       Ia prefix = new Ia(RawDhcpMessage.IA_PD, 1);
       Ia address = new Ia(RawDhcpMessage.IA_NA, 1);
       List<Ia> ias =
@@ -99,7 +100,7 @@ final class SubscriberPopulation {
       client.ask(
           client.line().port() == Port.DSL ? RawDhcpMessage.REQUEST : RawDhcpMessage.SOLICIT);
     } else if (roll < 70) {
-      Port other = Port.values()[random.nextInt(Port.values().length)];
+      Port other = PORTS.get(random.nextInt(PORTS.size()));
       client.moveTo(newLine(roll < 65 ? client.line().port() : other));
       if (roll % 3 == 0) {
         client.reboot();

@@ -23,8 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SubscriberKeysTest {
   private static final String PREFIX = "3fff:0:0:100::/56";
 
-  @TempDir private Path directory;
-
   private static Exchange.Builder behind(int code, String data) {
     return relayed(
         grant("0003000102005e20000b", PREFIX),
@@ -37,7 +35,7 @@ final class SubscriberKeysTest {
   }
 
   @Test
-  void modem_isFoundAndShownAndItsChangeIsAMove() {
+  void modem_isFoundAndShownAndItsChangeIsAMove(@TempDir Path directory) {
     try (LookupFixture fixture = LookupFixture.open(directory)) {
       fixture.store.level(LevelRules.LEVEL_OF_LINES).feed(behindModem("c1"));
       assertThat(fixture.leases(FindLeasesRequest.newBuilder().setValue("0200.5e00.53c1")))
@@ -63,7 +61,7 @@ final class SubscriberKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0000118b", "0000118b04020009aa", "000000090402000602005e0053c1"})
-  void vendorOption_malformedOrOfAnotherVendor_isNoModem(String data) {
+  void vendorOption_malformedOrOfAnotherVendor_isNoModem(String data, @TempDir Path directory) {
     try (LookupFixture fixture = LookupFixture.open(directory)) {
       fixture.store.feed(behind(OptionCode.VENDOR_OPTS, data));
 
@@ -75,7 +73,8 @@ final class SubscriberKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"caller-0042", "12:34:56", "4711"})
-  void remoteId_withoutEnterpriseNumber_isFoundAndShownAsText(String text) {
+  void remoteId_withoutEnterpriseNumber_isFoundAndShownAsText(
+      String text, @TempDir Path directory) {
     try (LookupFixture fixture = LookupFixture.open(directory)) {
       Exchange.Builder exchange = behind(OptionCode.REMOTE_ID, ascii(text));
       fixture.store.feed(

@@ -46,14 +46,12 @@ final class LineRulesTest {
   private static final LeaseKey SECOND = prefix("3fff:1:0:200::/56");
   private static final LeaseKey LONGER = prefix("3fff:1:0:100::/60");
 
-  private Path directory;
   private ApplyFixture store;
   private ApplyFixture.Feed kea;
   private int link;
 
   @BeforeEach
-  void open(@TempDir Path temporary) {
-    directory = temporary;
+  void open(@TempDir Path directory) {
     store = new ApplyFixture(directory);
     store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES - 1));
     link =
