@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how members deal with damaged files and reverted data directories. */
 class SelfRepairTest {
+  private static final int LOST_ENTRIES = 30;
+
   private final Path directory;
   private final TestCluster cluster;
 
@@ -163,7 +165,12 @@ class SelfRepairTest {
       cluster.stop("n3");
       cluster.start("n2");
     }
-    commit("lost");
+    // A slow restart causes an election, and n2 and n3 will use its term again. Entries are
+    // compared
+    // by term and index, so the lost log must reach beyond their entries of that term.
+    for (int entry = 0; entry < LOST_ENTRIES; entry++) {
+      commit("lost");
+    }
     cluster.stopAll();
     copy(directory.resolve("copy"), cluster.dataDirectory("n2"));
     cluster.start("n2");
