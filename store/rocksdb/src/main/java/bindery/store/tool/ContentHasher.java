@@ -31,8 +31,8 @@ import java.util.List;
  * formats.
  *
  * <p>Callers add bindings in key order, tombstones in key order, links by id, sources by name,
- * history by time, and then the cluster-wide state. A binding's scheduled expiry and the cluster
- * time are not included.
+ * history by time, and then the cluster-wide state. A binding's scheduled expiry, the cluster time
+ * and its last jump are not included, because they change while the content does not.
  */
 final class ContentHasher {
   private static final int BINDING = 'B';
@@ -123,7 +123,7 @@ final class ContentHasher {
             MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS, MetaKey.TIMELINE_FROM)) {
       MetaRowCodec.readNumbers(reader, key).forEach(out::u64);
     }
-    for (MetaKey key : List.of(MetaKey.SOURCE_GAPS, MetaKey.CLOCK_JUMP, MetaKey.DATA_LOST)) {
+    for (MetaKey key : List.of(MetaKey.SOURCE_GAPS, MetaKey.DATA_LOST)) {
       byte[] row = reader.get(key);
       if (row != null) {
         out.bytes(row);
