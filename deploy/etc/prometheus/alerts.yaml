@@ -163,7 +163,8 @@ groups:
           summary: "{{ $labels.instance }} has replaced a damaged store; check its disk"
           runbook: docs/monitor.md#binderystorerepaired
       - alert: BinderyScrubOverdue
-        expr: time() - bindery_store_scrub_timestamp_seconds > 2 * 86400
+        # The timestamp is 0 until the first scrub, which starts within an hour.
+        expr: time() - bindery_store_scrub_timestamp_seconds > 2 * 86400 unless time() - process_start_time_seconds < 7200
         for: 6h
         labels:
           severity: warning

@@ -242,6 +242,8 @@ tests:
     interval: 1m
     input_series:
       - { series: 'bindery_store_scrub_timestamp_seconds{job="bindery", instance="a"}', values: '-200000x360' }
+      - { series: 'bindery_store_scrub_timestamp_seconds{job="bindery", instance="new"}', values: '-200000x360' }
+      - { series: 'process_start_time_seconds{job="bindery", instance="new"}', values: '0x360' }
     alert_rule_test:
       - { eval_time: 359m, alertname: BinderyScrubOverdue }
       - eval_time: 360m

@@ -90,6 +90,7 @@ final class SubscriberNetwork {
             "pools": [ { "pool": "2001:db8:1:0:1::/80" } ],
             "pd-pools": [ { "prefix": "3fff:1::", "prefix-len": 40, "delegated-len": 56 } ] },
           { "id": 2, "subnet": "2001:db8:2::/64", "rapid-commit": true, "valid-lifetime": %6$d,
+            "cache-threshold": 0.0,
             "relay": { "ip-addresses": [ "2001:db8:f2::1" ] },
             "pools": [ { "pool": "2001:db8:2::100/124" } ],
             "pd-pools": [ { "prefix": "3fff:2::", "prefix-len": 52, "delegated-len": 56 } ] },
