@@ -58,7 +58,10 @@ final class SingleBindingProbe {
     }
   }
 
-  /** Returns the version that a host's node answers, or the negated status code of its refusal. */
+  /**
+   * Returns the newest version that a host's node answers, or the negated status code of its
+   * refusal. Each version has its own address and line, so the answer can have older ones too.
+   */
   static long queryVersion(int host) throws IOException {
     byte[] query =
         SocketRequestor.byClient(GroupEncoding.duid(FEEDER, GROUP, CLIENT), new byte[16], true);
@@ -68,6 +71,6 @@ final class SingleBindingProbe {
         SocketRequestor.send(node, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
     return answer.status() != 0
         ? -answer.status()
-        : GroupEncoding.version(answer.clientData().get(0));
+        : answer.clientData().stream().mapToLong(GroupEncoding::version).max().orElseThrow();
   }
 }
