@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +149,7 @@ public final class KeaConfigReader {
   // Kea accepts one prefix several times if the host bits differ.
   private static List<KeaLink> joinByPrefix(List<KeaLink> links) {
     Map<Ipv6Prefix, LinkBuilder> byPrefix = new HashMap<>();
-    Map<LinkBuilder, String> names = new LinkedHashMap<>();
+    List<Map.Entry<LinkBuilder, String>> names = new ArrayList<>();
     for (KeaLink link : links) {
       List<LinkBuilder> earlier =
           link.prefixes().stream().map(byPrefix::get).filter(Objects::nonNull).distinct().toList();
@@ -158,16 +157,18 @@ public final class KeaConfigReader {
       List<KeaLink> added = new ArrayList<>();
       for (LinkBuilder other : earlier.stream().skip(1).toList()) {
         added.add(other.build(link.name()));
-        names.remove(other);
+        names.removeIf(entry -> entry.getKey() == other);
       }
       added.add(link);
       for (KeaLink each : added) {
         joined.add(each);
         each.prefixes().forEach(prefix -> byPrefix.put(prefix, joined));
       }
-      names.putIfAbsent(joined, link.name());
+      if (earlier.isEmpty()) {
+        names.add(Map.entry(joined, link.name()));
+      }
     }
-    return names.entrySet().stream().map(link -> link.getKey().build(link.getValue())).toList();
+    return names.stream().map(link -> link.getKey().build(link.getValue())).toList();
   }
 
   // Link names may not contain whitespace or unprintable characters.
