@@ -25,9 +25,10 @@ public final class OptionCode {
   /** Status Code (RFC 8415 21.13). */
   public static final int STATUS_CODE = 13;
 
-  /** Interface-Id (RFC 8415 21.18). */
+  /** Vendor-specific Information (RFC 8415 21.17). */
   public static final int VENDOR_OPTS = 17;
 
+  /** Interface-Id (RFC 8415 21.18). */
   public static final int INTERFACE_ID = 18;
 
   /** IA Prefix (RFC 8415 21.22). */

@@ -58,7 +58,7 @@ public final class StoreScrubber implements AutoCloseable {
   private StoreScrubber(Replica replica, Duration interval) {
     this.replica = replica;
     this.interval = interval;
-    dueNanos = System.nanoTime() + Math.min(interval.toNanos(), FIRST_DELAY_MAX.toNanos());
+    scheduleAttempt();
   }
 
   /** Starts scrubbing and exports the results. Close the scrubber before the replica. */
@@ -88,6 +88,11 @@ public final class StoreScrubber implements AutoCloseable {
         replica::lastRepairSeconds);
     scrubber.thread.start();
     return scrubber;
+  }
+
+  // Only a completed scrub waits for the whole interval.
+  private void scheduleAttempt() {
+    dueNanos = System.nanoTime() + Math.min(interval.toNanos(), FIRST_DELAY_MAX.toNanos());
   }
 
   public ScrubReport report() {
@@ -141,7 +146,7 @@ public final class StoreScrubber implements AutoCloseable {
     if (newest.getRevision() > report.getRevision() && replica.pinnedView(offered).isPresent()) {
       scrub(offered);
     } else if (System.nanoTime() - dueNanos >= 0) {
-      dueNanos = System.nanoTime() + Math.min(interval.toNanos(), FIRST_DELAY_MAX.toNanos());
+      scheduleAttempt();
       PinnedRevision pinned = replica.pinRevision().get();
       replica.awaitApplied(pinned.revision(), Duration.ofMinutes(1)).get();
       scrub(pinned);

@@ -114,7 +114,7 @@ final class LeaseExportCommand extends LookupCommand {
     }
     // A temporary file has mode 0600.
     Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
-    partial.toFile().deleteOnExit(); // Ctrl-C does not run the finally block
+    partial.toFile().deleteOnExit(); // after a signal, the JVM may exit before the finally block
     try {
       LookupSummary summary;
       try {

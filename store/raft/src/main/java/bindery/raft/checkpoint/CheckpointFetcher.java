@@ -245,8 +245,8 @@ public final class CheckpointFetcher implements AutoCloseable {
       }
       try {
         return fetch(source, client.get(), minIndex);
-      } catch (
-          StoreException e) { // not as the cause, because this node's store is not the damaged one
+      } catch (StoreException e) {
+        // Not as the cause, because this node's store is not the damaged one.
         failure =
             new IOException(
                 "the checkpoint from " + source + " is unusable: " + e.messageWithoutRemedy());

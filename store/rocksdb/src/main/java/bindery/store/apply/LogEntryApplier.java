@@ -210,7 +210,12 @@ public final class LogEntryApplier {
         source == null ? null : FeederSessions.findFeeder(source, request.getFeeder());
     if (source == null || feeder == null) {
       result.setRefusal(
-          notFound("no feeder named " + request.getFeeder() + " in source " + request.getSource()));
+          notFound(
+              "no feeder named "
+                  + request.getFeeder()
+                  + " in source "
+                  + request.getSource()
+                  + " (see bindery source list)"));
       return;
     }
     sessions.remove(source, feeder.build());

@@ -9,7 +9,6 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class RelatedLeaseFinder {
   static Set<LeaseKey> find(RowReader reader, Ipv6Prefix target) {
     RelatedLeaseFinder finder = new RelatedLeaseFinder(reader, target);
     Set<Integer> lengths = new TreeSet<>(reader.database().bounds().prefixLengths());
-    for (KeyRange index : List.of(HistoryKeys.INDEX_ROWS, HistoryKeys.LATE_INDEX_ROWS)) {
+    for (KeyRange index : HistoryKeys.INDEXES) {
       for (int length = finder.nextLength(index, 0);
           length > 0;
           length = finder.nextLength(index, length)) {
@@ -81,7 +80,7 @@ final class RelatedLeaseFinder {
         found.add(lease);
       }
     }
-    for (KeyRange index : List.of(HistoryKeys.INDEX_ROWS, HistoryKeys.LATE_INDEX_ROWS)) {
+    for (KeyRange index : HistoryKeys.INDEXES) {
       LeaseKey next = firstFrom(index, HistoryKeys.indexPrefix(index, first));
       while (next != null && isInside(next, first) && found.size() <= LEASES_MAX) {
         found.add(next);

@@ -2,6 +2,7 @@ package bindery.store.row;
 
 import bindery.model.LeaseKey;
 import java.util.Arrays;
+import java.util.List;
 
 /** Builds the keys of the {@code history} column family. {@link Schema} has their grammar. */
 public final class HistoryKeys {
@@ -14,6 +15,7 @@ public final class HistoryKeys {
 
   public static final KeyRange INDEX_ROWS = KeyRange.of(new byte[] {INDEX});
   public static final KeyRange LATE_INDEX_ROWS = KeyRange.of(new byte[] {LATE_INDEX});
+  public static final List<KeyRange> INDEXES = List.of(INDEX_ROWS, LATE_INDEX_ROWS);
 
   private HistoryKeys() {}
 

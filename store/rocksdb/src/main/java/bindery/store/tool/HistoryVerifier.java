@@ -29,7 +29,7 @@ final class HistoryVerifier {
       }
     }
     long indexRows = 0;
-    for (KeyRange index : List.of(HistoryKeys.INDEX_ROWS, HistoryKeys.LATE_INDEX_ROWS)) {
+    for (KeyRange index : HistoryKeys.INDEXES) {
       try (RangeScan scan = scan(pinned, index)) {
         while (scan.next()) {
           indexRows++;
