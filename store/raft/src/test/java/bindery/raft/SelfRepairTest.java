@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.base.DurableFiles;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.store.model.RocksDbStats;
 import bindery.store.model.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -79,6 +80,16 @@ class SelfRepairTest {
   private void damageTables(String node) throws Exception {
     var unused =
         cluster.get(node).snapshot().get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    // The snapshot flushes, which can start a compaction that replaces the tables.
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(
+            () -> {
+              try (StoreView view = cluster.get(node).store().view()) {
+                RocksDbStats stats = view.stats();
+                return stats.compactionPendingBytes() == 0 && stats.compactionsRunning() == 0;
+              }
+            });
     for (Path table : files(node, ".*\\.sst")) {
       if (Files.readString(table, StandardCharsets.ISO_8859_1).contains("before")) {
         flip(table, 3);

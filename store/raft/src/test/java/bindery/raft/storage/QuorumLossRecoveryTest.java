@@ -16,6 +16,7 @@ import bindery.store.model.StoreException;
 import bindery.store.rocks.StoreOptions;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -121,7 +122,8 @@ class QuorumLossRecoveryTest {
   private static void copy(Path from, Path to) {
     await()
         .atMost(TestCluster.TIMEOUT)
-        .ignoreExceptionsInstanceOf(IOException.class)
+        .ignoreExceptionsMatching(
+            e -> e instanceof IOException || e instanceof UncheckedIOException)
         .until(
             () -> {
               DurableFiles.delete(to);
