@@ -1,5 +1,6 @@
 package bindery;
 
+import java.util.regex.Pattern;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -36,11 +37,17 @@ import java.util.stream.Stream;
 /** Enforces the allowed dependencies between packages, and on libraries. */
 @AnalyzeClasses(packages = "bindery", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
+  // Released in the model package; they forward to the classes of the same name in base.
+  private static final Pattern DEPRECATED_FORWARDERS =
+      Pattern.compile(".*/bindery/model/(DaemonThreads|DevPorts|PortProbe)\\.class");
+
   /** Excludes test classes, also those in the fixture jars of other modules. */
   static final class MainClasses implements ImportOption {
     @Override
     public boolean includes(Location location) {
-      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+      return !location.contains("/test-classes/")
+          && !location.contains("-tests.jar")
+          && !location.matches(DEPRECATED_FORWARDERS);
     }
   }
 
@@ -58,29 +65,29 @@ final class ArchitectureTest {
           uses("store", "model base wire"),
           uses("raft", "model base store"),
           // server/client and server/common
-          uses("client", "model wire"),
+          uses("client", "model base wire"),
           uses("metric", "model"),
           uses("tls", "model base"),
           uses("net", ""),
-          uses("http", "model net"),
+          uses("http", "model base net"),
           uses("logging", "model"),
           uses("command", "model base"),
           uses("argument", "model base wire client tls command"),
           // server/routes
           uses("routes", "model base wire client http metric logging command argument"),
           // server/api-client and server/connectors
-          uses("apiclient", "model tls"),
+          uses("apiclient", "model base tls"),
           uses("feeder", "model base apiclient"),
           uses("kea", "model base metric tls http apiclient feeder"),
           uses("dhcpd", "model base apiclient feeder"),
           // server/node
           uses("query", "model base store wire"),
-          uses("leasequery", "model store wire query metric tls net"),
+          uses("leasequery", "model base store wire query metric tls net"),
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base store raft metric grpc"),
-          uses("watch", "model store grpc"),
+          uses("watch", "model base store grpc"),
           uses("lookup", "model base store wire tls query grpc"),
-          uses("console", "model tls http lookup"),
+          uses("console", "model base tls http lookup"),
           uses("admin", "model base store raft metric http grpc leasequery feed lookup console"),
           uses(
               "node",
@@ -242,7 +249,7 @@ final class ArchitectureTest {
               "com.google.errorprone.annotations..");
 
   @ArchTest
-  static final ArchRule CLIENT_USES_ONLY_WIRE_AND_MODEL =
+  static final ArchRule CLIENT_USES_ONLY_THE_MODEL_MODULE =
       classes()
           .that()
           .resideInAPackage("bindery.client..")
@@ -252,6 +259,7 @@ final class ArchitectureTest {
               "bindery.client..",
               "bindery.wire..",
               "bindery.model..",
+              "bindery.base..",
               "java..",
               "org.jspecify..",
               "com.google.errorprone.annotations..");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;

@@ -1,54 +1,30 @@
 package bindery.model;
 
-import java.util.Optional;
 
 /**
- * Defines the port numbers of a development cluster ({@code bindery dev}). The ports of node i are
- * 10 (i - 1) above the first node's.
+ * Defines the port numbers of a development cluster.
+ *
+ * @deprecated This is not part of the DHCPv6 model. {@code bindery dev} prints its ports.
  */
+@Deprecated
 public final class DevPorts {
-  /** The default base port. */
-  public static final int BASE = 15_470;
-
-  /** The offset of the leasequery port. */
-  public static final int LEASEQUERY = 1;
-
-  /** The offset of the API port. */
-  public static final int API = 2;
-
-  /** The offset of the Raft port. */
-  public static final int RAFT = 3;
-
-  /** The offset of the status and metrics port. */
-  public static final int HTTP = 4;
-
-  /** The distance between the ports of consecutive nodes. */
-  public static final int STRIDE = 10;
-
-  /** The maximum number of nodes. */
-  public static final int NODES_MAX = 9;
+  public static final int BASE = bindery.base.DevPorts.BASE;
+  public static final int LEASEQUERY = bindery.base.DevPorts.LEASEQUERY;
+  public static final int API = bindery.base.DevPorts.API;
+  public static final int RAFT = bindery.base.DevPorts.RAFT;
+  public static final int HTTP = bindery.base.DevPorts.HTTP;
+  public static final int STRIDE = bindery.base.DevPorts.STRIDE;
+  public static final int NODES_MAX = bindery.base.DevPorts.NODES_MAX;
 
   private DevPorts() {}
 
-  /**
-   * Returns a hint that names the API port of the node with the given port, or the usual API port
-   * if that is not a development port.
-   */
+  /** Returns a hint that names the API port of the node with the given port. */
   public static String apiBeside(int port) {
-    return siblingPort(port, API).orElse("api.listen, usually port " + NodeApi.PORT);
+    return bindery.base.DevPorts.apiBeside(port);
   }
 
-  /** Like {@link #apiBeside}, for the leasequery port. */
+  /** Returns a hint that names the leasequery port of the node with the given port. */
   public static String leasequeryBeside(int port) {
-    return siblingPort(port, LEASEQUERY).orElse("leasequery.listen, usually port 547");
-  }
-
-  private static Optional<String> siblingPort(int port, int role) {
-    int distance = port - BASE;
-    int offset = distance % STRIDE;
-    boolean isDevPort = offset >= LEASEQUERY && offset <= HTTP && distance < NODES_MAX * STRIDE;
-    return isDevPort
-        ? Optional.of("port " + (port - offset + role) + " of the same host")
-        : Optional.empty();
+    return bindery.base.DevPorts.leasequeryBeside(port);
   }
 }

@@ -1,29 +1,18 @@
 package bindery.model;
 
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 
-/** Probes a TCP port to distinguish a process that has exited from one that is unreachable. */
+/**
+ * Probes a TCP port.
+ *
+ * @deprecated This is not part of the DHCPv6 model. Connect a {@link java.net.Socket} instead.
+ */
+@Deprecated
 public final class PortProbe {
   private PortProbe() {}
 
-  /**
-   * Returns whether the connection is actively refused. A timeout or an unreachable host returns
-   * false.
-   *
-   * @param timeoutMillis the connect timeout
-   */
+  /** Returns whether the connection is actively refused within the timeout. */
   public static boolean isRefused(InetSocketAddress address, int timeoutMillis) {
-    try (Socket probe = new Socket()) {
-      probe.connect(address, timeoutMillis);
-      return false;
-    } catch (ConnectException e) {
-      // A timeout can throw the same exception class.
-      return String.valueOf(e.getMessage()).contains("refused");
-    } catch (IOException e) {
-      return false;
-    }
+    return bindery.base.PortProbe.isRefused(address, timeoutMillis);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.wire;
 
+import java.util.function.Function;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -84,15 +85,35 @@ public record RelayData(Ipv6Address source, Bytes message) {
    */
   public Optional<RelayHop> nearest() {
     try {
-      List<RelayHop> hops = hops();
-      for (int i = hops.size() - 1; i >= 0; i--) {
-        if (!hops.get(i).linkAddress().isUnspecified()) {
-          return Optional.of(hops.get(i));
-        }
-      }
-      return Optional.of(hops.get(hops.size() - 1));
+      return Optional.of(nearest(hops(), RelayHop::linkAddress));
     } catch (MalformedMessageException e) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Applies the rule of {@link #nearest()} to any representation of hops.
+   *
+   * @param hops at least one, starting with the relay nearest to the server
+   */
+  public static <T> T nearest(List<T> hops, Function<T, Ipv6Address> linkAddress) {
+    for (int i = hops.size() - 1; i >= 0; i--) {
+      if (!linkAddress.apply(hops.get(i)).isUnspecified()) {
+        return hops.get(i);
+      }
+    }
+    return hops.get(hops.size() - 1);
+  }
+
+  /**
+   * Parses the data of an OPTION_LQ_RELAY_DATA like {@link #hops}. Returns no hops if it is empty
+   * or malformed.
+   */
+  public static List<RelayHop> hopsOf(byte[] data, int size) {
+    try {
+      return size == 0 ? List.of() : read(OctetReader.of(data, 0, size)).hops();
+    } catch (MalformedMessageException e) {
+      return List.of();
     }
   }
 }

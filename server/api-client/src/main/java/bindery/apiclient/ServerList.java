@@ -1,7 +1,7 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ApiException.Kind;
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;

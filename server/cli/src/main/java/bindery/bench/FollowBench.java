@@ -11,7 +11,7 @@ import bindery.feeder.AckListener;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.v1.Link;

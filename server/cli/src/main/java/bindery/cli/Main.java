@@ -5,7 +5,7 @@ import bindery.command.DnsCacheTtl;
 import bindery.command.Invocation;
 import bindery.command.StandardOutput;
 import bindery.logging.LogbackProvider;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.node.Logging;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

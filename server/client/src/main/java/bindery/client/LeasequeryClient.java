@@ -1,6 +1,6 @@
 package bindery.client;
 
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.model.HostPort;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;

@@ -5,7 +5,7 @@ import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.Requestor;
 import bindery.client.RetryOptions;
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.model.HostPort;
 import java.time.Duration;
 import java.util.List;

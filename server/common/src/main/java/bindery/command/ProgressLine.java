@@ -1,6 +1,6 @@
 package bindery.command;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.VisibleText;
 import java.io.PrintWriter;
 import java.time.Duration;

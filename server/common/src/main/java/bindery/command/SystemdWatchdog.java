@@ -1,6 +1,6 @@
 package bindery.command;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.LineLimit;
 import java.io.IOException;
 import java.time.Duration;

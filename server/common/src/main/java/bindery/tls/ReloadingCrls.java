@@ -24,22 +24,11 @@ final class ReloadingCrls {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingCrls.class);
 
   private final Optional<Path> file;
-  private final ReloadErrorTracker reloadError = new ReloadErrorTracker();
-  private volatile RevocationLists lists;
-
-  @GuardedBy("this") private String stamp;
+  private final ReloadingValue<RevocationLists> lists;
 
   @GuardedBy("this") private List<X509Certificate> issuers;
 
   @GuardedBy("this") private boolean isOverdueLogged;
-
-  private ReloadingCrls(
-      Optional<Path> file, String stamp, List<X509Certificate> issuers, RevocationLists lists) {
-    this.file = file;
-    this.stamp = stamp;
-    this.issuers = issuers;
-    this.lists = lists;
-  }
 
   /**
    * Reads the file.
@@ -47,16 +36,17 @@ final class ReloadingCrls {
    * @param file empty if nothing is revoked
    * @param issuers the CAs whose CRLs are accepted
    */
-  static ReloadingCrls open(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
-    if (file.isEmpty()) {
-      return new ReloadingCrls(file, "", issuers, RevocationLists.NONE);
-    }
-    String stamp = FileChangeStamp.of(file.get());
-    return new ReloadingCrls(file, stamp, issuers, RevocationLists.read(file.get(), issuers));
+  ReloadingCrls(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
+    this.file = file;
+    this.issuers = issuers;
+    lists =
+        new ReloadingValue<>(
+            file.stream().toList(),
+            () -> file.isEmpty() ? RevocationLists.NONE : RevocationLists.read(file.get(), issuers));
   }
 
   RevocationLists lists() {
-    return lists;
+    return lists.get();
   }
 
   /** Reloads if the file or the issuers changed, and returns whether new CRLs are in force. */
@@ -65,42 +55,38 @@ final class ReloadingCrls {
       return false;
     }
     logIfOverdue(file.get());
-    String currentStamp = FileChangeStamp.of(file.get());
-    if (currentStamp.equals(stamp) && currentIssuers.equals(issuers)) {
-      reloadError.clear();
+    if (!lists.reloadIfChanged(
+        !currentIssuers.equals(issuers), () -> reload(file.get(), currentIssuers), this::logError)) {
       return false;
     }
-    try {
-      RevocationLists loaded = RevocationLists.read(file.get(), currentIssuers);
-      Optional<String> rollback = loaded.findRollback(lists, currentIssuers);
-      if (rollback.isPresent()) {
-        throw new IOException(file.get() + ": " + rollback.get());
-      }
-      lists = loaded;
-      stamp = currentStamp;
-      issuers = currentIssuers;
-      isOverdueLogged = false;
-      reloadError.clear();
-      LOG.info(
-          "event=tls_revocations_reloaded crl={} revoked={} next_update={} loaded the"
-              + " changed CRL file, which is now in force (revoked is the number of certificates"
-              + " that it lists)",
-          file.get(),
-          loaded.revokedCount(),
-          loaded.nextUpdate());
-      return true;
-    } catch (IOException | RuntimeException e) {
-      String error = String.valueOf(e.getMessage());
-      if (reloadError.recordAndShouldLog(error)) {
-        LOG.error(
-            "event=tls_revocations_refused cannot reload the CRL file; the previous CRL"
-                + " stays in force (revoked certificates: {}): {}; newly revoked certificates are"
-                + " still accepted until you fix the file",
-            lists.revokedCount(),
-            error);
-      }
-      return false;
+    issuers = currentIssuers;
+    isOverdueLogged = false;
+    LOG.info(
+        "event=tls_revocations_reloaded crl={} revoked={} next_update={} loaded the"
+            + " changed CRL file, which is now in force (revoked is the number of certificates"
+            + " that it lists)",
+        file.get(),
+        lists().revokedCount(),
+        lists().nextUpdate());
+    return true;
+  }
+
+  private RevocationLists reload(Path from, List<X509Certificate> trusted) throws IOException {
+    RevocationLists loaded = RevocationLists.read(from, trusted);
+    Optional<String> rollback = loaded.findRollback(lists(), trusted);
+    if (rollback.isPresent()) {
+      throw new IOException(from + ": " + rollback.get());
     }
+    return loaded;
+  }
+
+  private void logError(String error) {
+    LOG.error(
+        "event=tls_revocations_refused cannot reload the CRL file; the previous CRL"
+            + " stays in force (revoked certificates: {}): {}; newly revoked certificates are"
+            + " still accepted until you fix the file",
+        lists().revokedCount(),
+        error);
   }
 
   @GuardedBy("this") private void logIfOverdue(Path from) {
@@ -111,14 +97,14 @@ final class ReloadingCrls {
   }
 
   private boolean isOverdue() {
-    return Instant.now().isAfter(lists.nextUpdate());
+    return Instant.now().isAfter(lists().nextUpdate());
   }
 
   private String overdueMessage(Path from) {
     return "the CRL in "
         + from
         + " was due for an update on "
-        + lists.nextUpdate()
+        + lists().nextUpdate()
         + "; it stays in force, but certificates revoked after it was issued are still accepted"
         + " (expected the CA's latest CRL)";
   }
@@ -126,19 +112,18 @@ final class ReloadingCrls {
   /** Returns the current warnings, including one if the local certificate is revoked. */
   List<String> warnings(Certificate localCertificate) {
     List<String> warnings = new ArrayList<>();
-    reloadError
-        .current()
+    lists.error()
         .ifPresent(
             error ->
                 warnings.add(
                     "the CRL file has changed but cannot be loaded; the previous CRL, with "
-                        + Plural.of(lists.revokedCount(), "revoked certificate")
+                        + Plural.of(lists().revokedCount(), "revoked certificate")
                         + ", stays in force: "
                         + error));
     if (isOverdue()) {
       file.ifPresent(from -> warnings.add(overdueMessage(from)));
     }
-    if (lists.isRevoked(localCertificate)) {
+    if (lists().isRevoked(localCertificate)) {
       warnings.add(
           "this node's certificate is revoked, so other nodes reject it (expected a new"
               + " certificate: bindery cert renew)");

@@ -39,24 +39,17 @@ public final class ReloadingTls {
   private final ReloadingKeySelector keyManager;
   private final ReloadingCrls revocations;
   private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
-  private final ReloadErrorTracker reloadError = new ReloadErrorTracker();
-  private volatile TlsMaterial material;
+  private final ReloadingValue<TlsMaterial> material;
   private volatile long lastCheckNanos = System.nanoTime();
 
-  @GuardedBy("this") private String stamp;
-
-  private ReloadingTls(
-      TlsFiles files,
-      CertificateNameVerifier localVerifier,
-      String stamp,
-      TlsMaterial material,
-      ReloadingCrls revocations) {
+  private ReloadingTls(TlsFiles files, CertificateNameVerifier localVerifier) throws IOException {
     this.files = files;
     this.localVerifier = localVerifier;
-    this.stamp = stamp;
-    this.material = material;
-    this.revocations = revocations;
-    keyManager = new ReloadingKeySelector(this, material);
+    material =
+        new ReloadingValue<>(
+            List.of(files.ca(), files.certificate(), files.key()), () -> read(files, localVerifier));
+    revocations = new ReloadingCrls(files.crl(), material.get().issuers());
+    keyManager = new ReloadingKeySelector(this, material.get());
   }
 
   /**
@@ -75,14 +68,7 @@ public final class ReloadingTls {
    */
   public static ReloadingTls open(TlsFiles files, CertificateNameVerifier localVerifier)
       throws IOException {
-    String stamp = stamp(files);
-    TlsMaterial material = read(files, localVerifier);
-    return new ReloadingTls(
-        files, localVerifier, stamp, material, ReloadingCrls.open(files.crl(), material.issuers()));
-  }
-
-  private static String stamp(TlsFiles files) {
-    return FileChangeStamp.of(files.ca(), files.certificate(), files.key());
+    return new ReloadingTls(files, localVerifier);
   }
 
   private static TlsMaterial read(TlsFiles files, CertificateNameVerifier localVerifier)
@@ -101,17 +87,17 @@ public final class ReloadingTls {
   }
 
   public X509Certificate certificate() {
-    return material.certificate();
+    return material.get().certificate();
   }
 
   /** Returns the earliest expiry in the local certificate chain. */
   public Instant expiry() {
-    return material.expiry();
+    return material.get().expiry();
   }
 
   /** Returns the expiry of the CA that signed the local chain. */
   public Instant caExpiry() {
-    return material.caExpiry();
+    return material.get().caExpiry();
   }
 
   /** Returns when the next CRL is due; {@link Instant#MAX} if none is. */
@@ -120,7 +106,7 @@ public final class ReloadingTls {
   }
 
   TlsMaterial material() {
-    return material;
+    return material.get();
   }
 
   public void checkRevoked(Certificate... chain) throws CertificateException {
@@ -179,24 +165,8 @@ public final class ReloadingTls {
 
   public synchronized void reloadIfChanged() {
     lastCheckNanos = System.nanoTime();
-    reloadMaterialIfChanged();
-    if (revocations.reloadIfChanged(material.issuers())) {
-      revocationListeners.forEach(Runnable::run);
-    }
-  }
-
-  @GuardedBy("this") private void reloadMaterialIfChanged() {
-    String currentStamp = stamp(files);
-    if (currentStamp.equals(stamp)) {
-      reloadError.clear();
-      return;
-    }
-    try {
-      TlsMaterial loaded = read(files, localVerifier);
-      keyManager.use(loaded);
-      material = loaded;
-      stamp = currentStamp;
-      reloadError.clear();
+    if (material.reloadIfChanged(/* isForced= */ false, this::reload, this::logError)) {
+      TlsMaterial loaded = material.get();
       LOG.info(
           "event=tls_reloaded cert={} subject=\"{}\" number={} until={} authorities={}"
               + " loaded the changed TLS files, which new connections now use (number is the"
@@ -207,24 +177,31 @@ public final class ReloadingTls {
           loaded.certificate().getSerialNumber().toString(16),
           loaded.expiry(),
           loaded.caCertificates().size());
-    } catch (IOException | RuntimeException e) {
-      String error = String.valueOf(e.getMessage());
-      if (reloadError.recordAndShouldLog(error)) {
-        LOG.error(
-            "event=tls_files_refused cannot reload the TLS files; still using the previous"
-                + " certificate, valid until {}: {}; fix the files before that certificate"
-                + " expires",
-            material.expiry(),
-            error);
-      }
     }
+    if (revocations.reloadIfChanged(material.get().issuers())) {
+      revocationListeners.forEach(Runnable::run);
+    }
+  }
+
+  private TlsMaterial reload() throws IOException {
+    TlsMaterial loaded = read(files, localVerifier);
+    keyManager.use(loaded);
+    return loaded;
+  }
+
+  private void logError(String error) {
+    LOG.error(
+        "event=tls_files_refused cannot reload the TLS files; still using the previous"
+            + " certificate, valid until {}: {}; fix the files before that certificate expires",
+        expiry(),
+        error);
   }
 
   /** Returns the current warnings: unusable files, revocation, an overdue CRL or a near expiry. */
   public List<String> warnings() {
-    TlsMaterial current = material;
+    TlsMaterial current = material.get();
     List<String> warnings = revocations.warnings(current.certificate());
-    Optional<String> reloadFailure = reloadError.current();
+    Optional<String> reloadFailure = material.error();
     if (reloadFailure.isPresent()) {
       warnings.add(
           "the TLS files have changed but cannot be loaded; still using the previous certificate,"

@@ -4,7 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
 import bindery.feeder.AckListener.Committed;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.model.LineLimit;
 import bindery.model.UpdateLimits;

@@ -6,7 +6,7 @@ import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedTracker.AckedProgress;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.LineLimit;
 import java.io.IOException;
 import java.nio.file.Files;

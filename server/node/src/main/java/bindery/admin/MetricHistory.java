@@ -1,6 +1,6 @@
 package bindery.admin;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package bindery.admin;
 
 import bindery.feed.SessionRegistry;
 import bindery.log.v1.Source;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;

@@ -1,6 +1,6 @@
 package bindery.admin;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

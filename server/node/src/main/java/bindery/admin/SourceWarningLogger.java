@@ -1,6 +1,6 @@
 package bindery.admin;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
 import java.time.Duration;

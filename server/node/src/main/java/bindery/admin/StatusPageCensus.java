@@ -1,6 +1,6 @@
 package bindery.admin;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.store.scan.BindingCensus;
 import java.time.Duration;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import bindery.log.v1.DeleteLink;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PlainName;

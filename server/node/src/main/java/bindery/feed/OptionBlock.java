@@ -1,5 +1,8 @@
 package bindery.feed;
 
+import bindery.wire.MalformedMessageException;
+import bindery.wire.OctetReader;
+import bindery.wire.OptionReader;
 import bindery.base.Plural;
 import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
@@ -9,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Splits a sequence of DHCPv6 options (RFC 8415 21.1): code (2), length (2), data.
+ * Holds the DHCPv6 options of a feed item, so that they can be filtered and joined again.
  *
  * @param options the complete options, in their original order
  * @param error describes the incomplete option after them, if there is one
@@ -22,11 +25,7 @@ record OptionBlock(List<Option> options, Optional<String> error) {
   }
 
   /** One option with its header, as a view of the input. */
-  record Option(ByteString octets) {
-    int code() {
-      return readUint16(octets, 0);
-    }
-
+  record Option(int code, ByteString octets) {
     ByteString data() {
       return octets.substring(HEADER_SIZE);
     }
@@ -35,36 +34,26 @@ record OptionBlock(List<Option> options, Optional<String> error) {
   /** Reads options up to the end, or up to the first one that is cut off. */
   static OptionBlock read(ByteString octets) {
     List<Option> options = new ArrayList<>();
+    OptionReader reader = new OptionReader(OctetReader.of(octets.toByteArray(), 0, octets.size()));
     int offset = 0;
-    while (offset < octets.size()) {
+    try {
+      while (reader.next()) {
+        int end = offset + HEADER_SIZE + reader.size();
+        options.add(new Option(reader.code(), octets.substring(offset, end)));
+        offset = end;
+      }
+      return new OptionBlock(options, Optional.empty());
+    } catch (MalformedMessageException e) {
       int remaining = octets.size() - offset;
-      if (remaining < HEADER_SIZE) {
-        String error =
-            "truncated option header of "
-                + Plural.of(remaining, "octet")
-                + " at offset "
-                + offset
-                + " (expected 4 octets)";
-        return new OptionBlock(options, Optional.of(error));
-      }
-      int length = readUint16(octets, offset + 2);
-      if (length > remaining - HEADER_SIZE) {
-        String error =
-            "option "
-                + readUint16(octets, offset)
-                + " at offset "
-                + offset
-                + " is truncated: its length field is "
-                + length
-                + " (expected at most the remaining "
-                + Plural.of(remaining - HEADER_SIZE, "octet")
-                + ")";
-        return new OptionBlock(options, Optional.of(error));
-      }
-      options.add(new Option(octets.substring(offset, offset + HEADER_SIZE + length)));
-      offset += HEADER_SIZE + length;
+      String error =
+          remaining < HEADER_SIZE
+              ? "truncated option header of %s at offset %s (expected 4 octets)"
+                  .formatted(Plural.of(remaining, "octet"), offset)
+              : "option %s at offset %s is truncated: its length field is %s (expected at most the remaining %s)"
+                  .formatted(
+                      reader.code(), offset, reader.size(), Plural.of(remaining - HEADER_SIZE, "octet"));
+      return new OptionBlock(options, Optional.of(error));
     }
-    return new OptionBlock(options, Optional.empty());
   }
 
   /**
@@ -100,9 +89,5 @@ record OptionBlock(List<Option> options, Optional<String> error) {
 
   static ByteString join(List<Option> options) {
     return ByteString.copyFrom(options.stream().map(Option::octets).toList());
-  }
-
-  private static int readUint16(ByteString octets, int offset) {
-    return (octets.byteAt(offset) & 0xff) << 8 | (octets.byteAt(offset + 1) & 0xff);
   }
 }

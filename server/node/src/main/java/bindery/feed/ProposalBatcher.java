@@ -5,7 +5,7 @@ import bindery.grpc.GrpcErrors;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.raft.model.ProposalPriority;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;

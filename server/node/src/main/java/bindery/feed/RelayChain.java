@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.wire.RelayData;
 import bindery.base.Plural;
 import bindery.feed.OptionBlock.Option;
 import bindery.model.Duid;
@@ -78,7 +79,6 @@ final class RelayChain {
     }
     Set<ByteString> relayIds = new LinkedHashSet<>();
     Set<ByteString> remoteIds = new LinkedHashSet<>();
-    ByteString linkAddress = ByteString.EMPTY;
     List<RelayHop> cleaned = new ArrayList<>(hops.size());
     // Outermost first: at the limit, the IDs of the operator's relays win over a client's
     // forgeries.
@@ -86,10 +86,10 @@ final class RelayChain {
       RelayHop hop = hops.get(i);
       checkHeader(hop, i);
       cleaned.add(clean(hop, i, relayIds, remoteIds, ignored));
-      if (!isUnspecified(hop.getLinkAddress())) {
-        linkAddress = hop.getLinkAddress(); // the innermost one remains
-      }
     }
+    RelayHop nearest = RelayData.nearest(hops, RelayChain::linkAddressOf);
+    ByteString linkAddress =
+        linkAddressOf(nearest).isUnspecified() ? ByteString.EMPTY : nearest.getLinkAddress();
     ByteString peer = source.isEmpty() ? hops.get(0).getLinkAddress() : source;
     List<RelayHop> stored = limitSize(limitCount(cleaned, ignored), ignored);
     return new RelayChain(linkAddress, encode(stored, peer), relayIds, remoteIds);
@@ -262,13 +262,8 @@ final class RelayChain {
     return badRelay(field + " is " + Plural.of(address.size(), "octet") + " long (expected 16)");
   }
 
-  private static boolean isUnspecified(ByteString address) {
-    for (int i = 0; i < address.size(); i++) {
-      if (address.byteAt(i) != 0) {
-        return false;
-      }
-    }
-    return true;
+  private static Ipv6Address linkAddressOf(RelayHop hop) {
+    return Ipv6Address.of(hop.getLinkAddress().toByteArray());
   }
 
   private static ByteString encode(List<RelayHop> hops, ByteString peer) {

@@ -31,7 +31,7 @@ final class ClientIdentifiers {
   private final Duid client;
   private final Bytes hardwareAddress;
   private final Optional<Bytes> modem;
-  private final List<RelayHop> innermostFirst = new ArrayList<>();
+  private final List<RelayHop> hops;
 
   /**
    * Parses the relay data.
@@ -42,10 +42,8 @@ final class ClientIdentifiers {
   ClientIdentifiers(Duid client, Bytes hardwareAddress, Bytes relayData) {
     this.client = client;
     this.hardwareAddress = hardwareAddress;
-    List<RelayHop> hops = parseHops(relayData);
+    hops = RelayData.hopsOf(relayData.toArray(), relayData.size());
     modem = CableModem.address(hops);
-    innermostFirst.addAll(hops);
-    Collections.reverse(innermostFirst);
   }
 
   static ClientIdentifiers of(BindingDetails binding) {
@@ -53,20 +51,11 @@ final class ClientIdentifiers {
         binding.key().client(), binding.hardwareAddress(), binding.relayData());
   }
 
-  private static List<RelayHop> parseHops(Bytes relayData) {
-    Bytes message = IdentifierText.from(relayData, Ipv6Address.SIZE);
-    try {
-      return message.isEmpty() ? List.of() : new RelayData(Ipv6Address.UNSPECIFIED, message).hops();
-    } catch (MalformedMessageException e) {
-      return List.of(); // the feed stores only valid relay data, and the lease matters more
-    }
-  }
-
   /** Returns the data of a relay option, starting with the relay nearest to the client. */
   List<Bytes> relayOptions(int code) {
     List<Bytes> values = new ArrayList<>();
-    for (RelayHop hop : innermostFirst) {
-      for (DhcpOption option : hop.options()) {
+    for (int i = hops.size() - 1; i >= 0; i--) {
+      for (DhcpOption option : hops.get(i).options()) {
         if (option.code() == code) {
           values.add(option.data());
         }
@@ -105,11 +94,9 @@ final class ClientIdentifiers {
     if (!hardwareAddresses.isEmpty()) {
       holder.setHardwareAddress(IdentifierText.formatHardwareAddress(hardwareAddresses.get(0)));
     }
-    for (RelayHop hop : innermostFirst) {
-      if (!hop.linkAddress().isUnspecified()) {
-        holder.setLinkAddress(hop.linkAddress().toString());
-        break;
-      }
+    if (!hops.isEmpty()) {
+      Ipv6Address link = RelayData.nearest(hops, RelayHop::linkAddress).linkAddress();
+      holder.setLinkAddress(link.isUnspecified() ? "" : link.toString());
     }
     relayIds.forEach(id -> holder.addRelayIds(id.toString()));
     remoteIds.forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));

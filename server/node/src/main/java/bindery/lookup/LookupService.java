@@ -2,7 +2,7 @@ package bindery.lookup;
 
 import bindery.grpc.ApiCaller;
 import bindery.grpc.BlockingResponseStream;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.tls.CertificatePrincipal;
 import bindery.v1.ExportLeasesRequest;

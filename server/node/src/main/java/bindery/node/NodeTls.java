@@ -6,7 +6,7 @@ import bindery.apiclient.ApiSecurity;
 import bindery.grpc.ApiTls;
 import bindery.leasequery.LeasequeryTlsOptions;
 import bindery.metric.CallbackMetrics;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.node.config.TlsConfig;
 import bindery.raft.model.PeerTls;
 import bindery.tls.CertificateAuthenticator;

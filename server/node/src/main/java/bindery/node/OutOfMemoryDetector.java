@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;

@@ -1,6 +1,6 @@
 package bindery.query;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Duid;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;

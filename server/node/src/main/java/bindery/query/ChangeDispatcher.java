@@ -1,6 +1,6 @@
 package bindery.query;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.DhcpTime;
 import bindery.store.ChangeListener;
 import bindery.store.row.BindingChange;

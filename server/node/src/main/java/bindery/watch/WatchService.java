@@ -1,6 +1,6 @@
 package bindery.watch;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;

@@ -100,11 +100,6 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
 
   /** Returns the innermost hop with a link-address (RFC 8415 13.1), else the innermost hop. */
   Hop nearest() {
-    for (int i = hops.size() - 1; i >= 0; i--) {
-      if (!hops.get(i).link().isUnspecified()) {
-        return hops.get(i);
-      }
-    }
-    return hops.get(hops.size() - 1);
+    return RelayData.nearest(hops, Hop::link);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.PrefixTable;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -23,7 +24,7 @@ final class InterfaceSnapshot {
   private final Map<String, HostInterface> byName = new HashMap<>();
   private final Map<Integer, HostInterface> byIndex = new HashMap<>();
   private final Map<Ipv6Address, List<HostInterface>> owners = new HashMap<>();
-  private final PrefixIndex<HostInterface> networks = new PrefixIndex<>();
+  private final PrefixTable<HostInterface> networks = new PrefixTable<>();
   private final Set<Ipv6Address> shared = new HashSet<>();
   private final Map<Integer, Long> createdAfter = new HashMap<>();
 
@@ -85,7 +86,7 @@ final class InterfaceSnapshot {
    */
   List<HostInterface> onLink(Ipv6Address address) {
     List<HostInterface> own = owners.get(address);
-    List<HostInterface> found = own == null ? networks.find(address) : own;
+    List<HostInterface> found = own == null ? networks.longestMatch(address).values().stream().distinct().toList() : own;
     if (found.size() < 2) {
       return found;
     }
@@ -103,7 +104,8 @@ final class InterfaceSnapshot {
 
   /** Returns the smallest connected network that contains the address. */
   Optional<Ipv6Prefix> network(Ipv6Address address) {
-    return networks.longest(address);
+    int length = networks.longestMatch(address).length();
+    return length < 0 ? Optional.empty() : Optional.of(new Ipv6Prefix(address.masked(length), length));
   }
 
   Optional<HostInterface> findByName(String name) {

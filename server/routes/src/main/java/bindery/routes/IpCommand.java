@@ -1,6 +1,6 @@
 package bindery.routes;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import bindery.client.ChangeReceiver;
 import bindery.client.ClientOptions;
 import bindery.client.ExchangeObserver;
 import bindery.client.FollowRefusedException;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

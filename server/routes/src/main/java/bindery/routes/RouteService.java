@@ -5,7 +5,7 @@ import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
 import bindery.metric.PrometheusTextFormatter;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.LineLimit;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.PrefixTable;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -35,7 +36,7 @@ final class ScopeFilter {
 
   @GuardedBy("this") private final Map<Bytes, QuerySubject> relays = new HashMap<>();
 
-  @GuardedBy("this") private PrefixIndex<QuerySubject> links = new PrefixIndex<>();
+  @GuardedBy("this") private PrefixTable<QuerySubject> links = new PrefixTable<>();
 
   @GuardedBy("this") private Optional<QuerySubject> anyLink = Optional.empty();
 
@@ -47,7 +48,7 @@ final class ScopeFilter {
     InterfaceSnapshot host = interfaces.get();
     learned.values().retainAll(subjects);
     relays.clear();
-    links = new PrefixIndex<>();
+    links = new PrefixTable<>();
     anyLink = subjects.stream().filter(QuerySubject::isLink).findFirst();
     for (QuerySubject subject : subjects) {
       if (subject.key() instanceof QueryKey.ByRelayId by) {
@@ -87,15 +88,15 @@ final class ScopeFilter {
             .flatMap(RelayData::nearest)
             .map(RelayHop::linkAddress)
             .orElse(Ipv6Address.UNSPECIFIED);
-    PrefixIndex<QuerySubject> networks = links;
+    PrefixTable<QuerySubject> networks = links;
     if (!link.isUnspecified()) {
       return Optional.ofNullable(learned.get(link))
-          .or(() -> networks.find(link).stream().findFirst());
+          .or(() -> networks.longestMatch(link).values().stream().findFirst());
     }
     Optional<QuerySubject> byAddress =
         data.leases().stream()
             .filter(lease -> lease.key().kind() != LeaseKey.Kind.PREFIX)
-            .flatMap(lease -> networks.find(lease.key().prefix().address()).stream())
+            .flatMap(lease -> networks.longestMatch(lease.key().prefix().address()).values().stream())
             .findFirst();
     if (byAddress.isPresent() || relay.filter(this::isFromThisHost).isEmpty()) {
       return byAddress;

@@ -1,6 +1,6 @@
 package bindery.routes;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package bindery.raft;
 
 import bindery.base.Plural;
 import bindery.base.ResourceCloser;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.raft.checkpoint.CheckpointFetcher;
 import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.member.FastElectionTrigger;

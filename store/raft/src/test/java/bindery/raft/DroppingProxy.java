@@ -1,7 +1,7 @@
 package bindery.raft;
 
 import bindery.FreePorts;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -6,7 +6,7 @@ import bindery.client.LeasequeryClient;
 import bindery.client.QueryResult;
 import bindery.client.UnreachableException;
 import bindery.model.Bytes;
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.model.NodeApi;

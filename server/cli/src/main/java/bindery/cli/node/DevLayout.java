@@ -1,6 +1,6 @@
 package bindery.cli.node;
 
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.Setting;

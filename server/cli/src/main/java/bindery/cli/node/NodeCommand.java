@@ -1,7 +1,7 @@
 package bindery.cli.node;
 
 import bindery.command.ReloadSignal;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.node.DirectMemoryCheck;
 import bindery.node.Logging;
 import bindery.node.Node;

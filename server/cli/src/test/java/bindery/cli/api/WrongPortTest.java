@@ -11,7 +11,7 @@ import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
 import bindery.cli.StubLeasequeryServer;
 import bindery.cli.feed.FeedJsonCommandTest;
-import bindery.model.DevPorts;
+import bindery.base.DevPorts;
 import bindery.model.HostPort;
 import bindery.model.NodeApi;
 import java.io.IOException;

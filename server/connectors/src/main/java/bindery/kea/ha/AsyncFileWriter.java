@@ -1,6 +1,6 @@
 package bindery.kea.ha;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;

@@ -7,7 +7,7 @@ import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

@@ -2,10 +2,10 @@ package bindery.kea.ha;
 
 import bindery.kea.JsonText;
 import bindery.kea.KeaRefusedException;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
-import bindery.model.PortProbe;
+import bindery.base.PortProbe;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;

@@ -1,7 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.kea.ha.KeaReconciler.Outcome;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.v1.JobStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package bindery.node.config;
 
 import bindery.leasequery.RequestorRule;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

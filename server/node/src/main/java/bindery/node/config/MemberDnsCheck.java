@@ -1,6 +1,6 @@
 package bindery.node.config;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.model.Member;
 import java.net.InetAddress;

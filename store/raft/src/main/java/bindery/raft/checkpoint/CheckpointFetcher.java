@@ -2,7 +2,7 @@ package bindery.raft.checkpoint;
 
 import bindery.base.DurableFiles;
 import bindery.model.Backoff;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.raft.peer.MemberAdmission;

@@ -1,9 +1,9 @@
 package bindery.raft.member;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.model.Member;
-import bindery.model.PortProbe;
+import bindery.base.PortProbe;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.Peers;

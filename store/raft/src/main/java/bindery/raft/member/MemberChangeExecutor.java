@@ -1,6 +1,6 @@
 package bindery.raft.member;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Member;
 import bindery.peer.v1.Newcomer;
 import bindery.peer.v1.ReconfigureReply;

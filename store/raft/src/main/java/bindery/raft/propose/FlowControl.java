@@ -1,7 +1,7 @@
 package bindery.raft.propose;
 
 import bindery.log.v1.Command;
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.Timings;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;

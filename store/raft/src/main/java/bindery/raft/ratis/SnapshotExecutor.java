@@ -1,6 +1,6 @@
 package bindery.raft.ratis;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

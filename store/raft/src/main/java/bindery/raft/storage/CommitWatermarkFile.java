@@ -1,6 +1,6 @@
 package bindery.raft.storage;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

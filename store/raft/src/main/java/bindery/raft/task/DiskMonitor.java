@@ -1,6 +1,6 @@
 package bindery.raft.task;
 
-import bindery.model.DaemonThreads;
+import bindery.base.DaemonThreads;
 import bindery.model.FileShortage;
 import java.io.IOException;
 import java.time.Duration;

@@ -46,24 +46,18 @@ public record AccessLine(
 
   /** Parses stored relay data; empty if there is none or it is malformed. */
   public static Optional<AccessLine> of(Bytes relayData) {
-    int size = relayData.size() - Ipv6Address.SIZE;
-    if (size <= 0) {
+    List<RelayHop> hops = RelayData.hopsOf(relayData.toArray(), relayData.size());
+    if (hops.isEmpty()) {
       return Optional.empty();
     }
-    Bytes message = Bytes.of(relayData.toArray(), Ipv6Address.SIZE, size);
-    List<RelayHop> hops;
-    try {
-      hops = new RelayData(Ipv6Address.UNSPECIFIED, message).hops();
-    } catch (MalformedMessageException e) {
-      return Optional.empty();
-    }
-    // The innermost value of each wins. A layer 2 relay has no link-address (RFC 6221).
+    Ipv6Address linkAddress = RelayData.nearest(hops, RelayHop::linkAddress).linkAddress();
+    // The innermost value of each option wins.
     AccessLine line = NONE;
     Bytes modem = CableModem.address(hops).orElse(Bytes.EMPTY);
     for (RelayHop hop : hops) {
       line =
           new AccessLine(
-              hop.linkAddress().isUnspecified() ? line.linkAddress : hop.linkAddress(),
+              linkAddress,
               hop.option(OptionCode.INTERFACE_ID).map(DhcpOption::data).orElse(line.interfaceId),
               hop.option(OptionCode.SUBSCRIBER_ID).map(DhcpOption::data).orElse(line.subscriberId),
               modem,

@@ -1,4 +1,5 @@
 package bindery.store.model;
+import bindery.base.PrefixTable;
 
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
@@ -139,8 +140,8 @@ public final class Topology {
 
   /** Returns true if the address is in an on-link prefix or pool of any link (V-13). */
   public boolean covers(Ipv6Address address) {
-    return ranges().prefixes.longestMatch(host(address)).length() >= 0
-        || ranges().pools.longestMatch(host(address)).length() >= 0;
+    return ranges().prefixes.longestMatch(address).length() >= 0
+        || ranges().pools.longestMatch(address).length() >= 0;
   }
 
   /**
@@ -148,7 +149,7 @@ public final class Topology {
    * several tie.
    */
   public Optional<Link> byLinkAddress(Ipv6Address linkAddress) {
-    return unique(ranges().prefixes.longestMatch(host(linkAddress)).values());
+    return unique(ranges().prefixes.longestMatch(linkAddress).values());
   }
 
   public boolean hasInterfaceIds() {

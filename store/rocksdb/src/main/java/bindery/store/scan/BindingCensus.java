@@ -1,5 +1,9 @@
 package bindery.store.scan;
 
+import bindery.wire.DhcpOption;
+import bindery.wire.RelayData;
+import bindery.wire.RelayHop;
+import java.util.List;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
@@ -33,9 +37,6 @@ public record BindingCensus(
   public static final int GROUPS_MAX = 100_000;
 
   // The sizes of a RELAY-FORW header and an option header (RFC 8415 9 and 21.1).
-  private static final int HOP_HEADER_SIZE = 34;
-  private static final int OPTION_HEADER_SIZE = 4;
-  private static final int LINK_ADDRESS_OFFSET = 2;
 
   public BindingCensus {
     byLink = Map.copyOf(byLink);
@@ -94,30 +95,15 @@ public record BindingCensus(
    * is no relay, or a relay sent a valid relay-ID.
    */
   private static @Nullable Ipv6Address linkAddressWithoutRelayId(byte[] relayData, int size) {
-    Ipv6Address found = null;
-    int offset = Ipv6Address.SIZE;
-    boolean hasHop = true;
-    while (hasHop && offset + HOP_HEADER_SIZE <= size) {
-      Ipv6Address linkAddress = Ipv6Address.of(relayData, offset + LINK_ADDRESS_OFFSET);
-      found = found == null || !linkAddress.isUnspecified() ? linkAddress : found;
-      offset += HOP_HEADER_SIZE;
-      // The store keeps the nested relay message as a hop's last option.
-      hasHop = false;
-      while (!hasHop && offset + OPTION_HEADER_SIZE <= size) {
-        int code = readUnsignedShort(relayData, offset);
-        int length = readUnsignedShort(relayData, offset + 2);
-        if (code == OptionCode.RELAY_ID && Duid.isValidSize(length)) {
+    List<RelayHop> hops = RelayData.hopsOf(relayData, size);
+    for (RelayHop hop : hops) {
+      for (DhcpOption option : hop.options()) {
+        if (option.code() == OptionCode.RELAY_ID && Duid.isValidSize(option.data().size())) {
           return null;
         }
-        hasHop = code == OptionCode.RELAY_MESSAGE;
-        offset += OPTION_HEADER_SIZE + (hasHop ? 0 : length);
       }
     }
-    return found;
-  }
-
-  private static int readUnsignedShort(byte[] data, int offset) {
-    return (data[offset] & 0xff) << 8 | (data[offset + 1] & 0xff);
+    return hops.isEmpty() ? null : RelayData.nearest(hops, RelayHop::linkAddress).linkAddress();
   }
 
   /** Returns false if the key is new and the map is full. */

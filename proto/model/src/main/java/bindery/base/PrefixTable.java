@@ -1,4 +1,4 @@
-package bindery.store.model;
+package bindery.base;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -14,13 +14,13 @@ import java.util.function.BiConsumer;
  * Maps IPv6 prefixes to values and finds the prefixes that contain a given one. A lookup costs one
  * step per prefix length in use. Filled once by its creator, then only read.
  */
-final class PrefixTable<T> {
+public final class PrefixTable<T> {
   // Longest first.
   private final Map<Integer, Map<Ipv6Address, List<T>>> byLength =
       new TreeMap<>(Collections.reverseOrder());
 
   /** Adds a value; a prefix may have several. */
-  void add(Ipv6Prefix prefix, T value) {
+  public void add(Ipv6Prefix prefix, T value) {
     byLength
         .computeIfAbsent(prefix.length(), length -> new HashMap<>())
         .computeIfAbsent(prefix.address(), address -> new ArrayList<>())
@@ -31,7 +31,7 @@ final class PrefixTable<T> {
    * Calls the consumer with the length and value of every prefix that contains {@code inner},
    * longest first.
    */
-  void forEachContaining(Ipv6Prefix inner, BiConsumer<Integer, T> consumer) {
+  public void forEachContaining(Ipv6Prefix inner, BiConsumer<Integer, T> consumer) {
     byLength.forEach(
         (length, byAddress) -> {
           if (length <= inner.length()) {
@@ -43,7 +43,7 @@ final class PrefixTable<T> {
   }
 
   /** Returns the values of the longest prefix that contains {@code inner}; empty if none does. */
-  Match<T> longestMatch(Ipv6Prefix inner) {
+  public Match<T> longestMatch(Ipv6Prefix inner) {
     for (Map.Entry<Integer, Map<Ipv6Address, List<T>>> entry : byLength.entrySet()) {
       if (entry.getKey() <= inner.length()) {
         List<T> values = entry.getValue().get(inner.address().masked(entry.getKey()));
@@ -55,10 +55,15 @@ final class PrefixTable<T> {
     return new Match<>(-1, List.of());
   }
 
+  /** Returns the values of the longest prefix that contains the address. */
+  public Match<T> longestMatch(Ipv6Address address) {
+    return longestMatch(new Ipv6Prefix(address, 8 * Ipv6Address.SIZE));
+  }
+
   /**
    * Holds the result of a longest-prefix match.
    *
    * @param length the matched length; -1 if there is no match
    */
-  record Match<T>(int length, List<T> values) {}
+  public record Match<T>(int length, List<T> values) {}
 }

@@ -1,0 +1,17 @@
+package bindery.base;
+
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Creates daemon threads that all have the same name. Thread-safe.
+ *
+ * @param name the thread name
+ */
+public record DaemonThreads(String name) implements ThreadFactory {
+  @Override
+  public Thread newThread(Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+}

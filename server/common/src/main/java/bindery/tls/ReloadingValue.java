@@ -1,0 +1,83 @@
+package bindery.tls;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Holds a value that was loaded from files, and reloads it when their metadata changes. If that
+ * fails, the previous value stays. Thread-safe.
+ */
+public final class ReloadingValue<T> {
+  /** Reads the files. */
+  public interface Loader<T> {
+    T load() throws IOException;
+  }
+
+  private final List<Path> files;
+  private volatile T value;
+  private volatile Optional<String> error = Optional.empty();
+
+  @GuardedBy("this") private List<String> stamps;
+
+  @GuardedBy("this") private String loggedError = "";
+
+  public ReloadingValue(List<Path> files, Loader<T> loader) throws IOException {
+    this.files = List.copyOf(files);
+    stamps = files.stream().map(ReloadingValue::stamp).toList();
+    value = loader.load();
+  }
+
+  public T get() {
+    return value;
+  }
+
+  /** Returns why the changed files cannot be loaded; empty if the value is current. */
+  Optional<String> error() {
+    return error;
+  }
+
+  /**
+   * Reloads the value if a file has changed, and returns whether it did.
+   *
+   * @param isForced true to reload unchanged files too
+   * @param errorLog receives an error once, when two checks in a row have found it. Files that are
+   *     replaced one by one are briefly inconsistent
+   */
+  public synchronized boolean reloadIfChanged(
+      boolean isForced, Loader<T> loader, Consumer<String> errorLog) {
+    List<String> current = files.stream().map(ReloadingValue::stamp).toList();
+    boolean isChanged = isForced || !current.equals(stamps);
+    try {
+      value = isChanged ? loader.load() : value;
+      stamps = current;
+      error = Optional.empty();
+      loggedError = "";
+      return isChanged;
+    } catch (IOException | RuntimeException e) {
+      String message = String.valueOf(e.getMessage());
+      boolean persists = error.equals(Optional.of(message));
+      error = Optional.of(message);
+      if (persists && !loggedError.equals(message)) {
+        loggedError = message;
+        errorLog.accept(message);
+      }
+      return false;
+    }
+  }
+
+  // Includes ctime, so that a change of permissions counts too.
+  private static String stamp(Path file) {
+    try {
+      return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+          ? Files.readAttributes(file, "unix:ctime,lastModifiedTime,size,ino").toString()
+          : Files.readAttributes(file, "lastModifiedTime,size").toString();
+    } catch (IOException e) {
+      return e.toString(); // the file may be being replaced
+    }
+  }
+}
