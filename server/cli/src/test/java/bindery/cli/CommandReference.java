@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class CommandReference {
   private static final String NODE = "node";
   private static final Set<String> SETTING_FLAGS =
-      NodeSettings.ALL.stream().map(Setting::flag).collect(toSet());
+      NodeSettings.all().stream().map(Setting::flag).collect(toSet());
 
   private final CommandLine root;
 

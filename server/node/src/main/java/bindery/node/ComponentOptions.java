@@ -1,5 +1,14 @@
 package bindery.node;
+import bindery.node.config.LeasequerySettings;
+import bindery.node.config.NodeSettings;
 
+import bindery.store.rocks.StoreOptions;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.WaitLimits;
+import bindery.leasequery.ActiveQueryOptions;
+import bindery.leasequery.UdpOptions;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.SettingType;
@@ -14,38 +23,77 @@ final class ComponentOptions {
   private ComponentOptions() {}
 
   static ReplicaOptions replica(NodeConfig config, Optional<NodeTls> nodeTls) {
-    NodeConfig.Raft raft = config.raft();
     return new ReplicaOptions(
         config.identity(),
-        new ReplicaOptions.Timing(raft.electionTimeout(), config.leasequery().barrierTimeout()),
-        raft.snapshots(),
-        raft.freeBytesMin(),
-        config.store(),
+        new ReplicaOptions.Timing(
+            config.get(NodeSettings.RAFT_ELECTION_TIMEOUT),
+            config.get(LeasequerySettings.BARRIER_TIMEOUT)),
+        new ReplicaOptions.Snapshots(
+            config.get(NodeSettings.RAFT_SNAPSHOT_LOG_BYTES),
+            config.get(NodeSettings.RAFT_SNAPSHOT_INTERVAL),
+            config.get(NodeSettings.RAFT_KEPT_ENTRIES)),
+        config.get(NodeSettings.RAFT_FREE_SPACE_MIN),
+        new StoreOptions(config.get(NodeSettings.STORE_CACHE), config.get(NodeSettings.STORE_MEMTABLES)),
         config.feed().initial(),
         nodeTls.map(NodeTls::peerTls));
   }
 
   static LeasequeryOptions leasequery(NodeConfig config, Optional<NodeTls> nodeTls) {
-    NodeConfig.Leasequery section = config.leasequery();
-    ReadMode reads =
-        switch (section.reads()) {
-          case LINEARIZABLE -> ReadMode.LINEARIZABLE;
-          case BOUNDED ->
-              section.maxStaleness().equals(SettingType.UNLIMITED)
-                  ? ReadMode.UNLIMITED
-                  : ReadMode.bounded(section.maxStaleness());
-        };
     return new LeasequeryOptions(
-        List.of(section.listen()),
-        reads,
-        section.barrierTimeout(),
+        List.of(config.get(LeasequerySettings.LISTEN)),
+        readMode(config),
+        config.get(LeasequerySettings.BARRIER_TIMEOUT),
         FileDescriptorBudget.leasequeryLimits(FileDescriptorBudget.limit(), config),
         Math.max(2, Runtime.getRuntime().availableProcessors()),
-        section.requestors(),
-        section.proxies(),
-        Set.copyOf(section.sensitiveOptions()),
-        section.udp(),
-        section.tlsListen().flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),
-        section.active());
+        config.list(LeasequerySettings.REQUESTORS),
+        config.list(LeasequerySettings.PROXIES),
+        Set.copyOf(config.list(LeasequerySettings.SENSITIVE_OPTIONS)),
+        config.find(LeasequerySettings.UDP_LISTEN).map(listen -> udp(config, listen)),
+        config.find(LeasequerySettings.TLS_LISTEN).flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),
+        active(config));
+  }
+
+  private static ReadMode readMode(NodeConfig config) {
+    Duration staleness = config.get(LeasequerySettings.MAX_STALENESS);
+    return switch (config.get(LeasequerySettings.READS)) {
+      case LINEARIZABLE -> ReadMode.LINEARIZABLE;
+      case BOUNDED ->
+          staleness.equals(SettingType.UNLIMITED) ? ReadMode.UNLIMITED : ReadMode.bounded(staleness);
+    };
+  }
+
+  /** Returns the limits as configured; {@link FileDescriptorBudget} may lower them. */
+  static LeasequeryLimits limits(NodeConfig config) {
+    return new LeasequeryLimits(
+        config.get(LeasequerySettings.MAX_CONNECTIONS),
+        config.get(LeasequerySettings.MAX_CONNECTIONS_PER_REQUESTOR),
+        config.get(LeasequerySettings.MAX_QUERIES),
+        config.get(LeasequerySettings.MAX_QUERIES_PER_REQUESTOR),
+        config.get(LeasequerySettings.MAX_EMPTY_REPLIES),
+        Math.toIntExact(config.get(LeasequerySettings.OUTPUT_MEMORY)),
+        Math.toIntExact(config.get(LeasequerySettings.LEAST_PROGRESS)),
+        config.get(LeasequerySettings.DATA_TIMEOUT),
+        config.get(LeasequerySettings.IDLE_TIMEOUT),
+        config.get(LeasequerySettings.MAX_ANSWER_TIME),
+        new WaitLimits(
+            config.get(LeasequerySettings.MAX_WAITING),
+            config.get(LeasequerySettings.MAX_WAIT),
+            WaitLimits.IDLE_GRACE));
+  }
+
+  static ActiveQueryOptions active(NodeConfig config) {
+    return ActiveQueryOptions.of(
+        config.get(LeasequerySettings.ACTIVE),
+        config.get(LeasequerySettings.MAX_ACTIVE),
+        config.get(LeasequerySettings.STARTTLS));
+  }
+
+  private static UdpOptions udp(NodeConfig config, InetSocketAddress listen) {
+    return new UdpOptions(
+        listen,
+        config.get(LeasequerySettings.UDP_RELAYED),
+        config.get(LeasequerySettings.UDP_MAX_QUERIES),
+        config.get(LeasequerySettings.UDP_MAX_QUERIES_PER_REQUESTOR),
+        config.get(LeasequerySettings.UDP_MAX_RATE));
   }
 }

@@ -34,7 +34,7 @@ final class FileDescriptorBudget {
   static void check(NodeConfig config) {
     int waiting = leasequeryLimits(limit(), config).waiting().maxWaiting();
     String lowered =
-        waiting < config.leasequery().limits().waiting().maxWaiting()
+        waiting < ComponentOptions.limits(config).waiting().maxWaiting()
             ? "; leasequery.max-waiting has been lowered to " + waiting
             : "";
     findShortage(limit(), leasequeryConnections(config))
@@ -46,14 +46,14 @@ final class FileDescriptorBudget {
    * the files that the store and the Raft log need.
    */
   static LeasequeryLimits leasequeryLimits(long limit, NodeConfig config) {
-    LeasequeryLimits limits = config.leasequery().limits();
+    LeasequeryLimits limits = ComponentOptions.limits(config);
     long missing = Math.max(0, RESERVED + leasequeryConnections(config) - limit);
     return limits.withMaxWaiting((int) Math.max(0, limits.waiting().maxWaiting() - missing));
   }
 
   /** Returns how many leasequery connections may be open, waiting ones and subscriptions too. */
   static int leasequeryConnections(NodeConfig config) {
-    return config.leasequery().limits().maxOpen() + config.leasequery().active().maxSubscriptions();
+    return ComponentOptions.limits(config).maxOpen() + ComponentOptions.active(config).maxSubscriptions();
   }
 
   static Optional<String> findShortage(long limit, int leasequeryConnections) {

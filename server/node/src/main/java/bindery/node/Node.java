@@ -1,4 +1,6 @@
 package bindery.node;
+import bindery.node.config.LeasequerySettings;
+import bindery.node.config.NodeSettings;
 
 import bindery.admin.AdminHttpServer;
 import bindery.admin.AdminService;
@@ -156,14 +158,14 @@ public final class Node implements AutoCloseable {
     FileDescriptorBudget.check(config);
     DirectMemoryCheck.findWarning(
             DirectMemoryCheck.maxDirectMemory(),
-            config.leasequery().limits(),
-            config.leasequery().active().maxSubscriptions())
+            ComponentOptions.limits(config),
+            ComponentOptions.active(config).maxSubscriptions())
         .ifPresent(text -> LOG.warn("event=answer_memory_tight {}", text));
     add(OutOfMemoryDetector.start(this::fail));
     Optional<NodeTls> nodeTls = startTls();
     HealthMetrics.register(metrics, config.identity().node(), ProgramVersion.get(), health);
     ConsoleAccess access = new ConsoleAccess(nodeTls.map(NodeTls::authenticator));
-    add(AdminHttpServer.start(config.http(), health, metrics, statusPage, access));
+    add(AdminHttpServer.start(config.get(NodeSettings.HTTP_LISTEN), health, metrics, statusPage, access));
     LeasequeryOptions options = ComponentOptions.leasequery(config, nodeTls);
     LeasequeryPorts ports = add(LeasequeryPorts.reserve(options));
     Replica replica = startReplica(nodeTls);
@@ -194,7 +196,7 @@ public final class Node implements AutoCloseable {
     Replica replica = add(Replica.start(ComponentOptions.replica(config, nodeTls), this::fail));
     health.monitor(replica);
     nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
-    StoreScrubber scrubber = add(StoreScrubber.start(replica, config.scrubInterval(), metrics));
+    StoreScrubber scrubber = add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL), metrics));
     health.monitor(scrubber);
     add(NodeReporter.start(replica, health, feederSessions, scrubber));
     ReplicaMetrics.register(metrics, replica);
@@ -249,7 +251,7 @@ public final class Node implements AutoCloseable {
     ApiServer api =
         add(
             ApiServer.start(
-                config.api(),
+                config.get(NodeSettings.API_LISTEN),
                 FeedService.of(replica, feederSessions, metrics),
                 List.of(admin, watch, lookupService),
                 nodeTls.map(NodeTls::apiServerTls),
@@ -288,7 +290,7 @@ public final class Node implements AutoCloseable {
         add(
             EmbeddedKeaConnector.start(
                 options,
-                config.api(),
+                config.get(NodeSettings.API_LISTEN),
                 nodeTls.map(NodeTls::apiClientSecurity).orElse(null),
                 metrics));
   }
@@ -310,7 +312,7 @@ public final class Node implements AutoCloseable {
     statusPage.setContent(
         new StatusPageJson(
             nodeInfo,
-            config.http(),
+            config.get(NodeSettings.HTTP_LISTEN),
             replica,
             lookup::census,
             leasequery.stats()::runningAnswers,
@@ -392,7 +394,7 @@ public final class Node implements AutoCloseable {
     LOG.info("event=stopping node={}", config.identity().node());
     LeasequeryServer leasequery = leasequeryServer;
     if (leasequery != null) {
-      leasequery.prepareStop(config.leasequery().stopDelay(), () -> fatalError.get() != null);
+      leasequery.prepareStop(config.find(LeasequerySettings.STOP_DELAY), () -> fatalError.get() != null);
     }
     components.closeAll();
     LOG.info("event=stopped node={}", config.identity().node());

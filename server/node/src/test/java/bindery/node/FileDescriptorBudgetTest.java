@@ -35,7 +35,7 @@ final class FileDescriptorBudgetTest {
   void waitQueue_neverTakesTheFilesOfTheStore() throws Exception {
     NodeConfig config = NodeConfig.load(Map.of(), Map.of(), null);
     assertThat(FileDescriptorBudget.leasequeryLimits(4_096, config))
-        .isEqualTo(config.leasequery().limits());
+        .isEqualTo(ComponentOptions.limits(config));
     assertThat(FileDescriptorBudget.leasequeryLimits(2_048, config).maxOpen()).isEqualTo(1_024);
     assertThat(FileDescriptorBudget.leasequeryLimits(1_024, config).maxOpen()).isEqualTo(10);
   }

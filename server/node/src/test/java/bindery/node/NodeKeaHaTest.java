@@ -1,4 +1,5 @@
 package bindery.node;
+import bindery.node.config.NodeSettings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -84,7 +85,7 @@ final class NodeKeaHaTest {
       ConfigSource source = source(kea);
       NodeConfig config = source.load();
       String listen = NodeConfig.formatAddress(config.keaHa().orElseThrow().listen());
-      String metrics = NodeConfig.formatAddress(config.http());
+      String metrics = NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN));
       try (Node node = Node.start(source, config)) {
         await()
             .atMost(TIMEOUT)
@@ -106,7 +107,7 @@ final class NodeKeaHaTest {
         assertThat(directory.resolve("data").resolve("kea-ha")).isDirectory();
 
         try (ServerList api =
-                new ServerList(List.of(HostPort.parse(NodeConfig.formatAddress(config.api()))));
+                new ServerList(List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))));
             FeedStream other =
                 FeedStream.open(
                     api,

@@ -1,4 +1,6 @@
 package bindery.node;
+import bindery.node.config.LeasequerySettings;
+import bindery.node.config.NodeSettings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,13 +50,13 @@ final class NodeListenTest {
     return HttpClient.newHttpClient()
         .send(
             HttpRequest.newBuilder(
-                    URI.create("http://" + NodeConfig.formatAddress(config.http()) + path))
+                    URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }
 
   private static void connect(NodeConfig config) throws IOException {
-    InetSocketAddress listen = config.leasequery().listen();
+    InetSocketAddress listen = config.get(LeasequerySettings.LISTEN);
     new Socket(listen.getAddress(), listen.getPort()).close();
   }
 

@@ -1,4 +1,6 @@
 package bindery.node;
+import bindery.node.config.LeasequerySettings;
+import bindery.node.config.NodeSettings;
 
 import static org.awaitility.Awaitility.await;
 
@@ -69,11 +71,11 @@ final class SingleNodeCluster implements AutoCloseable {
   }
 
   String apiAddress() {
-    return NodeConfig.formatAddress(config.api());
+    return NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN));
   }
 
   String leasequeryAddress() {
-    return NodeConfig.formatAddress(config.leasequery().listen());
+    return NodeConfig.formatAddress(config.get(LeasequerySettings.LISTEN));
   }
 
   /** Registers a source by opening a feed session. */
@@ -84,7 +86,7 @@ final class SingleNodeCluster implements AutoCloseable {
             : null;
     try (ServerList api =
             new ServerList(
-                List.of(HostPort.parse(NodeConfig.formatAddress(config.api()))), security);
+                List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))), security);
         FeedStream stream =
             FeedStream.open(
                 api, new FeederId(source, "test", 1), FeedOptions.DEFAULT, acked -> {})) {
@@ -95,7 +97,7 @@ final class SingleNodeCluster implements AutoCloseable {
   HttpResponse<String> response(String path) throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(
-                URI.create("http://" + NodeConfig.formatAddress(config.http()) + path))
+                URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
             .build(),
         HttpResponse.BodyHandlers.ofString());
   }

@@ -90,7 +90,7 @@ final class TlsConfigTest {
                 Path.of("/etc/bindery/tls/n1.crt"),
                 Path.of("/etc/bindery/tls/n1.key"),
                 Optional.of(Path.of("/etc/bindery/tls/ca.crl"))));
-    assertThat(config.leasequery().tlsListen().orElseThrow().getPort()).isEqualTo(5_473);
+    assertThat(config.find(LeasequerySettings.TLS_LISTEN).orElseThrow().getPort()).isEqualTo(5_473);
     assertThat(config.warnings()).isEmpty();
   }
 
@@ -138,7 +138,7 @@ final class TlsConfigTest {
     ConfigSource source = new ConfigSource(flags, Map.of(), file);
     NodeConfig config = source.load();
     assertThat(config.fileProblems()).isEmpty();
-    List<HostPort> api = List.of(HostPort.parse(NodeConfig.formatAddress(config.api())));
+    List<HostPort> api = List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN))));
     try (Node node = Node.start(source, config);
         ServerList viewer =
             new ServerList(
@@ -184,7 +184,7 @@ final class TlsConfigTest {
     return HttpClient.newHttpClient()
         .send(
             HttpRequest.newBuilder(
-                    URI.create("http://" + NodeConfig.formatAddress(config.http()) + path))
+                    URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }

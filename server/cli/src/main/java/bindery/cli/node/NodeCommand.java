@@ -79,7 +79,7 @@ public final class NodeCommand implements Callable<Integer> {
   public static CommandLine create() {
     CommandLine line = new CommandLine(new NodeCommand());
     CommandSpec spec = line.getCommandSpec();
-    for (Setting<?> setting : NodeSettings.ALL) {
+    for (Setting<?> setting : NodeSettings.all()) {
       String defaultHelp =
           setting.defaultText() == null ? "" : " Default: " + setting.defaultText() + ".";
       spec.addOption(
@@ -141,7 +141,7 @@ public final class NodeCommand implements Callable<Integer> {
   }
 
   private int run(ConfigSource source, NodeConfig loaded) {
-    Logging.enableNodeLogging(loaded.log());
+    Logging.enableNodeLogging(loaded.get(NodeSettings.LOG_FORMAT));
     loaded.warnings().forEach(w -> LOG.warn("event=config_warning {}", w));
     // In the background, so that an unresponsive name server does not delay startup.
     new DaemonThreads("member-hosts")
@@ -186,7 +186,7 @@ public final class NodeCommand implements Callable<Integer> {
 
   private Map<String, String> flags() {
     Map<String, String> flags = new HashMap<>();
-    for (Setting<?> setting : NodeSettings.ALL) {
+    for (Setting<?> setting : NodeSettings.all()) {
       String text = spec.findOption(setting.flag()).getValue();
       if (text != null) {
         flags.put(setting.key(), text);

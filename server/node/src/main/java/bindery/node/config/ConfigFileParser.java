@@ -48,7 +48,7 @@ final class ConfigFileParser {
   private ConfigFileParser(Path file, ConfigProblems problems) {
     this.file = file;
     this.problems = problems;
-    NodeSettings.ALL.forEach(setting -> settings.put(setting.key(), setting));
+    NodeSettings.all().forEach(setting -> settings.put(setting.key(), setting));
   }
 
   /** Returns the values by key. Unreadable entries are added to {@code problems} and omitted. */

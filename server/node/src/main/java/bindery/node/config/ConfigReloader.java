@@ -96,7 +96,7 @@ public final class ConfigReloader implements AutoCloseable {
   }
 
   private void apply(NodeConfig next) {
-    if (!next.withReloadedOptionsOf(current).equals(current)) {
+    if (current.needsRestartFor(next)) {
       LOG.warn(
           "event=config_changed the configuration file has changed; only leasequery.requestors and"
               + " leasequery.proxies are reloaded, so restart the node to apply the other changes");
@@ -104,11 +104,11 @@ public final class ConfigReloader implements AutoCloseable {
     next.warnings().stream()
         .filter(warning -> !current.warnings().contains(warning))
         .forEach(warning -> LOG.warn("event=config_warning {}", warning));
-    if (!next.leasequery().requestors().equals(current.leasequery().requestors())) {
-      requestorListener.accept(next.leasequery().requestors());
+    if (!next.list(LeasequerySettings.REQUESTORS).equals(current.list(LeasequerySettings.REQUESTORS))) {
+      requestorListener.accept(next.list(LeasequerySettings.REQUESTORS));
     }
-    if (!next.leasequery().proxies().equals(current.leasequery().proxies())) {
-      proxyListener.accept(next.leasequery().proxies());
+    if (!next.list(LeasequerySettings.PROXIES).equals(current.list(LeasequerySettings.PROXIES))) {
+      proxyListener.accept(next.list(LeasequerySettings.PROXIES));
     }
     current = next;
   }

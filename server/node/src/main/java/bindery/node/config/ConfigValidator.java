@@ -20,8 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates constraints between node options, and derives the values that depend on several of
- * them. A constraint is skipped if one of its options could not be parsed.
+ * Validates constraints between node options. A constraint is skipped if one of its options could not be parsed.
  */
 final class ConfigValidator {
   private static final String SINGLE_NODE_RAFT_LISTEN = "127.0.0.1:5471";
@@ -50,56 +49,6 @@ final class ConfigValidator {
     checkPorts(values, problems);
     checkOutputMemory(values, problems);
     KeaHaConfig.check(values, problems);
-  }
-
-  /**
-   * Builds the limits of the leasequery server.
-   *
-   * @throws IllegalArgumentException if they are inconsistent, which {@link #check} reports
-   */
-  static LeasequeryLimits limits(ConfigValues values) {
-    return new LeasequeryLimits(
-        values.get(LeasequerySettings.MAX_CONNECTIONS),
-        values.get(LeasequerySettings.MAX_CONNECTIONS_PER_REQUESTOR),
-        values.get(LeasequerySettings.MAX_QUERIES),
-        values.get(LeasequerySettings.MAX_QUERIES_PER_REQUESTOR),
-        values.get(LeasequerySettings.MAX_EMPTY_REPLIES),
-        clampToInt(values.get(LeasequerySettings.OUTPUT_MEMORY)),
-        clampToInt(values.get(LeasequerySettings.LEAST_PROGRESS)),
-        values.get(LeasequerySettings.DATA_TIMEOUT),
-        values.get(LeasequerySettings.IDLE_TIMEOUT),
-        values.get(LeasequerySettings.MAX_ANSWER_TIME),
-        new WaitLimits(
-            values.get(LeasequerySettings.MAX_WAITING),
-            values.get(LeasequerySettings.MAX_WAIT),
-            WaitLimits.IDLE_GRACE));
-  }
-
-  static ActiveQueryOptions activeOptions(ConfigValues values) {
-    return ActiveQueryOptions.of(
-        values.get(LeasequerySettings.ACTIVE),
-        values.get(LeasequerySettings.MAX_ACTIVE),
-        values.get(LeasequerySettings.STARTTLS));
-  }
-
-  static Optional<UdpOptions> udpOptions(ConfigValues values) {
-    return Optional.ofNullable(values.find(LeasequerySettings.UDP_LISTEN))
-        .map(
-            listen ->
-                new UdpOptions(
-                    listen,
-                    values.get(LeasequerySettings.UDP_RELAYED),
-                    values.get(LeasequerySettings.UDP_MAX_QUERIES),
-                    values.get(LeasequerySettings.UDP_MAX_QUERIES_PER_REQUESTOR),
-                    values.get(LeasequerySettings.UDP_MAX_RATE)));
-  }
-
-  static List<String> proxies(ConfigValues values) {
-    return Objects.requireNonNullElse(values.find(LeasequerySettings.PROXIES), List.of());
-  }
-
-  private static int clampToInt(long size) {
-    return (int) Math.min(Integer.MAX_VALUE, size);
   }
 
   private static void checkOutputMemory(ConfigValues values, ConfigProblems problems) {
@@ -137,7 +86,7 @@ final class ConfigValidator {
                 + " is below 30s, which is not recommended (RFC 5460 5.6)");
       }
     }
-    if (new ProxyList(proxies(values)).includesLoopback()) {
+    if (new ProxyList(Objects.requireNonNullElse(values.find(LeasequerySettings.PROXIES), List.of())).includesLoopback()) {
       warnings.add(
           "leasequery.proxies includes a loopback address, so bindery query on this host cannot"
               + " connect directly; let the proxy connect from another address of this host");

@@ -26,7 +26,7 @@ final class ConfigValues {
       ConfigProblems problems) {
     Map<String, String> fromFile = file == null ? Map.of() : ConfigFileParser.read(file, problems);
     ConfigValues result = new ConfigValues();
-    for (Setting<?> setting : NodeSettings.ALL) {
+    for (Setting<?> setting : NodeSettings.all()) {
       String flag = flags.get(setting.key());
       String variable = environment.get(setting.environmentVariable());
       String inFile = fromFile.get(setting.key());

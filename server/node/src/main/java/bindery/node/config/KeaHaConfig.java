@@ -88,7 +88,7 @@ public record KeaHaConfig(
     List<String> warnings = new ArrayList<>();
     InetSocketAddress listen = values.find(KeaHaSettings.LISTEN);
     if (listen == null) {
-      KeaHaSettings.ALL.stream()
+      KeaHaSettings.GROUP.all().stream()
           .filter(values::isSet)
           .findFirst()
           .ifPresent(

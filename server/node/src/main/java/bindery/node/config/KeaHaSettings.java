@@ -15,6 +15,8 @@ import java.util.List;
  * come from {@link KeaHaOption}; this class adds the value types.
  */
 final class KeaHaSettings {
+  static final SettingGroup GROUP = new SettingGroup();
+
   private static final SettingType<Path> FILE =
       new SettingType<>("a file path", SettingType.Shape.SCALAR, SettingType.DIRECTORY.parser());
 
@@ -29,7 +31,7 @@ final class KeaHaSettings {
           "a user name without a colon", SettingType.Shape.SCALAR, KeaHaSettings::parseUser);
 
   static final Setting<InetSocketAddress> LISTEN =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           key(KeaHaOption.LISTEN),
           SettingType.LISTEN_ADDRESS,
           KeaHaOption.LISTEN.defaultValue().orElseThrow(),
@@ -38,14 +40,14 @@ final class KeaHaSettings {
               + " queues its updates in memory without limit. Disabled if unset.");
 
   static final Setting<List<URI>> KEA_URLS =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           key(KeaHaOption.KEA),
           URL_LIST,
           "[ \"http://127.0.0.1:8005/\" ]",
           KeaHaOption.KEA.description(KeaHaSettings::key) + " Required with kea-ha.listen.");
 
   static final Setting<String> SOURCE =
-      Setting.of(
+      GROUP.of(
           "kea-ha.source",
           SettingType.NAME,
           "kea",
@@ -93,26 +95,6 @@ final class KeaHaSettings {
   static final Setting<Path> KEA_CA =
       setting(KeaHaOption.KEA_AUTHORITY, FILE, "/etc/bindery/kea-ca.crt");
 
-  static final List<Setting<?>> ALL =
-      List.of(
-          LISTEN,
-          KEA_URLS,
-          SOURCE,
-          CONFIG,
-          CONTROL_SOCKET,
-          WAIT_FOR_COMMIT,
-          ACK_WITHIN,
-          RECONCILE_EVERY,
-          PAGE,
-          INBOUND_USER,
-          INBOUND_PASSWORD_FILE,
-          OUTBOUND_USER,
-          OUTBOUND_PASSWORD_FILE,
-          CERTIFICATE,
-          KEY,
-          CLIENT_CA,
-          KEA_CA);
-
   private KeaHaSettings() {}
 
   private static String key(KeaHaOption option) {
@@ -120,7 +102,7 @@ final class KeaHaSettings {
   }
 
   private static <T> Setting<T> setting(KeaHaOption option, SettingType<T> type) {
-    return Setting.of(
+    return GROUP.of(
         key(option),
         type,
         option.defaultValue().orElseThrow(),
@@ -128,7 +110,7 @@ final class KeaHaSettings {
   }
 
   private static <T> Setting<T> setting(KeaHaOption option, SettingType<T> type, String example) {
-    return Setting.withoutDefault(
+    return GROUP.withoutDefault(
         key(option), type, example, option.description(KeaHaSettings::key));
   }
 

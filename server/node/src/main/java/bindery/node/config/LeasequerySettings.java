@@ -12,11 +12,13 @@ import java.util.List;
 
 /** Declares the options of the {@code leasequery} section, in sample file order. */
 public final class LeasequerySettings {
+  static final SettingGroup GROUP = new SettingGroup();
+
   private static final String OUTPUT_MEMORY_MIN =
       (LeasequeryLimits.OUTPUT_BYTES_PER_QUERY_MIN >> 10) + "KiB";
 
   public static final Setting<InetSocketAddress> LISTEN =
-      Setting.of(
+      GROUP.of(
           "leasequery.listen",
           SettingType.LISTEN_ADDRESS,
           "[::]:547",
@@ -24,8 +26,8 @@ public final class LeasequerySettings {
               + " CAP_NET_BIND_SERVICE. With no configuration file, members or requestors, the"
               + " default is 127.0.0.1:547.");
 
-  static final Setting<InetSocketAddress> TLS_LISTEN =
-      Setting.withoutDefault(
+  public static final Setting<InetSocketAddress> TLS_LISTEN =
+      GROUP.withoutDefault(
           "leasequery.tls-listen",
           SettingType.LISTEN_ADDRESS,
           "[::]:5473",
@@ -33,8 +35,8 @@ public final class LeasequerySettings {
               + " listed in leasequery.requestors and present a relay, viewer, operator or node"
               + " certificate signed by tls.ca. Requires the tls section. Disabled if unset.");
 
-  static final Setting<InetSocketAddress> UDP_LISTEN =
-      Setting.withoutDefault(
+  public static final Setting<InetSocketAddress> UDP_LISTEN =
+      GROUP.withoutDefault(
           "leasequery.udp-listen",
           SettingType.SPECIFIC_LISTEN_ADDRESS,
           "[2001:db8::547]:547",
@@ -42,40 +44,40 @@ public final class LeasequerySettings {
               + " address of this host, not [::], because replies are sent from it. Disabled if"
               + " unset.");
 
-  static final Setting<Boolean> UDP_RELAYED =
-      Setting.of(
+  public static final Setting<Boolean> UDP_RELAYED =
+      GROUP.of(
           "leasequery.udp-relayed",
           SettingType.BOOLEAN,
           "false",
           "Answers UDP queries that were forwarded by a relay. leasequery.requestors then checks"
               + " only the nearest relay, not the original requestor.");
 
-  static final Setting<Integer> UDP_MAX_QUERIES =
-      Setting.of(
+  public static final Setting<Integer> UDP_MAX_QUERIES =
+      GROUP.of(
           "leasequery.udp-max-queries",
           SettingType.LIMIT,
           "256",
           "Maximum number of concurrent UDP queries. Further queries are dropped, and the"
               + " requestors retransmit them.");
 
-  static final Setting<Integer> UDP_MAX_QUERIES_PER_REQUESTOR =
-      Setting.of(
+  public static final Setting<Integer> UDP_MAX_QUERIES_PER_REQUESTOR =
+      GROUP.of(
           "leasequery.udp-max-queries-per-requestor",
           SettingType.LIMIT,
           "64",
           "Maximum number of concurrent UDP queries from one address, unless its requestor entry"
               + " sets max-queries. Further queries are dropped.");
 
-  static final Setting<Integer> UDP_MAX_RATE =
-      Setting.of(
+  public static final Setting<Integer> UDP_MAX_RATE =
+      GROUP.of(
           "leasequery.udp-max-rate",
           SettingType.LIMIT,
           "500",
           "Maximum number of UDP datagrams per second from one address. Further datagrams are"
               + " dropped.");
 
-  static final Setting<ReadConsistency> READS =
-      Setting.of(
+  public static final Setting<ReadConsistency> READS =
+      GROUP.of(
           "leasequery.reads",
           SettingType.choice(ReadConsistency.class),
           "linearizable",
@@ -83,24 +85,24 @@ public final class LeasequerySettings {
               + " query, or the query is refused. bounded: without a quorum, the node answers from"
               + " local data up to max-staleness old, and logs this.");
 
-  static final Setting<Duration> MAX_STALENESS =
-      Setting.of(
+  public static final Setting<Duration> MAX_STALENESS =
+      GROUP.of(
           "leasequery.max-staleness",
           SettingType.DURATION_OR_UNLIMITED,
           "30s",
           "Maximum age of the data for bounded reads, measured from the last successful read"
               + " barrier (quorum check).");
 
-  static final Setting<Duration> BARRIER_TIMEOUT =
-      Setting.of(
+  public static final Setting<Duration> BARRIER_TIMEOUT =
+      GROUP.of(
           "leasequery.barrier-timeout",
           SettingType.TIMEOUT,
           "5s",
           "How long a query waits for a quorum before it gets QueryTerminated. Keep it longer than"
               + " a leader election and shorter than the relays' timeout of 10s.");
 
-  static final Setting<Duration> DATA_TIMEOUT =
-      Setting.of(
+  public static final Setting<Duration> DATA_TIMEOUT =
+      GROUP.of(
           "leasequery.data-timeout",
           SettingType.TIMEOUT,
           "30s",
@@ -108,31 +110,31 @@ public final class LeasequerySettings {
               + " its first octet, or if the requestor reads less than least-progress in this time."
               + " RFC 5460 5.6 specifies 300s; less than 30s is not recommended.");
 
-  static final Setting<Duration> IDLE_TIMEOUT =
-      Setting.of(
+  public static final Setting<Duration> IDLE_TIMEOUT =
+      GROUP.of(
           "leasequery.idle-timeout",
           SettingType.TIMEOUT,
           "300s",
           "How long a connection may stay open with no query in progress.");
 
-  static final Setting<Duration> MAX_ANSWER_TIME =
-      Setting.of(
+  public static final Setting<Duration> MAX_ANSWER_TIME =
+      GROUP.of(
           "leasequery.max-answer-time",
           SettingType.TIMEOUT,
           "10m",
           "Maximum time to send one answer. A slower requestor is disconnected, so that it cannot"
               + " hold a snapshot of the store indefinitely.");
 
-  static final Setting<Long> LEAST_PROGRESS =
-      Setting.of(
+  public static final Setting<Long> LEAST_PROGRESS =
+      GROUP.of(
           "leasequery.least-progress",
           SettingType.size("1B", "1GiB"),
           "64KiB",
           "Minimum amount of data that a requestor must read per connection in each data-timeout. A"
               + " larger value disconnects slow requestors sooner.");
 
-  static final Setting<Long> OUTPUT_MEMORY =
-      Setting.of(
+  public static final Setting<Long> OUTPUT_MEMORY =
+      GROUP.of(
           "leasequery.output-memory",
           SettingType.size(OUTPUT_MEMORY_MIN, "1GiB"),
           "1MiB",
@@ -140,8 +142,8 @@ public final class LeasequerySettings {
               + OUTPUT_MEMORY_MIN
               + " per concurrent query. The total is this value times max-connections.");
 
-  static final Setting<Integer> MAX_CONNECTIONS =
-      Setting.of(
+  public static final Setting<Integer> MAX_CONNECTIONS =
+      GROUP.of(
           "leasequery.max-connections",
           SettingType.LIMIT,
           "10",
@@ -150,8 +152,8 @@ public final class LeasequerySettings {
               + " is sent. The last slot is reserved for a requestor entry that has no slot or, if"
               + " only one prefix is listed, for such an address. Raise it if relays read slowly.");
 
-  static final Setting<Integer> MAX_CONNECTIONS_PER_REQUESTOR =
-      Setting.of(
+  public static final Setting<Integer> MAX_CONNECTIONS_PER_REQUESTOR =
+      GROUP.of(
           "leasequery.max-connections-per-requestor",
           SettingType.LIMIT,
           "10",
@@ -159,8 +161,8 @@ public final class LeasequerySettings {
               + " Also limits the address's active leasequery subscriptions. All requestor limits"
               + " apply per address, even within a listed prefix.");
 
-  static final Setting<Integer> MAX_WAITING =
-      Setting.of(
+  public static final Setting<Integer> MAX_WAITING =
+      GROUP.of(
           "leasequery.max-waiting",
           SettingType.count(0, LeasequeryLimits.COUNT_MAX),
           "2000",
@@ -171,16 +173,16 @@ public final class LeasequerySettings {
               + "s without a query. Set it above the total number of connections from all relays. 0"
               + " disables waiting.");
 
-  static final Setting<Duration> MAX_WAIT =
-      Setting.of(
+  public static final Setting<Duration> MAX_WAIT =
+      GROUP.of(
           "leasequery.max-wait",
           SettingType.TIMEOUT,
           "8s",
           "How long after its arrival a query waits for a slot before it gets QueryTerminated. Keep"
               + " it below the relays' timeout, which is often 10s.");
 
-  static final Setting<Integer> MAX_QUERIES =
-      Setting.of(
+  public static final Setting<Integer> MAX_QUERIES =
+      GROUP.of(
           "leasequery.max-queries-per-connection",
           SettingType.count(1, LeasequeryLimits.QUERIES_PER_CONNECTION_MAX),
           "4",
@@ -188,16 +190,16 @@ public final class LeasequerySettings {
               + " socket. Each query buffers up to three pages of its answer, within"
               + " output-memory.");
 
-  static final Setting<Integer> MAX_QUERIES_PER_REQUESTOR =
-      Setting.of(
+  public static final Setting<Integer> MAX_QUERIES_PER_REQUESTOR =
+      GROUP.of(
           "leasequery.max-queries-per-requestor",
           SettingType.LIMIT,
           "16",
           "Maximum number of concurrent queries from one address, across all its connections."
               + " Further queries wait.");
 
-  static final Setting<Integer> MAX_EMPTY_REPLIES =
-      Setting.of(
+  public static final Setting<Integer> MAX_EMPTY_REPLIES =
+      GROUP.of(
           "leasequery.max-empty-replies",
           SettingType.COUNT_OR_UNLIMITED,
           "unlimited",
@@ -205,8 +207,8 @@ public final class LeasequerySettings {
               + " Refusals do not count. Relays that send one query per interface need a high"
               + " limit.");
 
-  static final Setting<ActiveQueryOptions.Offer> ACTIVE =
-      Setting.of(
+  public static final Setting<ActiveQueryOptions.Offer> ACTIVE =
+      GROUP.of(
           "leasequery.active",
           SettingType.choice(ActiveQueryOptions.Offer.class),
           "none",
@@ -214,24 +216,24 @@ public final class LeasequerySettings {
               + " none: disabled. tls: requestors that use TLS. any: all allowed requestors."
               + " Subscriptions count against max-active, not max-connections.");
 
-  static final Setting<Integer> MAX_ACTIVE =
-      Setting.of(
+  public static final Setting<Integer> MAX_ACTIVE =
+      GROUP.of(
           "leasequery.max-active",
           SettingType.LIMIT,
           "100",
           "Maximum number of active leasequery subscriptions. Further requestors are refused and"
               + " must retry later.");
 
-  static final Setting<Boolean> STARTTLS =
-      Setting.of(
+  public static final Setting<Boolean> STARTTLS =
+      GROUP.of(
           "leasequery.starttls",
           SettingType.BOOLEAN,
           "false",
           "Allows a requestor on leasequery.listen to switch to TLS (STARTTLS, RFC 7653). Requires"
               + " leasequery.tls-listen.");
 
-  static final Setting<List<RequestorRule>> REQUESTORS =
-      Setting.withoutDefault(
+  public static final Setting<List<RequestorRule>> REQUESTORS =
+      GROUP.withoutDefault(
           "leasequery.requestors",
           SettingType.REQUESTORS,
           "[ \"::1\", \"127.0.0.1\", { from: \"2001:db8:ff::1\", query-types: [ 3 ] } ]",
@@ -244,8 +246,8 @@ public final class LeasequerySettings {
               + " (false denies active leasequery). Changes to this list in the file apply within"
               + " seconds, without a restart.");
 
-  static final Setting<List<String>> PROXIES =
-      Setting.withoutDefault(
+  public static final Setting<List<String>> PROXIES =
+      GROUP.withoutDefault(
           "leasequery.proxies",
           SettingType.PROXIES,
           "[ \"2001:db8:ff::1\" ]",
@@ -255,8 +257,8 @@ public final class LeasequerySettings {
               + " you trust. Changes to this list in the file apply within seconds, without a"
               + " restart.");
 
-  static final Setting<Duration> STOP_DELAY =
-      Setting.withoutDefault(
+  public static final Setting<Duration> STOP_DELAY =
+      GROUP.withoutDefault(
           "leasequery.stop-delay",
           SettingType.delay(PlannedStop.DELAY_MAX.toSeconds() + "s"),
           "5s",
@@ -267,46 +269,14 @@ public final class LeasequerySettings {
               + PlannedStop.PROXY_DELAY.toSeconds()
               + "s if leasequery.proxies is set, and otherwise 0s.");
 
-  static final Setting<List<Integer>> SENSITIVE_OPTIONS =
-      Setting.withoutDefault(
+  public static final Setting<List<Integer>> SENSITIVE_OPTIONS =
+      GROUP.withoutDefault(
           "leasequery.sensitive-options",
           SettingType.HIDDEN_OPTIONS,
           "[ 39 ]",
           "Codes of client options that are never returned, even if requested (RFC 5007 5). 47"
               + " hides all relay data; single relay options cannot be hidden. If unset, any stored"
               + " option is returned on request.");
-
-  static final List<Setting<?>> ALL =
-      List.of(
-          LISTEN,
-          TLS_LISTEN,
-          UDP_LISTEN,
-          UDP_RELAYED,
-          UDP_MAX_QUERIES,
-          UDP_MAX_QUERIES_PER_REQUESTOR,
-          UDP_MAX_RATE,
-          READS,
-          MAX_STALENESS,
-          BARRIER_TIMEOUT,
-          DATA_TIMEOUT,
-          IDLE_TIMEOUT,
-          MAX_ANSWER_TIME,
-          LEAST_PROGRESS,
-          OUTPUT_MEMORY,
-          MAX_CONNECTIONS,
-          MAX_CONNECTIONS_PER_REQUESTOR,
-          MAX_WAITING,
-          MAX_WAIT,
-          MAX_QUERIES,
-          MAX_QUERIES_PER_REQUESTOR,
-          MAX_EMPTY_REPLIES,
-          ACTIVE,
-          MAX_ACTIVE,
-          STARTTLS,
-          REQUESTORS,
-          PROXIES,
-          STOP_DELAY,
-          SENSITIVE_OPTIONS);
 
   private LeasequerySettings() {}
 

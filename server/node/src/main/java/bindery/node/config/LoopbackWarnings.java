@@ -20,16 +20,16 @@ public final class LoopbackWarnings {
     if (isSingleHost) {
       return warnings;
     }
-    if (isLoopback(config.api())) {
+    if (isLoopback(config.get(NodeSettings.API_LISTEN))) {
       warnings.add(
           message(
               NodeSettings.API_LISTEN,
-              config.api(),
+              config.get(NodeSettings.API_LISTEN),
               "feeders and bindery commands on other hosts"));
     }
-    if (isLoopback(config.leasequery().listen())) {
+    if (isLoopback(config.get(LeasequerySettings.LISTEN))) {
       warnings.add(
-          message(LeasequerySettings.LISTEN, config.leasequery().listen(), "relays and routers"));
+          message(LeasequerySettings.LISTEN, config.get(LeasequerySettings.LISTEN), "relays and routers"));
     }
     return warnings;
   }

@@ -21,51 +21,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the validated configuration of a node. The TLS files are not read yet.
- *
- * @param warnings one sentence per setting that is allowed but not recommended
+ * Holds the validated configuration of a node: the value of each {@link Setting}, and the values
+ * that are derived from several. The TLS files are not read yet. Immutable.
  */
-public record NodeConfig(
-    ReplicaOptions.MemberIdentity identity,
-    Optional<TlsFiles> tls,
-    Raft raft,
-    InetSocketAddress api,
-    InetSocketAddress http,
-    Leasequery leasequery,
-    Feed feed,
-    Optional<KeaHaConfig> keaHa,
-    StoreOptions store,
-    Duration scrubInterval,
-    LogFormat log,
-    List<String> warnings) {
+public final class NodeConfig {
   private static final String SINGLE_NODE_LEASEQUERY_LISTEN = "127.0.0.1:547";
+  private static final List<Setting<?>> RELOADED =
+      List.of(LeasequerySettings.REQUESTORS, LeasequerySettings.PROXIES);
 
-  /**
-   * Configures log replication and truncation.
-   *
-   * @param freeBytesMin with less free disk space, the node leads only if no other member can
-   */
-  public record Raft(
-      Duration electionTimeout, ReplicaOptions.Snapshots snapshots, long freeBytesMin) {}
+  private final ConfigValues values;
+  private final ReplicaOptions.MemberIdentity identity;
 
-  /**
-   * Configures the leasequery server. Without requestors, only loopback is allowed.
-   *
-   * @param stopDelay empty if the default applies, which depends on the proxies
-   */
-  public record Leasequery(
-      InetSocketAddress listen,
-      Optional<InetSocketAddress> tlsListen,
-      Optional<UdpOptions> udp,
-      LeasequerySettings.ReadConsistency reads,
-      Duration maxStaleness,
-      Duration barrierTimeout,
-      LeasequeryLimits limits,
-      List<RequestorRule> requestors,
-      List<String> proxies,
-      Optional<Duration> stopDelay,
-      List<Integer> sensitiveOptions,
-      ActiveQueryOptions active) {}
+  private NodeConfig(ConfigValues values, Map<String, String> environment) {
+    this.values = values;
+    identity = readIdentity(values, environment);
+  }
 
   /**
    * Holds the cluster-wide settings that affect stored data.
@@ -123,10 +93,10 @@ public record NodeConfig(
     if (!problems.isEmpty()) {
       throw new ConfigException(problems.list());
     }
-    return of(values, environment);
+    return new NodeConfig(values, environment);
   }
 
-  private static ReplicaOptions.MemberIdentity identity(
+  private static ReplicaOptions.MemberIdentity readIdentity(
       ConfigValues values, Map<String, String> environment) {
     String node = values.get(NodeSettings.NODE);
     String listen = formatAddress(ConfigValidator.raftListen(values));
@@ -147,72 +117,46 @@ public record NodeConfig(
         values.get(NodeSettings.JOIN));
   }
 
-  private static NodeConfig of(ConfigValues values, Map<String, String> environment) {
-    List<RequestorRule> requestors = values.find(LeasequerySettings.REQUESTORS);
-    List<Integer> sensitive = values.find(LeasequerySettings.SENSITIVE_OPTIONS);
-    return new NodeConfig(
-        identity(values, environment),
-        TlsConfig.files(values),
-        new Raft(
-            values.get(NodeSettings.RAFT_ELECTION_TIMEOUT),
-            new ReplicaOptions.Snapshots(
-                values.get(NodeSettings.RAFT_SNAPSHOT_LOG_BYTES),
-                values.get(NodeSettings.RAFT_SNAPSHOT_INTERVAL),
-                values.get(NodeSettings.RAFT_KEPT_ENTRIES)),
-            values.get(NodeSettings.RAFT_FREE_SPACE_MIN)),
-        values.get(NodeSettings.API_LISTEN),
-        values.get(NodeSettings.HTTP_LISTEN),
-        new Leasequery(
-            values.get(LeasequerySettings.LISTEN),
-            Optional.ofNullable(values.find(LeasequerySettings.TLS_LISTEN)),
-            ConfigValidator.udpOptions(values),
-            values.get(LeasequerySettings.READS),
-            values.get(LeasequerySettings.MAX_STALENESS),
-            values.get(LeasequerySettings.BARRIER_TIMEOUT),
-            ConfigValidator.limits(values),
-            requestors == null ? List.of() : List.copyOf(requestors),
-            ConfigValidator.proxies(values),
-            Optional.ofNullable(values.find(LeasequerySettings.STOP_DELAY)),
-            sensitive == null ? List.of() : List.copyOf(sensitive),
-            ConfigValidator.activeOptions(values)),
-        Feed.of(values),
-        KeaHaConfig.of(values),
-        new StoreOptions(
-            values.get(NodeSettings.STORE_CACHE), values.get(NodeSettings.STORE_MEMTABLES)),
-        values.get(NodeSettings.STORE_SCRUB_INTERVAL),
-        values.get(NodeSettings.LOG_FORMAT),
-        ConfigValidator.warnings(values));
+  /** Returns the value of an option that has a default. */
+  public <T> T get(Setting<T> setting) {
+    return values.get(setting);
   }
 
-  /** Returns a copy with the requestors, proxies and warnings of {@code other}. */
-  NodeConfig withReloadedOptionsOf(NodeConfig other) {
-    Leasequery updated =
-        new Leasequery(
-            leasequery.listen,
-            leasequery.tlsListen,
-            leasequery.udp,
-            leasequery.reads,
-            leasequery.maxStaleness,
-            leasequery.barrierTimeout,
-            leasequery.limits,
-            other.leasequery.requestors,
-            other.leasequery.proxies,
-            leasequery.stopDelay,
-            leasequery.sensitiveOptions,
-            leasequery.active);
-    return new NodeConfig(
-        identity,
-        tls,
-        raft,
-        api,
-        http,
-        updated,
-        feed,
-        keaHa,
-        store,
-        scrubInterval,
-        log,
-        other.warnings);
+  public <T> Optional<T> find(Setting<T> setting) {
+    return Optional.ofNullable(values.find(setting));
+  }
+
+  /** Returns the value of a list option, which is empty by default. */
+  public <T> List<T> list(Setting<List<T>> setting) {
+    return find(setting).orElse(List.of());
+  }
+
+  public ReplicaOptions.MemberIdentity identity() {
+    return identity;
+  }
+
+  public Optional<TlsFiles> tls() {
+    return TlsConfig.files(values);
+  }
+
+  public Feed feed() {
+    return Feed.of(values);
+  }
+
+  public Optional<KeaHaConfig> keaHa() {
+    return KeaHaConfig.of(values);
+  }
+
+  /** Returns one sentence per setting that is allowed but not recommended. */
+  public List<String> warnings() {
+    return ConfigValidator.warnings(values);
+  }
+
+  /** Returns whether the two differ in an option that takes effect only at the next start. */
+  boolean needsRestartFor(NodeConfig other) {
+    return !feed().equals(other.feed())
+        || NodeSettings.all().stream()
+            .anyMatch(each -> !RELOADED.contains(each) && !find(each).equals(other.find(each)));
   }
 
   /**
@@ -220,10 +164,10 @@ public record NodeConfig(
    */
   public List<String> fileProblems() {
     List<String> problems = new ArrayList<>();
-    tls.ifPresent(
+    tls().ifPresent(
         files -> problems.addAll(TlsConfig.problems(files, identity.cluster(), identity.node())));
     var unused =
-        keaHa.map(
+        keaHa().map(
             endpoint -> endpoint.options(identity.node(), identity.dataDirectory(), problems));
     return problems;
   }

@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import java.util.Comparator;
 import bindery.model.NodeApi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -11,12 +12,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Declares every node option once, in sample file order. The {@code tls}, {@code leasequery} and
+ * Declares the node options. The {@code tls}, {@code leasequery} and
  * {@code kea-ha} sections have their own classes.
  */
 public final class NodeSettings {
+  private static final SettingGroup GROUP = new SettingGroup();
+
+  // Options outside these sections come first.
+  private static final List<String> SECTIONS =
+      List.of("tls", "raft", "api", "http", "leasequery", "feed", "kea-ha", "store", "log");
+
   public static final Setting<String> CLUSTER =
-      Setting.of(
+      GROUP.of(
           "cluster",
           SettingType.NAME,
           "bindery",
@@ -24,10 +31,10 @@ public final class NodeSettings {
               + " cluster is refused.");
 
   public static final Setting<String> NODE =
-      Setting.of("node", SettingType.NAME, "n1", "Name of this node. Must be one of the members.");
+      GROUP.of("node", SettingType.NAME, "n1", "Name of this node. Must be one of the members.");
 
   public static final Setting<Path> DATA =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "data",
           SettingType.DIRECTORY,
           "/var/lib/bindery",
@@ -36,7 +43,7 @@ public final class NodeSettings {
               + " an empty directory, because a voter that lost its disk must not vote again.");
 
   public static final Setting<Map<String, String>> MEMBERS =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "members",
           SettingType.MEMBERS,
           "{ n1: \"10.0.0.1:5471\", n2: \"10.0.0.2:5471\", n3: \"10.0.0.3:5471\" }",
@@ -44,8 +51,8 @@ public final class NodeSettings {
               + " the member list stored in the cluster applies. Host names are resolved on each"
               + " connection. If unset, this node is the only member.");
 
-  static final Setting<Boolean> JOIN =
-      Setting.of(
+  public static final Setting<Boolean> JOIN =
+      GROUP.of(
           "join",
           SettingType.BOOLEAN,
           "false",
@@ -53,8 +60,8 @@ public final class NodeSettings {
               + " or replace) instead of bootstrapping a new one. members must list that cluster's"
               + " members and this node.");
 
-  static final Setting<Boolean> INSECURE =
-      Setting.of(
+  public static final Setting<Boolean> INSECURE =
+      GROUP.of(
           "insecure",
           SettingType.BOOLEAN,
           "false",
@@ -63,15 +70,15 @@ public final class NodeSettings {
               + " network. Not needed with the tls section.");
 
   public static final Setting<InetSocketAddress> RAFT_LISTEN =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "raft.listen",
           SettingType.LISTEN_ADDRESS,
           "10.0.0.1:5471",
           "Address for Raft traffic from the other members. If unset, this node's address in"
               + " members, or 127.0.0.1:5471.");
 
-  static final Setting<Duration> RAFT_ELECTION_TIMEOUT =
-      Setting.of(
+  public static final Setting<Duration> RAFT_ELECTION_TIMEOUT =
+      GROUP.of(
           "raft.election-timeout",
           SettingType.duration("100ms", "1h"),
           "1s",
@@ -79,24 +86,24 @@ public final class NodeSettings {
               + " Below a few hundred milliseconds, a JVM or disk pause looks like a failed"
               + " leader.");
 
-  static final Setting<Long> RAFT_SNAPSHOT_LOG_BYTES =
-      Setting.of(
+  public static final Setting<Long> RAFT_SNAPSHOT_LOG_BYTES =
+      GROUP.of(
           "raft.snapshot-log-bytes",
           SettingType.size("1MiB", "1024GiB"),
           "256MiB",
           "Flushes the store and truncates the Raft log each time the log grows by this size. A"
               + " larger value means fewer flushes but a longer replay at startup.");
 
-  static final Setting<Duration> RAFT_SNAPSHOT_INTERVAL =
-      Setting.of(
+  public static final Setting<Duration> RAFT_SNAPSHOT_INTERVAL =
+      GROUP.of(
           "raft.snapshot-interval",
           SettingType.duration("1s", "365d"),
           "5m",
           "Flushes the store and truncates the Raft log at least this often, if there are new"
               + " entries.");
 
-  static final Setting<Integer> RAFT_KEPT_ENTRIES =
-      Setting.of(
+  public static final Setting<Integer> RAFT_KEPT_ENTRIES =
+      GROUP.of(
           "raft.kept-entries",
           SettingType.COUNT,
           "2000",
@@ -104,8 +111,8 @@ public final class NodeSettings {
               + " can catch up without a checkpoint. Their total size is limited to this number"
               + " times 128KiB (times 8KiB at startup).");
 
-  static final Setting<Long> RAFT_FREE_SPACE_MIN =
-      Setting.of(
+  public static final Setting<Long> RAFT_FREE_SPACE_MIN =
+      GROUP.of(
           "raft.free-space-min",
           SettingType.size("0B", "1024GiB"),
           "256MiB",
@@ -114,30 +121,30 @@ public final class NodeSettings {
               + " Set it to at least raft.snapshot-log-bytes, because the log grows by that much.");
 
   public static final Setting<InetSocketAddress> API_LISTEN =
-      Setting.of(
+      GROUP.of(
           "api.listen",
           SettingType.LISTEN_ADDRESS,
           "127.0.0.1:" + NodeApi.PORT,
           "Address of the gRPC API, used by feeders and the bindery command.");
 
   public static final Setting<InetSocketAddress> HTTP_LISTEN =
-      Setting.of(
+      GROUP.of(
           "http.listen",
           SettingType.LISTEN_ADDRESS,
           "127.0.0.1:5472",
           "HTTP address for the status page (/), health checks (/livez, /readyz?verbose) and"
               + " Prometheus metrics (/metrics).");
 
-  static final Setting<LogFormat> LOG_FORMAT =
-      Setting.of(
+  public static final Setting<LogFormat> LOG_FORMAT =
+      GROUP.of(
           "log.format",
           SettingType.choice(LogFormat.class),
           "text",
           "Log format. text: one readable line per event. json: one JSON object per line, for log"
               + " collectors.");
 
-  static final Setting<Duration> FEED_RETAIN_ENDED =
-      Setting.of(
+  public static final Setting<Duration> FEED_RETAIN_ENDED =
+      GROUP.of(
           "feed.retain-ended",
           SettingType.SECONDS,
           "24h",
@@ -145,16 +152,16 @@ public final class NodeSettings {
               + " late update cannot restore a lease. Used only at cluster bootstrap; change it"
               + " later with `bindery settings set`.");
 
-  static final Setting<Duration> FEED_SOURCE_SILENT_AFTER =
-      Setting.of(
+  public static final Setting<Duration> FEED_SOURCE_SILENT_AFTER =
+      GROUP.of(
           "feed.source-silent-after",
           SettingType.SECONDS,
           "15m",
           "How long a source may send nothing before it is considered silent. Used only at cluster"
               + " bootstrap; change it later with `bindery settings set`.");
 
-  static final Setting<Integer> FEED_SWEEP_LIMIT =
-      Setting.of(
+  public static final Setting<Integer> FEED_SWEEP_LIMIT =
+      GROUP.of(
           "feed.sweep-limit",
           SettingType.PERMILLE,
           "10%",
@@ -162,52 +169,40 @@ public final class NodeSettings {
               + " approval. Used only at cluster bootstrap; change it later with `bindery settings"
               + " set`.");
 
-  static final Setting<Long> STORE_CACHE =
-      Setting.of(
+  public static final Setting<Long> STORE_CACHE =
+      GROUP.of(
           "store.cache",
           SettingType.size("8MiB", "1024GiB"),
           "384MiB",
           "Size of the RocksDB cache for data blocks, filters and indexes. Updates become many"
               + " times slower if the filters and indexes do not fit.");
 
-  static final Setting<Long> STORE_MEMTABLES =
-      Setting.of(
+  public static final Setting<Long> STORE_MEMTABLES =
+      GROUP.of(
           "store.memtables",
           SettingType.size("1MiB", "1024GiB"),
           "64MiB",
           "Memory for RocksDB memtables (data not yet flushed to disk). A larger value means fewer"
               + " flushes but a longer replay at startup.");
 
-  static final Setting<Duration> STORE_SCRUB_INTERVAL =
-      Setting.of(
+  public static final Setting<Duration> STORE_SCRUB_INTERVAL =
+      GROUP.of(
           "store.scrub-interval",
           SettingType.duration("1s", "365d"),
           "24h",
           "Time between background checks of the store's checksums, and of its hash against the other members. The first is at most an hour after the start.");
 
-  public static final List<Setting<?>> ALL =
-      Stream.of(
-              List.of(CLUSTER, NODE, DATA, MEMBERS, JOIN, INSECURE),
-              TlsSettings.ALL,
-              List.<Setting<?>>of(
-                  RAFT_LISTEN,
-                  RAFT_ELECTION_TIMEOUT,
-                  RAFT_SNAPSHOT_LOG_BYTES,
-                  RAFT_SNAPSHOT_INTERVAL,
-                  RAFT_KEPT_ENTRIES,
-                  RAFT_FREE_SPACE_MIN,
-                  API_LISTEN,
-                  HTTP_LISTEN),
-              LeasequerySettings.ALL,
-              List.of(FEED_RETAIN_ENDED, FEED_SOURCE_SILENT_AFTER, FEED_SWEEP_LIMIT),
-              KeaHaSettings.ALL,
-              List.<Setting<?>>of(STORE_CACHE, STORE_MEMTABLES, STORE_SCRUB_INTERVAL, LOG_FORMAT))
-          .<Setting<?>>flatMap(List::stream)
-          .toList();
-
   private NodeSettings() {}
 
+  /** Returns all options, in the order of the sample file. */
+  public static List<Setting<?>> all() {
+    return Stream.of(GROUP, TlsSettings.GROUP, LeasequerySettings.GROUP, KeaHaSettings.GROUP)
+        .flatMap(group -> group.all().stream())
+        .sorted(Comparator.comparingInt(each -> SECTIONS.indexOf(each.key().split("\\.", 2)[0])))
+        .toList();
+  }
+
   public static Set<String> environmentVariables() {
-    return ALL.stream().map(Setting::environmentVariable).collect(Collectors.toSet());
+    return all().stream().map(Setting::environmentVariable).collect(Collectors.toSet());
   }
 }

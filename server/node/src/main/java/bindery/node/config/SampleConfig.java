@@ -24,7 +24,7 @@ public final class SampleConfig {
         # To check a file without starting the node: bindery node --check --config FILE
         """);
     String section = "";
-    for (Setting<?> setting : NodeSettings.ALL) {
+    for (Setting<?> setting : NodeSettings.all()) {
       int dot = setting.key().indexOf('.');
       String prefix = dot < 0 ? "" : setting.key().substring(0, dot);
       String name = setting.key().substring(dot + 1);

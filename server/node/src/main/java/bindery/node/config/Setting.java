@@ -13,15 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Setting<T>(
     String key, SettingType<T> type, @Nullable String defaultText, String example, String help) {
-  static <T> Setting<T> of(String key, SettingType<T> type, String defaultText, String help) {
-    return new Setting<>(key, type, defaultText, defaultText, help);
-  }
-
-  static <T> Setting<T> withoutDefault(
-      String key, SettingType<T> type, String example, String help) {
-    return new Setting<>(key, type, null, example, help);
-  }
-
   /** Returns the flag, such as {@code --leasequery-data-timeout}. */
   public String flag() {
     return "--" + key.replace('.', '-');

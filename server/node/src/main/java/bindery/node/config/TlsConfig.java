@@ -23,12 +23,12 @@ public final class TlsConfig {
 
   /** Returns true if any option of the {@code tls} section is set. */
   static boolean isConfigured(ConfigValues values) {
-    return TlsSettings.ALL.stream().anyMatch(values::isSet);
+    return TlsSettings.GROUP.all().stream().anyMatch(values::isSet);
   }
 
   /** Reports an incomplete section, unless one of its options already failed to parse. */
   static void checkConfig(ConfigValues values, ConfigProblems problems) {
-    if (TlsSettings.ALL.stream()
+    if (TlsSettings.GROUP.all().stream()
         .noneMatch(setting -> values.isSet(setting) && values.find(setting) == null)) {
       List<String> found = new ArrayList<>();
       var unused = read(values, found);

@@ -5,8 +5,10 @@ import java.util.List;
 
 /** Declares the options of the {@code tls} section, in sample file order. */
 final class TlsSettings {
+  static final SettingGroup GROUP = new SettingGroup();
+
   static final Setting<Path> CA =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "tls.ca",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crt",
@@ -16,14 +18,14 @@ final class TlsSettings {
               + " this section are reloaded when they change.");
 
   static final Setting<Path> CERT =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "tls.cert",
           SettingType.FILE,
           "/etc/bindery/tls/n1.crt",
           "Certificate of this node (PEM), issued for its node name by bindery cert node.");
 
   static final Setting<Path> KEY =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "tls.key",
           SettingType.FILE,
           "/etc/bindery/tls/n1.key",
@@ -31,15 +33,13 @@ final class TlsSettings {
               + " other users.");
 
   static final Setting<Path> CRL =
-      Setting.withoutDefault(
+      GROUP.withoutDefault(
           "tls.crl",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crl",
           "Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery"
               + " cert revoke. For several CAs, concatenate their CRLs. Revoked certificates are"
               + " refused, even on open connections. If unset, revocation is not checked.");
-
-  static final List<Setting<?>> ALL = List.of(CA, CERT, KEY, CRL);
 
   private TlsSettings() {}
 }

@@ -28,7 +28,7 @@ final class ConfigurePageTest {
 
   private static String table() {
     StringBuilder table = new StringBuilder(BEGIN).append("|---|---|---|---|\n");
-    for (Setting<?> setting : NodeSettings.ALL) {
+    for (Setting<?> setting : NodeSettings.all()) {
       String defaultCell =
           setting.defaultText() == null
               ? "none; e.g. `" + setting.example() + "`"

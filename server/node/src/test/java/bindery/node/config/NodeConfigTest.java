@@ -35,12 +35,12 @@ final class NodeConfigTest {
     assertThat(config.identity().members()).hasSize(1);
     assertThat(config.identity().members().get(0).address()).isEqualTo("127.0.0.1:5471");
     assertThat(config.identity().dataDirectory()).isEqualTo(Path.of("/state/bindery/n1"));
-    assertThat(config.leasequery().listen().getPort()).isEqualTo(547);
-    assertThat(config.leasequery().listen().getAddress().isLoopbackAddress()).isTrue();
-    assertThat(config.leasequery().limits().maxConnections()).isEqualTo(10);
-    assertThat(config.leasequery().limits().dataTimeout()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(config.api().getPort()).isEqualTo(5470);
-    assertThat(config.http().getPort()).isEqualTo(5472);
+    assertThat(config.get(LeasequerySettings.LISTEN).getPort()).isEqualTo(547);
+    assertThat(config.get(LeasequerySettings.LISTEN).getAddress().isLoopbackAddress()).isTrue();
+    assertThat(config.get(LeasequerySettings.MAX_CONNECTIONS)).isEqualTo(10);
+    assertThat(config.get(LeasequerySettings.DATA_TIMEOUT)).isEqualTo(Duration.ofSeconds(30));
+    assertThat(config.get(NodeSettings.API_LISTEN).getPort()).isEqualTo(5470);
+    assertThat(config.get(NodeSettings.HTTP_LISTEN).getPort()).isEqualTo(5472);
     assertThat(config.feed().initial().getSweepLimitPermille()).isEqualTo(100);
     assertThat(config.feed().initial().getRetainEndedSeconds()).isEqualTo(86_400);
     assertThat(config.feed().explicit().getAllFields()).isEmpty();
@@ -68,8 +68,8 @@ final class NodeConfigTest {
     NodeConfig config = NodeConfig.load(Map.of(), Map.of(), file);
 
     assertThat(config.identity().members()).extracting("name").containsExactly("n1", "n2", "n3");
-    assertThat(config.leasequery().reads()).isEqualTo(LeasequerySettings.ReadConsistency.BOUNDED);
-    assertThat(config.leasequery().requestors())
+    assertThat(config.get(LeasequerySettings.READS)).isEqualTo(LeasequerySettings.ReadConsistency.BOUNDED);
+    assertThat(config.list(LeasequerySettings.REQUESTORS))
         .extracting(RequestorRule::from)
         .containsExactly("2001:db8:ff::1", "2001:db8:a::/48");
     assertThat(config.feed().initial().getSweepLimitPermille()).isEqualTo(25);
@@ -88,9 +88,9 @@ final class NodeConfigTest {
 
     assertThat(configs).hasSize(3);
     assertThat(configs.get(0).identity().members()).hasSize(3);
-    assertThat(configs.get(0).leasequery().requestors()).contains(RequestorRule.of("127.0.0.1"));
-    assertThat(configs.get(0).leasequery().listen().getAddress().isLoopbackAddress()).isFalse();
-    assertThat(configs.get(1).leasequery().requestors()).hasSize(4);
+    assertThat(configs.get(0).list(LeasequerySettings.REQUESTORS)).contains(RequestorRule.of("127.0.0.1"));
+    assertThat(configs.get(0).get(LeasequerySettings.LISTEN).getAddress().isLoopbackAddress()).isFalse();
+    assertThat(configs.get(1).list(LeasequerySettings.REQUESTORS)).hasSize(4);
     assertThat(configs.get(2).leasequery().active().offer())
         .isEqualTo(ActiveQueryOptions.Offer.ANY);
   }
@@ -126,16 +126,12 @@ final class NodeConfigTest {
   void load_requestorsInEnvironment_listensBeyondLoopback() throws Exception {
     assertThat(
             NodeConfig.load(
-                    Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null)
-                .leasequery()
-                .listen()
+                    Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null).get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
         .isFalse();
     assertThat(
-            NodeConfig.load(Map.of(), Map.of(), null)
-                .leasequery()
-                .listen()
+            NodeConfig.load(Map.of(), Map.of(), null).get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
         .isTrue();
@@ -146,15 +142,12 @@ final class NodeConfigTest {
     Path file = file("leasequery: { max-connections: 20 }");
     Map<String, String> environment = Map.of("BINDERY_LEASEQUERY_MAX_CONNECTIONS", "30");
 
-    assertThat(NodeConfig.load(Map.of(), Map.of(), file).leasequery().limits().maxConnections())
+    assertThat(NodeConfig.load(Map.of(), Map.of(), file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(20);
-    assertThat(NodeConfig.load(Map.of(), environment, file).leasequery().limits().maxConnections())
+    assertThat(NodeConfig.load(Map.of(), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(30);
     assertThat(
-            NodeConfig.load(Map.of("leasequery.max-connections", "40"), environment, file)
-                .leasequery()
-                .limits()
-                .maxConnections())
+            NodeConfig.load(Map.of("leasequery.max-connections", "40"), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(40);
   }
 
@@ -200,10 +193,7 @@ final class NodeConfigTest {
                         "leasequery.output-memory", "198KiB",
                         "leasequery.least-progress", "1B"),
                     Map.of(),
-                    null)
-                .leasequery()
-                .limits()
-                .minProgressBytes())
+                    null).get(LeasequerySettings.LEAST_PROGRESS))
         .isEqualTo(1);
   }
 
@@ -231,7 +221,7 @@ final class NodeConfigTest {
             Map.of(),
             null);
 
-    assertThat(config.leasequery().udp().orElseThrow().listen().getPort()).isEqualTo(547);
+    assertThat(config.get(LeasequerySettings.UDP_LISTEN).getPort()).isEqualTo(547);
     assertThat(NodeConfig.load(Map.of(), Map.of(), null).leasequery().udp()).isEmpty();
   }
 

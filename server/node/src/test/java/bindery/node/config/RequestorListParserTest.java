@@ -45,7 +45,7 @@ final class RequestorListParserTest {
                   data-timeout: 60s
             """);
 
-    assertThat(NodeConfig.load(Map.of(), Map.of(), file).leasequery().requestors())
+    assertThat(NodeConfig.load(Map.of(), Map.of(), file).list(LeasequerySettings.REQUESTORS))
         .containsExactly(
             RequestorRule.of("::1"),
             new RequestorRule(
