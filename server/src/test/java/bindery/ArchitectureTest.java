@@ -87,8 +87,8 @@ final class ArchitectureTest {
           uses("feed", "model base store raft metric grpc"),
           uses("watch", "model base store grpc"),
           uses("lookup", "model base store wire tls query grpc"),
-          uses("console", "model base tls http lookup"),
-          uses("admin", "model base store raft metric http grpc leasequery feed lookup console"),
+          uses("admin", "model base store raft metric grpc feed"),
+          uses("console", "model base store raft metric tls http leasequery lookup admin"),
           uses(
               "node",
               "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch lookup console admin"),
@@ -346,7 +346,6 @@ final class ArchitectureTest {
           .resideOutsideOfPackages(
               "bindery.leasequery..",
               "bindery.grpc..",
-              "bindery.admin..",
               "bindery.apiclient..",
               "bindery.http..",
               "bindery.console..",

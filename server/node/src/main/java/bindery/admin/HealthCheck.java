@@ -1,6 +1,6 @@
 package bindery.admin;
 
-import bindery.console.AccessDecision;
+import java.util.function.UnaryOperator;
 import bindery.v1.CheckStatus;
 
 /**
@@ -52,9 +52,9 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
     FAILED
   }
 
-  /** Returns this check as the reader may see it. Only the feed's warnings name leases. */
-  HealthCheck visibleTo(AccessDecision reader) {
-    return type == CheckType.FEED ? new HealthCheck(type, verdict, reader.filter(text)) : this;
+  /** Returns this check with a filter applied to a text that may name leases. */
+  public HealthCheck filtered(UnaryOperator<String> filter) {
+    return type == CheckType.FEED ? new HealthCheck(type, verdict, filter.apply(text)) : this;
   }
 
   public static HealthCheck ok(CheckType type, String text) {
@@ -74,7 +74,7 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
   }
 
   /** Formats the result as a line of {@code /readyz}. */
-  String toLine() {
+  public String toLine() {
     return switch (verdict) {
       case OK -> "[+]" + type.label() + " ok: " + text;
       case WARNING -> "[!]" + type.label() + " warning: " + text;

@@ -20,10 +20,20 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Builds the response to a status call from the state of the node, its Raft group and its store.
+ * Builds the status for the API and the console, from the state of the node, its Raft group and its store.
  */
-record StatusResponseFactory(NodeInfo nodeInfo) {
+public record StatusResponseFactory(NodeInfo nodeInfo) {
   StatusResponse create(Replica replica) {
+    try (StoreView view = replica.store().view()) {
+      return createWithoutSizes(replica).toBuilder()
+          .setBindingsEstimate(BindingCounter.count(view))
+          .setStoreBytes(replica.store().sizeBytes())
+          .build();
+    }
+  }
+
+  /** Leaves out the number of bindings and the size of the store, which take time to measure. */
+  public StatusResponse createWithoutSizes(Replica replica) {
     StatusResponse.Builder status = StatusResponse.newBuilder();
     describeNode(status);
     describeReplica(status, replica.status());
@@ -71,6 +81,8 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
               .setAppliedIndex(member.appliedIndex())
               .setHeardMillis(member.lastSeenMillis())
               .setLearner(member.member().isLearner())
+              .setReachable(ReplicaHealthChecks.isRecentlySeen(member))
+              .setReady(ClusterHealth.isReady(member))
               .setSelf(member.self());
       member.clockOffsetMillis().ifPresent(memberStatus::setClockOffsetMillis);
       status.addMembers(memberStatus);
@@ -87,9 +99,7 @@ record StatusResponseFactory(NodeInfo nodeInfo) {
           .setLevelSupported(store.levelSupported())
           .setCluster(view.cluster().orElse(""))
           .setIncarnation(toByteString(view.incarnation()))
-          .setLinks(view.topology().links().size())
-          .setBindingsEstimate(BindingCounter.count(view))
-          .setStoreBytes(store.sizeBytes());
+          .setLinks(view.topology().links().size());
       view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
       List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
       for (Source source : view.sources()) {

@@ -1,4 +1,4 @@
-/** The gRPC admin service, and the HTTP endpoints for health, metrics and the status page. */
+/** The gRPC admin service, and the status, health checks and metrics of a node. */
 @NullMarked
 package bindery.admin;
 

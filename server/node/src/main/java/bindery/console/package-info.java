@@ -1,6 +1,6 @@
 /**
- * The web console: its static files, its lookup endpoints, and the rules for who may see lease data
- * on the HTTP port. {@link bindery.console.ConsoleAccess} makes that decision for every request.
+ * The node's HTTP port: the web console with its status and lookups, the health checks and the
+ * metrics. {@link bindery.console.ConsoleAccess} decides for every request who may see lease data.
  */
 @NullMarked
 package bindery.console;

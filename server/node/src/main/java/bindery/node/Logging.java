@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.admin.RecentLogEvents;
+import bindery.console.RecentLogEvents;
 import bindery.model.VisibleText;
 import bindery.node.config.LogFormat;
 import ch.qos.logback.classic.Level;

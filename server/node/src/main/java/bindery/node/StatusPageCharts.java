@@ -1,7 +1,7 @@
 package bindery.node;
 
-import bindery.admin.MetricHistory;
-import bindery.admin.MetricHistory.Series;
+import bindery.console.MetricHistory;
+import bindery.console.MetricHistory.Series;
 import bindery.leasequery.LeasequeryCounter;
 import bindery.leasequery.LeasequeryStats;
 import bindery.raft.Replica;

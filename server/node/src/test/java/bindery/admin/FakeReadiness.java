@@ -6,8 +6,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Returns health checks that the test sets. Initially all are OK. */
 public final class FakeReadiness implements Readiness {
-  final List<HealthCheck> readinessChecks = new CopyOnWriteArrayList<>();
-  final List<HealthCheck> advisoryChecks = new CopyOnWriteArrayList<>();
+  public final List<HealthCheck> readinessChecks = new CopyOnWriteArrayList<>();
+  public final List<HealthCheck> advisoryChecks = new CopyOnWriteArrayList<>();
 
   public FakeReadiness() {
     readinessChecks.add(HealthCheck.ok(CheckType.QUORUM, "n1 leads"));

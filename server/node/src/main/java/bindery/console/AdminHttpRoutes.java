@@ -1,9 +1,7 @@
-package bindery.admin;
+package bindery.console;
+import bindery.admin.Readiness;
+import bindery.admin.HealthCheck;
 
-import bindery.console.AccessDecision;
-import bindery.console.ConsoleAccess;
-import bindery.console.ConsoleFiles;
-import bindery.console.LookupRoutes;
 import bindery.http.Page;
 import bindery.http.PageProvider;
 import bindery.http.PageRequest;
@@ -69,7 +67,7 @@ final class AdminHttpRoutes implements PageProvider {
     String lines =
         checks.stream()
             .filter(check -> isVerbose || !check.isOk())
-            .map(check -> check.visibleTo(reader).toLine() + "\n")
+            .map(check -> check.filtered(reader::filter).toLine() + "\n")
             .collect(Collectors.joining());
     String verdict = isReady ? "ready\n" : "not ready\n";
     return PageResponse.text(

@@ -1,8 +1,8 @@
-package bindery.admin;
+package bindery.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.admin.MetricHistory.Series;
+import bindery.console.MetricHistory.Series;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
-package bindery.admin;
+package bindery.console;
 
-import bindery.console.ConsoleAccess;
-import bindery.console.LookupRoutes;
 import bindery.http.Page;
 import bindery.http.PageRequest;
 import bindery.http.PageResponse;

@@ -1,4 +1,4 @@
-package bindery.admin;
+package bindery.console;
 
 import bindery.base.DaemonThreads;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

@@ -1,4 +1,4 @@
-package bindery.admin;
+package bindery.console;
 
 import bindery.store.scan.BindingCensus;
 import bindery.store.scan.BindingSelector;

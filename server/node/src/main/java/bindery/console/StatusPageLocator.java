@@ -1,4 +1,4 @@
-package bindery.admin;
+package bindery.console;
 
 import bindery.model.HostPort;
 import java.net.InetSocketAddress;

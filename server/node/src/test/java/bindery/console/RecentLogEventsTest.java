@@ -1,8 +1,8 @@
-package bindery.admin;
+package bindery.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.admin.RecentLogEvents.Event;
+import bindery.console.RecentLogEvents.Event;
 import org.junit.jupiter.api.Test;
 
 /** Tests the order, capacity and escaping of the recent log events. */

@@ -1,4 +1,4 @@
-package bindery.admin;
+package bindery.console;
 
 import bindery.model.VisibleText;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

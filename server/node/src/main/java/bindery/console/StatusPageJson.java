@@ -1,6 +1,15 @@
-package bindery.admin;
+package bindery.console;
+import bindery.v1.StatusResponse;
+import bindery.v1.SourceStatus;
+import bindery.v1.MemberStatus;
+import bindery.admin.SourceWarning;
+import bindery.admin.SourceDiagnostics;
+import bindery.admin.ReplicaHealthChecks;
+import bindery.admin.NodeInfo;
+import bindery.admin.HealthCheck;
+import bindery.admin.FeederActivity;
+import bindery.admin.ClusterHealth;
 
-import bindery.console.AccessDecision;
 import bindery.leasequery.AnswerProgress;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
@@ -8,7 +17,6 @@ import bindery.log.v1.Source;
 import bindery.model.HostPort;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
-import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCensus;
@@ -66,7 +74,7 @@ public final class StatusPageJson {
 
   String render(AccessDecision access) {
     ObjectNode root = JsonNodeFactory.instance.objectNode();
-    ReplicaStatus status = replica.status();
+    StatusResponse status = new StatusResponseFactory(nodeInfo).createWithoutSizes(replica);
     root.put("node", nodeInfo.node()).put("version", nodeInfo.version());
     root.put("millis", System.currentTimeMillis());
     root.putObject("search")
@@ -79,19 +87,18 @@ public final class StatusPageJson {
       checks
           .addObject()
           .put("name", check.type().label())
-          .put("verdict", check.verdict().name().toLowerCase(Locale.ROOT))
-          .put("text", check.visibleTo(access).text());
+          .put("verdict", label(check.verdict()))
+          .put("text", check.filtered(access::filter).text());
     }
-    ClusterHealth cluster = ClusterHealth.of(status);
-    root.put("cluster_state", cluster.state().label())
-        .put("cluster_state_reason", cluster.reason());
+    root.put("cluster", status.getCluster()).put("revision", status.getRevision());
+    root.put("cluster_state", label(status.getClusterStatus().getState()))
+        .put("cluster_state_reason", status.getClusterStatus().getReason());
     putMembers(root, status);
+    putSources(root, status);
     Optional<BindingCensus> counted = census.get();
     BindingCensus bindingCensus = counted.orElse(NOT_COUNTED);
     root.put("bindings_counted", counted.isPresent());
     try (StoreView view = replica.store().view()) {
-      root.put("cluster", view.cluster().orElse("")).put("revision", view.revision());
-      putSources(root, view);
       putBindings(root, view, bindingCensus);
     }
     putAnswers(root, bindingCensus, access);
@@ -121,69 +128,70 @@ public final class StatusPageJson {
     }
   }
 
-  private void putMembers(ObjectNode root, ReplicaStatus status) {
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  private void putMembers(ObjectNode root, StatusResponse status) {
     List<MemberStatus> voters =
-        status.members().stream().filter(member -> !member.member().isLearner()).toList();
-    root.put("leader", status.leader()).put("term", status.term());
+        status.getMembersList().stream().filter(member -> !member.getLearner()).toList();
+    root.put("leader", status.getLeader()).put("term", status.getTerm());
     root.put("voters", voters.size());
-    root.put("voters_heard", voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count());
+    root.put("voters_heard", voters.stream().filter(MemberStatus::getReachable).count());
     root.put("majority", voters.size() / 2 + 1);
-    long newest = status.applied().index() + status.applyLag().entries();
-    Optional<StatusPageLocator> locator =
-        status.members().stream()
-            .filter(MemberStatus::self)
-            .findFirst()
-            .map(self -> new StatusPageLocator(http, HostPort.parse(self.member().address())));
+    Optional<MemberStatus> self =
+        status.getMembersList().stream().filter(MemberStatus::getSelf).findFirst();
+    long newest =
+        self.map(MemberStatus::getAppliedIndex).orElse(status.getRevision())
+            + status.getApplyLagEntries();
     ArrayNode members = root.putArray("members");
-    for (MemberStatus member : status.members()) {
-      String name = member.member().name();
+    for (MemberStatus member : status.getMembersList()) {
       ObjectNode json = members.addObject();
-      if (!member.self()) {
-        locator
-            .flatMap(pageLocator -> pageLocator.locate(HostPort.parse(member.member().address())))
-            .ifPresent(page -> json.put("page", "http://" + page + "/"));
-      }
-      json.put("name", name)
-          .put("address", member.member().address())
-          .put("self", member.self())
+      self.filter(own -> !member.getSelf())
+          .map(own -> new StatusPageLocator(http, HostPort.parse(own.getRaftAddress())))
+          .flatMap(locator -> locator.locate(HostPort.parse(member.getRaftAddress())))
+          .ifPresent(page -> json.put("page", "http://" + page + "/"));
+      long applied = member.getAppliedIndex();
+      json.put("name", member.getName())
+          .put("address", member.getRaftAddress())
+          .put("self", member.getSelf())
           .put("role", role(member, status))
-          .put("heard", ReplicaHealthChecks.isRecentlySeen(member))
-          .put("ready", ClusterHealth.isReady(member))
-          .put("heard_millis", member.lastSeenMillis())
-          .put("lag", member.appliedIndex() < 0 ? -1 : Math.max(0, newest - member.appliedIndex()));
+          .put("heard", member.getReachable())
+          .put("ready", member.getReady())
+          .put("heard_millis", member.getHeardMillis())
+          .put("lag", applied < 0 ? -1 : Math.max(0, newest - applied));
     }
   }
 
-  private static String role(MemberStatus member, ReplicaStatus status) {
-    if (member.self()) {
-      return status.role().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  private static String role(MemberStatus member, StatusResponse status) {
+    if (member.getSelf()) {
+      return label(status.getRole());
     }
-    if (member.member().name().equals(status.leader())) {
+    if (member.getName().equals(status.getLeader())) {
       return "leader";
     }
-    return member.member().isLearner() ? "learner" : "follower";
+    return member.getLearner() ? "learner" : "follower";
   }
 
-  private void putSources(ObjectNode root, StoreView view) {
-    FeederActivity activity = FeederActivity.of(replica);
-    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
+  private static void putSources(ObjectNode root, StatusResponse status) {
     ArrayNode sources = root.putArray("sources");
-    for (Source source : view.sources()) {
+    for (SourceStatus source : status.getSourcesList()) {
       long last = source.getLastItemMillis();
       ObjectNode json =
           sources
               .addObject()
               .put("name", source.getName())
-              .put("quiet_millis", last == 0 ? -1 : Math.max(0, view.clusterTimeMillis() - last))
-              .put("silent", view.isSilent(source))
+              .put("quiet_millis", last == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - last))
+              .put("silent", source.getSilent())
               .put("fed", source.getFed())
-              .put("disconnected", activity.isDisconnected(source));
-      activity.lagMillis(source).ifPresent(millis -> json.put("lag_millis", millis));
-      activity.sync(source).ifPresent(sync -> putSync(json.putObject("sync"), sync));
-      ArrayNode labels = json.putArray("warnings");
-      warnings.stream()
-          .filter(warning -> warning.sources().contains(source.getName()))
-          .forEach(warning -> labels.add(warning.kind().label()));
+              .put("disconnected", source.getDisconnected());
+      if (source.hasLagMillis()) {
+        json.put("lag_millis", source.getLagMillis());
+      }
+      if (source.hasSync()) {
+        putSync(json.putObject("sync"), source.getSync());
+      }
+      source.getWarningsList().forEach(json.putArray("warnings")::add);
     }
   }
 

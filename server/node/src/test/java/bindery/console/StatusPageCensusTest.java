@@ -1,4 +1,4 @@
-package bindery.admin;
+package bindery.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
