@@ -1,6 +1,5 @@
 package bindery;
 
-import java.util.regex.Pattern;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -32,6 +31,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Enforces the allowed dependencies between packages, and on libraries. */
@@ -103,6 +103,7 @@ final class ArchitectureTest {
       List.of(
           "store.model store.row store.rocks store.scan store.history store.apply store store.tool",
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
+          "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
           "routes routes.command",
           "kea kea.ha",
           "node.config node",

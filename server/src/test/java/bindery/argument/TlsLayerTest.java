@@ -2,9 +2,9 @@ package bindery.argument;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.DaemonThreads;
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
-import bindery.base.DaemonThreads;
 import bindery.model.HostPort;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;

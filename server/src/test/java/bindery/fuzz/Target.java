@@ -1,6 +1,6 @@
 package bindery.fuzz;
 
-import bindery.leasequery.FrameDecoderFuzz;
+import bindery.leasequery.tcp.FrameDecoderFuzz;
 import bindery.model.Bytes;
 import bindery.store.row.RowCodecFuzz;
 import bindery.store.row.RowSeeds;

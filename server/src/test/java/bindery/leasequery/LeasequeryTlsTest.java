@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.cli.cert.TestCertificates;
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.tcp.LeasequeryTlsOptions;
 import bindery.log.v1.Exchange;
 import bindery.query.QueryStoreFixture;
 import bindery.tls.CapturedLog;
@@ -86,8 +88,8 @@ final class LeasequeryTlsTest {
   void close() {
     fixture.close();
     refusals.close();
-    assertThat(fixture.stats().snapshotsPinned()).isZero();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().snapshotsPinned.get()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     store.close();
   }
 
@@ -128,10 +130,10 @@ final class LeasequeryTlsTest {
     for (int i = 0; i < fixture.maxConnections - 1; i++) { // the last slot is reserved for ::1
       holders.add(fixture.connect().send("ffff")); // a large message needs a slot while it is read
     }
-    await().until(() -> fixture.stats().slotsUsed() == holders.size());
+    await().until(() -> fixture.stats().slotsUsed.get() == holders.size());
     try (RawRequestor waiting = connect(edge.client("edge-7", Role.VIEWER))) {
       waiting.send(byLink(1));
-      await().until(() -> fixture.stats().connectionsWaiting() == 1);
+      await().until(() -> fixture.stats().connectionsWaiting.get() == 1);
       for (RawRequestor holder : holders) {
         holder.close();
       }
@@ -190,9 +192,9 @@ final class LeasequeryTlsTest {
       while (last.type() != RawRequestor.DONE) {
         last = requestor.read();
       }
-      await().atMost(TIMEOUT).until(() -> fixture.stats().answersInProgress() == 0);
+      await().atMost(TIMEOUT).until(() -> fixture.stats().answers.size() == 0);
 
-      assertThat(Arrays.stream(fixture.stats().firstByteTimes().counts()).sum()).isEqualTo(1);
+      assertThat(Arrays.stream(fixture.stats().firstByteTimes.counts()).sum()).isEqualTo(1);
     }
   }
 
@@ -204,8 +206,8 @@ final class LeasequeryTlsTest {
         queries.append(byLink(id));
       }
       requestor.send(queries.toString());
-      await().atMost(TIMEOUT).until(() -> fixture.stats().answersInProgress() > 0);
-      assertThat(fixture.stats().answersInProgress()).isLessThanOrEqualTo(fixture.maxQueries);
+      await().atMost(TIMEOUT).until(() -> fixture.stats().answers.size() > 0);
+      assertThat(fixture.stats().answers.size()).isLessThanOrEqualTo(fixture.maxQueries);
       List<Message> all = new ArrayList<>();
       for (int done = 0; done < 100; ) {
         Message message = requestor.read();
@@ -269,11 +271,11 @@ final class LeasequeryTlsTest {
     try (RawRequestor requestor = connect(clientFiles)) {
       requestor.send(byLink(1));
       while (requestor.read().type() != RawRequestor.DONE) {
-        assertThat(fixture.stats().connections()).isEqualTo(1);
+        assertThat(fixture.stats().connectionsOpen.get()).isEqualTo(1);
       }
       edge.revoke("edge-8");
       node.reloadIfChanged();
-      await().atMost(TIMEOUT).until(() -> fixture.stats().connections() == 0);
+      await().atMost(TIMEOUT).until(() -> fixture.stats().connectionsOpen.get() == 0);
     }
     assertRefused(clientFiles, "CN=edge-8", "is revoked by its CA");
     try (RawRequestor requestor = connect(edge.client("edge-7", Role.VIEWER))) {
@@ -313,7 +315,7 @@ final class LeasequeryTlsTest {
       assertThatThrownBy(
               () -> {
                 while (requestor.socket().getInputStream().read() >= 0) {
-                  assertThat(fixture.stats().connections()).isNotNegative();
+                  assertThat(fixture.stats().connectionsOpen.get()).isNotNegative();
                 }
                 throw new IOException("closed");
               })
@@ -338,7 +340,7 @@ final class LeasequeryTlsTest {
               }
             })
         .isInstanceOf(IOException.class);
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     assertThat(refusals.lines()).isEmpty();
   }
 }

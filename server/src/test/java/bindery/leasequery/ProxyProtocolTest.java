@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
 import bindery.query.QueryStoreFixture;
 import bindery.tls.CapturedLog;
 import java.io.IOException;
@@ -60,7 +63,7 @@ final class ProxyProtocolTest {
     log.close();
     audit.close();
     store.close();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     assertThat(log.lines()).noneMatch(line -> line.startsWith("ERROR"));
   }
 
@@ -128,7 +131,7 @@ final class ProxyProtocolTest {
     }
 
     awaitWarning("event=requestor_not_listed from=[2001:db8:bad::1]:49152 proxy=" + PROXY + ":");
-    assertThat(fixture.stats().sum(LeasequeryCounter.TURNED_AWAY)).isOne();
+    assertThat(fixture.stats().requestorsRejected.get()).isOne();
   }
 
   @Test
@@ -141,7 +144,7 @@ final class ProxyProtocolTest {
       }
     }
 
-    assertThat(fixture.stats().sum(LeasequeryCounter.TURNED_AWAY)).isEqualTo(3);
+    assertThat(fixture.stats().requestorsRejected.get()).isEqualTo(3);
   }
 
   @Test
@@ -190,7 +193,7 @@ final class ProxyProtocolTest {
     }
 
     awaitWarning(event + " from=" + PROXY + ":", reason);
-    assertThat(fixture.stats().sum(LeasequeryCounter.PROXY_HEADER_ERRORS)).isOne();
+    assertThat(fixture.stats().proxyHeaderErrors.get()).isOne();
   }
 
   @Test
@@ -237,7 +240,7 @@ final class ProxyProtocolTest {
     }
 
     assertThat(warnings()).isEmpty();
-    assertThat(fixture.stats().sum(LeasequeryCounter.PROXY_HEADER_ERRORS)).isZero();
+    assertThat(fixture.stats().proxyHeaderErrors.get()).isZero();
   }
 
   static Stream<String> bothVersions() {
@@ -277,7 +280,7 @@ final class ProxyProtocolTest {
 
       fixture.server().setRequestors(List.of(RequestorRule.of("2001:db8:ff::/48")));
       assertThat(removed.readAll()).last().matches(message -> message.status() == 11);
-      assertThat(fixture.stats().activeQueries()).isOne();
+      assertThat(fixture.stats().activeQueries.get()).isOne();
 
       fixture.server().setProxies(List.of());
       assertThat(kept.readAll()).last().matches(message -> message.statusText().contains("proxy"));

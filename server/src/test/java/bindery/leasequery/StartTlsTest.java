@@ -10,6 +10,10 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.cli.cert.TestCertificates;
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.tcp.LeasequeryTlsOptions;
+import bindery.leasequery.tcp.UnlistedProxyDetector;
 import bindery.query.QueryStoreFixture;
 import bindery.tls.CapturedLog;
 import bindery.tls.CertificateAuthenticator;

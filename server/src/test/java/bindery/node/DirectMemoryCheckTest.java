@@ -3,8 +3,8 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.node.NodeCommand;
-import bindery.leasequery.LeasequeryLimits;
-import bindery.leasequery.WaitLimits;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.WaitLimits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package bindery.base;
-import bindery.model.NodeApi;
 
+import bindery.model.NodeApi;
 import java.util.Optional;
 
 /**

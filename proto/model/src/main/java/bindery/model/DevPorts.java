@@ -1,6 +1,5 @@
 package bindery.model;
 
-
 /**
  * Defines the port numbers of a development cluster.
  *

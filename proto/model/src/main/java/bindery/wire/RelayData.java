@@ -1,6 +1,5 @@
 package bindery.wire;
 
-import java.util.function.Function;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -9,6 +8,7 @@ import bindery.model.UpdateLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**

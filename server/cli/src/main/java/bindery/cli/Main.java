@@ -1,11 +1,11 @@
 package bindery.cli;
 
+import bindery.base.DaemonThreads;
 import bindery.command.CommandRunner;
 import bindery.command.DnsCacheTtl;
 import bindery.command.Invocation;
 import bindery.command.StandardOutput;
 import bindery.logging.LogbackProvider;
-import bindery.base.DaemonThreads;
 import bindery.node.Logging;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

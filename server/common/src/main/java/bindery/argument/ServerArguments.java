@@ -1,11 +1,11 @@
 package bindery.argument;
 
+import bindery.base.DevPorts;
 import bindery.base.Plural;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.Requestor;
 import bindery.client.RetryOptions;
-import bindery.base.DevPorts;
 import bindery.model.HostPort;
 import java.time.Duration;
 import java.util.List;

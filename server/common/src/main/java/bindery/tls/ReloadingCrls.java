@@ -42,7 +42,8 @@ final class ReloadingCrls {
     lists =
         new ReloadingValue<>(
             file.stream().toList(),
-            () -> file.isEmpty() ? RevocationLists.NONE : RevocationLists.read(file.get(), issuers));
+            () ->
+                file.isEmpty() ? RevocationLists.NONE : RevocationLists.read(file.get(), issuers));
   }
 
   RevocationLists lists() {
@@ -56,7 +57,9 @@ final class ReloadingCrls {
     }
     logIfOverdue(file.get());
     if (!lists.reloadIfChanged(
-        !currentIssuers.equals(issuers), () -> reload(file.get(), currentIssuers), this::logError)) {
+        !currentIssuers.equals(issuers),
+        () -> reload(file.get(), currentIssuers),
+        this::logError)) {
       return false;
     }
     issuers = currentIssuers;
@@ -112,7 +115,8 @@ final class ReloadingCrls {
   /** Returns the current warnings, including one if the local certificate is revoked. */
   List<String> warnings(Certificate localCertificate) {
     List<String> warnings = new ArrayList<>();
-    lists.error()
+    lists
+        .error()
         .ifPresent(
             error ->
                 warnings.add(

@@ -1,6 +1,5 @@
 package bindery.tls;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -47,7 +46,8 @@ public final class ReloadingTls {
     this.localVerifier = localVerifier;
     material =
         new ReloadingValue<>(
-            List.of(files.ca(), files.certificate(), files.key()), () -> read(files, localVerifier));
+            List.of(files.ca(), files.certificate(), files.key()),
+            () -> read(files, localVerifier));
     revocations = new ReloadingCrls(files.crl(), material.get().issuers());
     keyManager = new ReloadingKeySelector(this, material.get());
   }

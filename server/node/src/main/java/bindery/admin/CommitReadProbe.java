@@ -1,7 +1,7 @@
 package bindery.admin;
 
-import bindery.log.v1.Link;
 import bindery.base.DaemonThreads;
+import bindery.log.v1.Link;
 import bindery.raft.Replica;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;

@@ -1,7 +1,7 @@
 package bindery.admin;
 
-import java.util.function.UnaryOperator;
 import bindery.v1.CheckStatus;
+import java.util.function.UnaryOperator;
 
 /**
  * Holds the result of one health check of a node.

@@ -1,8 +1,8 @@
 package bindery.admin;
 
+import bindery.base.DaemonThreads;
 import bindery.feed.SessionRegistry;
 import bindery.log.v1.Source;
-import bindery.base.DaemonThreads;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;

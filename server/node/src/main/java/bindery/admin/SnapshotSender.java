@@ -1,7 +1,7 @@
 package bindery.admin;
 
-import bindery.grpc.GrpcErrors;
 import bindery.base.DaemonThreads;
+import bindery.grpc.GrpcErrors;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
 import bindery.v1.SaveSnapshotRequest;

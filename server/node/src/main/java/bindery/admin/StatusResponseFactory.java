@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Builds the status for the API and the console, from the state of the node, its Raft group and its store.
+ * Builds the status for the API and the console, from the state of the node, its Raft group and its
+ * store.
  */
 public record StatusResponseFactory(NodeInfo nodeInfo) {
   StatusResponse create(Replica replica) {

@@ -1,7 +1,7 @@
 package bindery.admin;
 
-import bindery.metric.CallbackMetrics;
 import bindery.base.DaemonThreads;
+import bindery.metric.CallbackMetrics;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
 import bindery.raft.Replica;

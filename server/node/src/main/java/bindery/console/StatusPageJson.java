@@ -1,25 +1,19 @@
 package bindery.console;
-import bindery.v1.StatusResponse;
-import bindery.v1.SourceStatus;
-import bindery.v1.MemberStatus;
-import bindery.admin.SourceWarning;
-import bindery.admin.SourceDiagnostics;
-import bindery.admin.ReplicaHealthChecks;
-import bindery.admin.NodeInfo;
-import bindery.admin.HealthCheck;
-import bindery.admin.FeederActivity;
-import bindery.admin.ClusterHealth;
 
-import bindery.leasequery.AnswerProgress;
+import bindery.admin.HealthCheck;
+import bindery.admin.NodeInfo;
+import bindery.admin.StatusResponseFactory;
+import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
-import bindery.log.v1.Source;
 import bindery.model.HostPort;
 import bindery.raft.Replica;
-import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCensus;
+import bindery.v1.MemberStatus;
+import bindery.v1.SourceStatus;
+import bindery.v1.StatusResponse;
 import bindery.v1.SyncProgress;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -181,7 +175,9 @@ public final class StatusPageJson {
           sources
               .addObject()
               .put("name", source.getName())
-              .put("quiet_millis", last == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - last))
+              .put(
+                  "quiet_millis",
+                  last == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - last))
               .put("silent", source.getSilent())
               .put("fed", source.getFed())
               .put("disconnected", source.getDisconnected());

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.DaemonThreads;
 import bindery.base.Plural;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
@@ -9,7 +10,6 @@ import bindery.log.v1.DeleteLink;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
-import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PlainName;

@@ -1,10 +1,10 @@
 package bindery.feed;
 
+import bindery.base.Plural;
+import bindery.v1.RejectReason;
 import bindery.wire.MalformedMessageException;
 import bindery.wire.OctetReader;
 import bindery.wire.OptionReader;
-import bindery.base.Plural;
-import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +51,10 @@ record OptionBlock(List<Option> options, Optional<String> error) {
                   .formatted(Plural.of(remaining, "octet"), offset)
               : "option %s at offset %s is truncated: its length field is %s (expected at most the remaining %s)"
                   .formatted(
-                      reader.code(), offset, reader.size(), Plural.of(remaining - HEADER_SIZE, "octet"));
+                      reader.code(),
+                      offset,
+                      reader.size(),
+                      Plural.of(remaining - HEADER_SIZE, "octet"));
       return new OptionBlock(options, Optional.of(error));
     }
   }

@@ -1,11 +1,11 @@
 package bindery.feed;
 
+import bindery.base.DaemonThreads;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.GrpcErrors;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
-import bindery.base.DaemonThreads;
 import bindery.raft.model.ProposalPriority;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;

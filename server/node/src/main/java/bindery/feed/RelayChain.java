@@ -1,6 +1,5 @@
 package bindery.feed;
 
-import bindery.wire.RelayData;
 import bindery.base.Plural;
 import bindery.feed.OptionBlock.Option;
 import bindery.model.Duid;
@@ -11,6 +10,7 @@ import bindery.model.UpdateLimits;
 import bindery.store.model.EntryLimits;
 import bindery.v1.RejectReason;
 import bindery.v1.RelayHop;
+import bindery.wire.RelayData;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;

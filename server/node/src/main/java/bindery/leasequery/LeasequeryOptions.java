@@ -1,5 +1,10 @@
 package bindery.leasequery;
 
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.tcp.LeasequeryTlsOptions;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.query.QueryScope;
 import bindery.query.ReadMode;
 import java.net.InetSocketAddress;
@@ -11,8 +16,7 @@ import java.util.Set;
 /**
  * Holds the configuration of the leasequery server.
  *
- * @param listen at least one address. The standard port is {@value #PORT} (S-01, S-02); 0 picks a
- *     free one
+ * @param listen at least one address. The standard port is 547 (S-01, S-02); 0 picks a free one
  * @param readMode how queries are handled without a quorum
  * @param barrierTimeout how long a query waits for a quorum, or for the re-homing of its link; at
  *     least 10 ms
@@ -35,9 +39,6 @@ public record LeasequeryOptions(
     Optional<UdpOptions> udp,
     Optional<LeasequeryTlsOptions> tls,
     ActiveQueryOptions active) {
-  /** The port of leasequery over TCP (RFC 5460 5.6), and of servers and relays over UDP. */
-  public static final int PORT = 547;
-
   public LeasequeryOptions {
     listen = List.copyOf(listen);
     requestors = List.copyOf(requestors);

@@ -1,5 +1,21 @@
 package bindery.leasequery;
 
+import bindery.leasequery.active.ActiveQueryContext;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.AdmissionControl;
+import bindery.leasequery.admission.Connection;
+import bindery.leasequery.admission.ConnectionRegistry;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.ProxyList;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.answer.JitWarmup;
+import bindery.leasequery.answer.ScanExecutor;
+import bindery.leasequery.answer.ServerContext;
+import bindery.leasequery.stats.LeasequeryStats;
+import bindery.leasequery.tcp.ConnectionAcceptor;
+import bindery.leasequery.tcp.LeasequeryTls;
+import bindery.leasequery.udp.UdpOptions;
+import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.model.FutureFailure;
 import bindery.model.LineLimit;
 import bindery.query.ActiveAnswerService;
@@ -83,7 +99,7 @@ public final class LeasequeryServer implements AutoCloseable {
 
   private final LeasequeryOptions options;
   private final AnswerFactory answers;
-  private volatile AccessList access;
+  private final AdmissionControl admission;
   private volatile ProxyList proxies;
   private final LeasequeryStats stats = new LeasequeryStats();
   private final ConnectionRegistry connections;
@@ -110,10 +126,10 @@ public final class LeasequeryServer implements AutoCloseable {
     this.ports = ports;
     this.tlsConnections = tlsConnections;
     this.options = options;
-    access = new AccessList(options.requestors());
     proxies = new ProxyList(options.proxies());
     LeasequeryLimits limits = options.limits();
-    connections = new ConnectionRegistry(limits);
+    admission = new AdmissionControl(options.requestors(), limits, stats, connectionNanos);
+    connections = admission.connections();
     scanExecutor =
         new ScanExecutor(
             options.scanThreads(),
@@ -155,16 +171,7 @@ public final class LeasequeryServer implements AutoCloseable {
                         System::nanoTime)));
     serverContext =
         new ServerContext(
-            limits,
-            answers,
-            scanExecutor,
-            stats,
-            connections,
-            new SlotQueue(limits.maxConnections(), access.slotReservation(), stats),
-            new RequestorQueryLimiter(stats),
-            logLimiter,
-            active,
-            connectionNanos);
+            limits, answers, scanExecutor, stats, admission, logLimiter, connectionNanos);
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             EVENT_LOOP_THREADS,
@@ -335,9 +342,7 @@ public final class LeasequeryServer implements AutoCloseable {
             ChannelOption.WRITE_BUFFER_WATER_MARK,
             new WriteBufferWaterMark(
                 options.limits().pageBytes() / 4, options.limits().pageBytes() / 2))
-        .childHandler(
-            new ConnectionAcceptor(
-                options.limits(), serverContext, () -> access, () -> proxies, tlsMode));
+        .childHandler(new ConnectionAcceptor(serverContext, active, () -> proxies, tlsMode));
   }
 
   private Bootstrap udpBootstrap(UdpOptions udp) {
@@ -345,29 +350,12 @@ public final class LeasequeryServer implements AutoCloseable {
         .group(eventLoops)
         .channel(NioDatagramChannel.class)
         .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
-        .handler(new UdpQueryHandler(udp, serverContext, () -> access));
+        .handler(new UdpQueryHandler(udp, serverContext));
   }
 
-  /**
-   * Replaces the access list and closes the connections of addresses that it no longer allows.
-   * Running queries keep their old rule; waiting queries use the new one.
-   */
+  /** Replaces the access list; see {@link AdmissionControl#setRules}. */
   public void setRequestors(List<RequestorRule> rules) {
-    AccessList next = new AccessList(rules);
-    access = next;
-    connections.all().stream()
-        .filter(connection -> !next.allows(connection.requestor().socketAddress()))
-        .forEach(connection -> connection.stop(ConnectionHandler.NOT_LISTED));
-    connections.all().forEach(connection -> connection.rulesChanged(next));
-    serverContext
-        .queryLimiter()
-        .limitsChanged(
-            address -> RequestorQueryLimiter.maxQueries(next.find(address), options.limits()));
-    serverContext
-        .slots()
-        .limitsChanged(
-            next.slotReservation(),
-            address -> next.find(address).map(options.limits()::maxConnections).orElse(0));
+    admission.setRules(rules);
     LOG.info(
         "event=requestors_changed entries={} reloaded leasequery.requestors, which now has"
             + " this many entries",
@@ -379,7 +367,7 @@ public final class LeasequeryServer implements AutoCloseable {
   public void setProxies(List<String> prefixes) {
     ProxyList next = new ProxyList(prefixes);
     proxies = next;
-    for (ConnectionHandler connection : connections.all()) {
+    for (Connection connection : connections.all()) {
       InetSocketAddress proxy = connection.requestor().proxy();
       if (proxy != null && !next.contains(proxy.getAddress())) {
         connection.stop("this proxy was removed from the list of proxies");
@@ -392,11 +380,11 @@ public final class LeasequeryServer implements AutoCloseable {
   }
 
   public boolean isLoopbackOnly() {
-    return access.isLoopbackOnly();
+    return admission.isLoopbackOnly();
   }
 
   private void warnIfLoopbackOnly() {
-    if (access.isLoopbackOnly()) {
+    if (admission.isLoopbackOnly()) {
       LOG.warn(
           "event=requestors_loopback_only no requestors are configured, so only this host may send"
               + " queries; add the addresses of the relays to leasequery.requestors");
@@ -505,24 +493,24 @@ public final class LeasequeryServer implements AutoCloseable {
   @Override
   public void close() {
     ports.close();
-    List<ConnectionHandler> open = connections.close();
+    List<Connection> open = connections.close();
     open.forEach(connection -> connection.stop(PlannedStop.REASON));
     for (Channel pending : connections.pending()) {
       var unused = pending.close();
     }
     try {
       if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
-        open.forEach(ConnectionHandler::forceClose);
+        open.forEach(connection -> connection.channel().close());
         if (!connections.awaitEmpty(RELEASE_TIMEOUT)) {
           LOG.error(
               "event=answers_unreleased count={} this many store snapshots were still held"
                   + " by leasequery answers at shutdown; the shutdown continues; report a bug if"
                   + " it repeats",
-              stats.snapshotsPinned());
+              stats.snapshotsPinned.get());
         }
       }
     } catch (InterruptedException e) {
-      open.forEach(ConnectionHandler::forceClose);
+      open.forEach(connection -> connection.channel().close());
       Thread.currentThread().interrupt();
     }
     active.ifPresent(activeContext -> activeContext.answers().close());

@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.leasequery.admission.ConnectionRegistry;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -10,11 +10,9 @@ import bindery.store.scan.BindingDetails;
 import bindery.v1.LeaseHolder;
 import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
-import bindery.wire.MalformedMessageException;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 

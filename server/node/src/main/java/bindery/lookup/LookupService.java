@@ -1,8 +1,8 @@
 package bindery.lookup;
 
+import bindery.base.DaemonThreads;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.BlockingResponseStream;
-import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.tls.CertificatePrincipal;
 import bindery.v1.ExportLeasesRequest;

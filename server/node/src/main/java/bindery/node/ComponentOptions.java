@@ -1,25 +1,25 @@
 package bindery.node;
-import bindery.node.config.LeasequerySettings;
-import bindery.node.config.NodeSettings;
 
-import bindery.store.rocks.StoreOptions;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import bindery.leasequery.LeasequeryLimits;
-import bindery.leasequery.WaitLimits;
-import bindery.leasequery.ActiveQueryOptions;
-import bindery.leasequery.UdpOptions;
 import bindery.leasequery.LeasequeryOptions;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.udp.UdpOptions;
+import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import bindery.node.config.SettingType;
 import bindery.query.ReadMode;
 import bindery.raft.model.ReplicaOptions;
+import bindery.store.rocks.StoreOptions;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Converts a node's configuration into the options of its replica and its leasequery server. */
-final class ComponentOptions {
+public final class ComponentOptions {
   private ComponentOptions() {}
 
   static ReplicaOptions replica(NodeConfig config, Optional<NodeTls> nodeTls) {
@@ -33,7 +33,8 @@ final class ComponentOptions {
             config.get(NodeSettings.RAFT_SNAPSHOT_INTERVAL),
             config.get(NodeSettings.RAFT_KEPT_ENTRIES)),
         config.get(NodeSettings.RAFT_FREE_SPACE_MIN),
-        new StoreOptions(config.get(NodeSettings.STORE_CACHE), config.get(NodeSettings.STORE_MEMTABLES)),
+        new StoreOptions(
+            config.get(NodeSettings.STORE_CACHE), config.get(NodeSettings.STORE_MEMTABLES)),
         config.feed().initial(),
         nodeTls.map(NodeTls::peerTls));
   }
@@ -49,7 +50,9 @@ final class ComponentOptions {
         config.list(LeasequerySettings.PROXIES),
         Set.copyOf(config.list(LeasequerySettings.SENSITIVE_OPTIONS)),
         config.find(LeasequerySettings.UDP_LISTEN).map(listen -> udp(config, listen)),
-        config.find(LeasequerySettings.TLS_LISTEN).flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),
+        config
+            .find(LeasequerySettings.TLS_LISTEN)
+            .flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),
         active(config));
   }
 
@@ -58,12 +61,14 @@ final class ComponentOptions {
     return switch (config.get(LeasequerySettings.READS)) {
       case LINEARIZABLE -> ReadMode.LINEARIZABLE;
       case BOUNDED ->
-          staleness.equals(SettingType.UNLIMITED) ? ReadMode.UNLIMITED : ReadMode.bounded(staleness);
+          staleness.equals(SettingType.UNLIMITED)
+              ? ReadMode.UNLIMITED
+              : ReadMode.bounded(staleness);
     };
   }
 
   /** Returns the limits as configured; {@link FileDescriptorBudget} may lower them. */
-  static LeasequeryLimits limits(NodeConfig config) {
+  public static LeasequeryLimits limits(NodeConfig config) {
     return new LeasequeryLimits(
         config.get(LeasequerySettings.MAX_CONNECTIONS),
         config.get(LeasequerySettings.MAX_CONNECTIONS_PER_REQUESTOR),

@@ -3,7 +3,7 @@ package bindery.node;
 import bindery.feed.FeedLimits;
 import bindery.grpc.ApiServer;
 import bindery.http.PageServer;
-import bindery.leasequery.LeasequeryLimits;
+import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.model.FileShortage;
 import bindery.node.config.NodeConfig;
 import com.sun.management.UnixOperatingSystemMXBean;
@@ -53,7 +53,8 @@ final class FileDescriptorBudget {
 
   /** Returns how many leasequery connections may be open, waiting ones and subscriptions too. */
   static int leasequeryConnections(NodeConfig config) {
-    return ComponentOptions.limits(config).maxOpen() + ComponentOptions.active(config).maxSubscriptions();
+    return ComponentOptions.limits(config).maxOpen()
+        + ComponentOptions.active(config).maxSubscriptions();
   }
 
   static Optional<String> findShortage(long limit, int leasequeryConnections) {

@@ -1,43 +1,42 @@
 package bindery.node;
-import bindery.node.config.LeasequerySettings;
-import bindery.node.config.NodeSettings;
 
-import bindery.console.AdminHttpServer;
 import bindery.admin.AdminService;
 import bindery.admin.FeederActivity;
 import bindery.admin.HealthMetrics;
-import bindery.console.MetricHistory;
 import bindery.admin.NodeInfo;
 import bindery.admin.NodeReporter;
 import bindery.admin.ReadinessMonitor;
 import bindery.admin.ReplicaMetrics;
 import bindery.admin.SourceWarningLogger;
-import bindery.console.StatusPage;
-import bindery.console.StatusPageJson;
 import bindery.admin.StoreMetrics;
 import bindery.admin.StoreScrubber;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
+import bindery.console.AdminHttpServer;
 import bindery.console.ConsoleAccess;
+import bindery.console.MetricHistory;
+import bindery.console.StatusPage;
+import bindery.console.StatusPageJson;
 import bindery.feed.FeedService;
 import bindery.feed.SessionRegistry;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.HaOptions;
-import bindery.leasequery.LeasequeryMetrics;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;
-import bindery.leasequery.LeasequeryStats;
 import bindery.leasequery.PlannedStop;
+import bindery.leasequery.stats.LeasequeryStats;
 import bindery.lookup.LeaseLookup;
 import bindery.lookup.LookupContext;
 import bindery.lookup.LookupService;
 import bindery.model.FutureFailure;
 import bindery.node.config.ConfigReloader;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import bindery.raft.Replica;
 import bindery.watch.WatchService;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -165,7 +164,9 @@ public final class Node implements AutoCloseable {
     Optional<NodeTls> nodeTls = startTls();
     HealthMetrics.register(metrics, config.identity().node(), ProgramVersion.get(), health);
     ConsoleAccess access = new ConsoleAccess(nodeTls.map(NodeTls::authenticator));
-    add(AdminHttpServer.start(config.get(NodeSettings.HTTP_LISTEN), health, metrics, statusPage, access));
+    add(
+        AdminHttpServer.start(
+            config.get(NodeSettings.HTTP_LISTEN), health, metrics, statusPage, access));
     LeasequeryOptions options = ComponentOptions.leasequery(config, nodeTls);
     LeasequeryPorts ports = add(LeasequeryPorts.reserve(options));
     Replica replica = startReplica(nodeTls);
@@ -196,7 +197,8 @@ public final class Node implements AutoCloseable {
     Replica replica = add(Replica.start(ComponentOptions.replica(config, nodeTls), this::fail));
     health.monitor(replica);
     nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
-    StoreScrubber scrubber = add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL), metrics));
+    StoreScrubber scrubber =
+        add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL), metrics));
     health.monitor(scrubber);
     add(NodeReporter.start(replica, health, feederSessions, scrubber));
     ReplicaMetrics.register(metrics, replica);
@@ -226,8 +228,7 @@ public final class Node implements AutoCloseable {
                   fail(String.valueOf(FutureFailure.cause(e).getMessage()));
                   return null;
                 });
-    LeasequeryMetrics.register(
-        metrics, leasequery.stats(), leasequery.withheld(), leasequery::staleReads);
+    leasequery.stats().register(metrics, leasequery.withheld(), leasequery::staleReads);
     add(ConfigReloader.start(source, config, leasequery::setRequestors, leasequery::setProxies));
     return leasequery;
   }
@@ -238,8 +239,8 @@ public final class Node implements AutoCloseable {
         new NodeInfo(
             config.identity().node(),
             ProgramVersion.get(),
-            leasequery.stats()::connections,
-            leasequery.stats()::answersInProgress,
+            leasequery.stats().connectionsOpen::intValue,
+            leasequery.stats().answers::size,
             health,
             this::warnings,
             config.feed().explicit());
@@ -261,13 +262,13 @@ public final class Node implements AutoCloseable {
   }
 
   private LeaseLookup newLookup(Replica replica, LeasequeryStats stats) {
-    replica.setLastQueries(stats.lastQueries()::list);
+    replica.setLastQueries(stats.lastQueries::list);
     return new LeaseLookup(
         new LookupContext(
             config.identity().node(),
             replica.store()::view,
             new ReplicaReadBarrier(replica),
-            () -> stats.answersInProgress() > 0 || replica.applyLag().entries() > 0,
+            () -> stats.answers.size() > 0 || replica.applyLag().entries() > 0,
             source -> FeederActivity.of(replica).isDisconnected(source),
             LeaseLookup.CONFIRMATION_WAIT,
             replica::collectLastQueries));
@@ -394,7 +395,8 @@ public final class Node implements AutoCloseable {
     LOG.info("event=stopping node={}", config.identity().node());
     LeasequeryServer leasequery = leasequeryServer;
     if (leasequery != null) {
-      leasequery.prepareStop(config.find(LeasequerySettings.STOP_DELAY), () -> fatalError.get() != null);
+      leasequery.prepareStop(
+          config.find(LeasequerySettings.STOP_DELAY), () -> fatalError.get() != null);
     }
     components.closeAll();
     LOG.info("event=stopped node={}", config.identity().node());

@@ -2,8 +2,7 @@ package bindery.node;
 
 import bindery.console.MetricHistory;
 import bindery.console.MetricHistory.Series;
-import bindery.leasequery.LeasequeryCounter;
-import bindery.leasequery.LeasequeryStats;
+import bindery.leasequery.stats.LeasequeryStats;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
 import java.util.List;
@@ -16,15 +15,10 @@ final class StatusPageCharts {
     return MetricHistory.start(
         List.of(
             Series.rate("Exchanges received per second", "exchanges/s", () -> exchanges(replica)),
+            Series.rate("Bindings sent per second", "bindings/s", () -> stats.bindingsSent.get()),
             Series.rate(
-                "Bindings sent per second",
-                "bindings/s",
-                () -> stats.sum(LeasequeryCounter.BINDINGS)),
-            Series.rate(
-                "Connections per second",
-                "connections/s",
-                () -> stats.sum(LeasequeryCounter.CONNECTIONS)),
-            Series.gauge("Answers in progress", "answers", stats::answersInProgress),
+                "Connections per second", "connections/s", () -> stats.connectionsAccepted.get()),
+            Series.gauge("Answers in progress", "answers", stats.answers::size),
             Series.rate(
                 "Raft log entries per second",
                 "entries/s",

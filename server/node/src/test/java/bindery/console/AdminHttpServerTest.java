@@ -1,10 +1,10 @@
 package bindery.console;
-import bindery.admin.FakeReadiness;
-import bindery.admin.HealthCheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.admin.FakeReadiness;
+import bindery.admin.HealthCheck;
 import bindery.admin.HealthCheck.CheckType;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.model.Duid;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
@@ -112,7 +115,7 @@ final class AccessControlTest {
       assertNotAllowed(List.of(requestor.send(query(1, 4, LINK_A, "")).read()));
       assertThat(addresses(requestor.send(query(2, 3, ANY, relay(OWN))).readAnswer())).hasSize(2);
     }
-    assertThat(fixture.stats().queries().count(4, QueryOutcome.REFUSED)).isEqualTo(1);
+    assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.REFUSED).get()).isEqualTo(1);
   }
 
   @Test
@@ -235,7 +238,7 @@ final class AccessControlTest {
 
       assertThat(before.readAll()).isEmpty(); // FIN
     }
-    await().until(() -> fixture.stats().connections() == 0);
+    await().until(() -> fixture.stats().connectionsOpen.get() == 0);
     try (RawRequestor unlisted = fixture.connect();
         RawRequestor listed = fixture.connectFrom("127.0.0.2")) {
       assertThat(unlisted.readAll()).isEmpty();

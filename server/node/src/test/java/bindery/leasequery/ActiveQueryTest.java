@@ -17,6 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Lease;
 import bindery.model.DhcpTime;
@@ -70,8 +74,8 @@ final class ActiveQueryTest {
   @AfterEach
   void close() {
     fixture.close();
-    assertThat(fixture.stats().connections()).isZero();
-    assertThat(fixture.stats().activeQueries()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
+    assertThat(fixture.stats().activeQueries.get()).isZero();
     store.close();
   }
 
@@ -515,7 +519,7 @@ final class ActiveQueryTest {
           .singleElement()
           .satisfies(m -> assertThat(m.status()).isEqualTo(11));
     }
-    await().until(() -> fixture.stats().activeQueries() == 0);
+    await().until(() -> fixture.stats().activeQueries.get() == 0);
     subscribe("").close();
   }
 
@@ -531,7 +535,7 @@ final class ActiveQueryTest {
         RawRequestor second = subscribe("");
         RawRequestor third = fixture.connect()) {
       assertThat(third.send(RawRequestor.query(1, 4, LINK, "")).readAnswer()).hasSize(2);
-      await().until(() -> fixture.stats().answersInProgress() == 0);
+      await().until(() -> fixture.stats().answers.size() == 0);
       assertThat(third.send(active(8, "")).readAll())
           .singleElement()
           .satisfies(m -> assertThat(m.statusText()).contains("too many active queries"));
@@ -606,7 +610,7 @@ final class ActiveQueryTest {
         remaining -= last[client] != 2 && end == NOW + 7_202 ? 1 : 0;
         last[client] = end == NOW + 7_202 ? 2 : last[client];
       }
-      assertThat(fixture.stats().activeQueries()).isEqualTo(1);
+      assertThat(fixture.stats().activeQueries.get()).isEqualTo(1);
     }
   }
 
@@ -623,8 +627,8 @@ final class ActiveQueryTest {
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 2_048)) {
       requestor.send(active(7, ""));
       String options = "002703e8" + "aa".repeat(1_000);
-      await().until(() -> fixture.stats().activeQueries() == 1);
-      for (int i = 0; fixture.stats().activeQueries() == 1 && i < 2_000; i++) {
+      await().until(() -> fixture.stats().activeQueries.get() == 1);
+      for (int i = 0; fixture.stats().activeQueries.get() == 1 && i < 2_000; i++) {
         Exchange.Builder[] batch = new Exchange.Builder[100];
         for (int j = 0; j < batch.length; j++) {
           int client = (i * 100 + j) % 5_000 + 1;
@@ -637,8 +641,8 @@ final class ActiveQueryTest {
         }
         store.at(NOW + i).feed(batch);
       }
-      await().untilAsserted(() -> assertThat(fixture.stats().activeQueries()).isZero());
-      assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
+      await().untilAsserted(() -> assertThat(fixture.stats().activeQueries.get()).isZero());
+      assertThat(fixture.stats().stalled.get()).isEqualTo(1);
     }
   }
 
@@ -654,7 +658,7 @@ final class ActiveQueryTest {
           @Override
           public void removeListener(ChangeListener listener) {
             store.changes().removeListener(listener);
-            if (fixture.stats().activeQueries() > 0) {
+            if (fixture.stats().activeQueries.get() > 0) {
               throw new IllegalStateException("cannot remove the listener");
             }
           }
@@ -663,6 +667,10 @@ final class ActiveQueryTest {
 
     subscribe("").close();
 
-    await().until(() -> fixture.stats().activeQueries() == 0 && fixture.stats().connections() == 0);
+    await()
+        .until(
+            () ->
+                fixture.stats().activeQueries.get() == 0
+                    && fixture.stats().connectionsOpen.get() == 0);
   }
 }

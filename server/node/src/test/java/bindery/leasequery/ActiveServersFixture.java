@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.query.QueryStoreFixture;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public final class ActiveServersFixture implements AutoCloseable {
 
   /** Returns the number of active queries on all servers. */
   public int activeQueries() {
-    return servers.stream().mapToInt(server -> server.stats().activeQueries()).sum();
+    return servers.stream().mapToInt(server -> server.stats().activeQueries.intValue()).sum();
   }
 
   /** Stops the first running server. */

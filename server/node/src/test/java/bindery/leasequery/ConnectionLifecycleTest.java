@@ -10,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.log.v1.Exchange;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
@@ -59,9 +63,9 @@ final class ConnectionLifecycleTest {
   @AfterEach
   void close() {
     fixture.close();
-    assertThat(fixture.stats().snapshotsPinned()).isZero();
-    assertThat(fixture.stats().answersInProgress()).isZero();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().snapshotsPinned.get()).isZero();
+    assertThat(fixture.stats().answers.size()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     store.close();
   }
 
@@ -157,11 +161,11 @@ final class ConnectionLifecycleTest {
         queries.append(byLink(id));
       }
       requestor.send(queries.toString()).halfClose();
-      await().until(() -> fixture.stats().answersInProgress() == 4);
+      await().until(() -> fixture.stats().answers.size() == 4);
       await()
           .during(Duration.ofMillis(200))
           .atMost(Duration.ofSeconds(60))
-          .until(() -> fixture.stats().answersInProgress() == 4);
+          .until(() -> fixture.stats().answers.size() == 4);
 
       store.barrier().thenAccept(point::complete);
       assertThat(requestor.readAll()).hasSize(200 * (CLIENTS + 1));
@@ -176,7 +180,9 @@ final class ConnectionLifecycleTest {
     fixture.start();
     try (RawRequestor requestor = fixture.connect()) {
       requestor.send(byLink(1) + byLink(1) + byLink(2));
-      await().until(() -> fixture.stats().queries().count(4, QueryOutcome.DISCARDED) == 1);
+      await()
+          .until(
+              () -> fixture.stats().queries(Transport.TCP, 4, QueryOutcome.DISCARDED).get() == 1);
       store.barrier().thenAccept(point::complete);
 
       assertComplete(requestor.readAll());
@@ -193,7 +199,7 @@ final class ConnectionLifecycleTest {
     for (int i = 0; i < 10; i++) {
       ten.add(fixture.connect());
     }
-    await().until(() -> fixture.stats().connections() == 10);
+    await().until(() -> fixture.stats().connectionsOpen.get() == 10);
     try (RawRequestor eleventh = fixture.connect()) {
       assertClosedUnanswered(eleventh);
     }
@@ -201,14 +207,14 @@ final class ConnectionLifecycleTest {
       assertComplete(requestor.send(byLink(1)).readAnswer());
     }
     ten.get(0).close();
-    await().until(() -> fixture.stats().connections() == 9);
+    await().until(() -> fixture.stats().connectionsOpen.get() == 9);
     try (RawRequestor next = fixture.connect()) {
       assertComplete(next.send(byLink(1)).readAnswer());
     }
     for (RawRequestor requestor : ten) {
       requestor.close();
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.OVER_CAP)).isEqualTo(1);
+    assertThat(fixture.stats().queueFull.get()).isEqualTo(1);
   }
 
   private static void assertClosedUnanswered(RawRequestor requestor) throws IOException {
@@ -229,8 +235,8 @@ final class ConnectionLifecycleTest {
     try (RawRequestor requestor = fixture.connect()) {
       assertClosedUnanswered(requestor);
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.TURNED_AWAY)).isEqualTo(1);
-    assertThat(fixture.stats().sum(LeasequeryCounter.CONNECTIONS)).isZero();
+    assertThat(fixture.stats().requestorsRejected.get()).isEqualTo(1);
+    assertThat(fixture.stats().connectionsAccepted.get()).isZero();
   }
 
   // S-06, V-03, D-11: trickling bytes do not restart the timeout.
@@ -260,7 +266,7 @@ final class ConnectionLifecycleTest {
     } finally {
       ticks.shutdownNow();
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
+    assertThat(fixture.stats().stalled.get()).isEqualTo(1);
   }
 
   // S-06, V-03
@@ -270,11 +276,11 @@ final class ConnectionLifecycleTest {
     fixture.stopClock().start();
     try (RawRequestor requestor = fixture.connect()) {
       requestor.send(byLink(1).substring(0, 10));
-      fixture.advanceClockUntil(fixture.dataTimeout, LeasequeryCounter.STALLED, 1);
+      fixture.advanceClockUntil(fixture.dataTimeout, fixture.stats().stalled, 1);
 
       assertThat(requestor.readAll()).isEmpty();
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
+    assertThat(fixture.stats().stalled.get()).isEqualTo(1);
   }
 
   // S-10
@@ -284,11 +290,11 @@ final class ConnectionLifecycleTest {
     fixture.stopClock().start();
     try (RawRequestor requestor = fixture.connect()) {
       assertComplete(requestor.send(byLink(1)).readAnswer());
-      fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, 1);
+      fixture.advanceClockUntil(fixture.idleTimeout, fixture.stats().idleClosed, 1);
       assertThat(requestor.readAll()).isEmpty();
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.IDLE_CLOSED)).isOne();
-    assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isZero();
+    assertThat(fixture.stats().idleClosed.get()).isOne();
+    assertThat(fixture.stats().stalled.get()).isZero();
   }
 
   // T-23: idle connections opened later are closed while this one stays open.
@@ -300,17 +306,17 @@ final class ConnectionLifecycleTest {
     fixture.stopClock().start();
     try (RawRequestor querying = fixture.connect()) {
       querying.send(byLink(1));
-      await().until(() -> fixture.stats().answersInProgress() == 1);
+      await().until(() -> fixture.stats().answers.size() == 1);
       for (int closed = 1; closed <= 2; closed++) {
         try (RawRequestor idle = fixture.connect()) {
-          fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, closed);
+          fixture.advanceClockUntil(fixture.idleTimeout, fixture.stats().idleClosed, closed);
           assertThat(idle.readAll()).isEmpty();
         }
       }
       store.barrier().thenAccept(point::complete);
 
       assertComplete(querying.readAnswer());
-      fixture.advanceClockUntil(fixture.idleTimeout, LeasequeryCounter.IDLE_CLOSED, 3);
+      fixture.advanceClockUntil(fixture.idleTimeout, fixture.stats().idleClosed, 3);
       assertThat(querying.readAll()).isEmpty();
     }
   }

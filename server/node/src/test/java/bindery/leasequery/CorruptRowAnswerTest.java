@@ -62,7 +62,7 @@ final class CorruptRowAnswerTest {
       assertThat(all.get(before).status()).isEqualTo(11);
       assertThat(all.get(before).statusText()).isNotEmpty();
       assertThat(fixture.storeFailures).hasSize(1);
-      assertThat(fixture.stats().snapshotsPinned()).isZero();
+      assertThat(fixture.stats().snapshotsPinned.get()).isZero();
     }
   }
 

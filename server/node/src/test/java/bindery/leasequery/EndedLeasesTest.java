@@ -9,6 +9,7 @@ import static bindery.query.QueryStoreFixture.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Lease;
 import bindery.query.QueryStoreFixture;
@@ -109,7 +110,7 @@ final class EndedLeasesTest {
             requestor.send(query(1, type, link, key + option(6, "0027"))).readAnswer();
 
         assertThat(clients(answer)).isEqualTo(expected(endedInterval));
-        assertThat(fixture.stats().sum(LeasequeryCounter.BYTES))
+        assertThat(fixture.stats().bytesSent.get())
             .isGreaterThan(2L * LeasequeryLimits.PAGE_BYTES_MIN);
         assertThat(answer)
             .allSatisfy(

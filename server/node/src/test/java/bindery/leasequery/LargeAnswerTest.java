@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.log.v1.Exchange;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
@@ -69,9 +71,9 @@ final class LargeAnswerTest {
   @AfterEach
   void close() {
     fixture.close();
-    assertThat(fixture.stats().snapshotsPinned()).isZero();
-    assertThat(fixture.stats().answersInProgress()).isZero();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().snapshotsPinned.get()).isZero();
+    assertThat(fixture.stats().answers.size()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     store.close();
   }
 
@@ -93,16 +95,17 @@ final class LargeAnswerTest {
     fixture.stopClock().start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
-      await().until(() -> fixture.stats().snapshotsPinned() == 1);
-      await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
+      await().until(() -> fixture.stats().snapshotsPinned.get() == 1);
+      await().until(() -> fixture.stats().bytesSent.get() > 0);
 
-      fixture.advanceClockUntil(fixture.dataTimeout, LeasequeryCounter.STALLED, 1);
-      await().until(() -> fixture.stats().connections() == 0);
-      assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
-      assertThat(fixture.stats().snapshotsPinned()).isZero();
-      assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
+      fixture.advanceClockUntil(fixture.dataTimeout, fixture.stats().stalled, 1);
+      await().until(() -> fixture.stats().connectionsOpen.get() == 0);
+      assertThat(fixture.stats().stalled.get()).isEqualTo(1);
+      assertThat(fixture.stats().snapshotsPinned.get()).isZero();
+      assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get())
+          .isEqualTo(1);
       // Only the kernel buffer and the buffered pages were filled, not the whole answer.
-      assertThat(fixture.stats().sum(LeasequeryCounter.BYTES)).isLessThan(LARGE * 16_000L);
+      assertThat(fixture.stats().bytesSent.get()).isLessThan(LARGE * 16_000L);
       assertThatThrownBy(requestor::readAll).isInstanceOf(IOException.class);
     }
   }
@@ -120,11 +123,12 @@ final class LargeAnswerTest {
       var unused = ticks.scheduleAtFixedRate(reader, 100, 100, TimeUnit.MILLISECONDS);
 
       // There are also no connections before the server has accepted this one.
-      await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
-      await().until(() -> fixture.stats().connections() == 0);
-      assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
-      assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
-      assertThat(fixture.stats().snapshotsPinned()).isZero();
+      await().until(() -> fixture.stats().bytesSent.get() > 0);
+      await().until(() -> fixture.stats().connectionsOpen.get() == 0);
+      assertThat(fixture.stats().stalled.get()).isEqualTo(1);
+      assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get())
+          .isEqualTo(1);
+      assertThat(fixture.stats().snapshotsPinned.get()).isZero();
       assertThat(reader.count).hasPositiveValue();
     } finally {
       ticks.shutdownNow();
@@ -141,7 +145,7 @@ final class LargeAnswerTest {
       requestor
           .send(query(1, 4, LARGE_LINK, WITH_BULK) + query(2, 4, LARGE_LINK, WITH_BULK))
           .halfClose();
-      await().until(() -> fixture.stats().answersInProgress() == 2);
+      await().until(() -> fixture.stats().answers.size() == 2);
       store.barrier().thenAccept(point::complete);
 
       List<Message> all = requestor.readAll();
@@ -169,12 +173,12 @@ final class LargeAnswerTest {
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK)).halfClose();
       awaitStall();
-      assertThat(fixture.stats().sum(LeasequeryCounter.BYTES)).isLessThan(LARGE * 16_000L);
-      assertThat(fixture.stats().outputBytes()).isPositive().isLessThan(1 << 20);
+      assertThat(fixture.stats().bytesSent.get()).isLessThan(LARGE * 16_000L);
+      assertThat(fixture.stats().outputBytes.get()).isPositive().isLessThan(1 << 20);
 
       assertThat(requestor.readAll()).hasSize(LARGE + 1);
     }
-    await().until(() -> fixture.stats().outputBytes() == 0);
+    await().until(() -> fixture.stats().outputBytes.get() == 0);
   }
 
   @Test
@@ -187,7 +191,7 @@ final class LargeAnswerTest {
       store.flush();
 
       await().until(() -> memtablePinnedBytes() == 0);
-      assertThat(fixture.stats().answersInProgress()).isOne();
+      assertThat(fixture.stats().answers.size()).isOne();
       assertThat(requestor.readAll()).hasSize(LARGE + 1);
     }
   }
@@ -204,7 +208,7 @@ final class LargeAnswerTest {
       store.flush();
 
       await().until(() -> memtablePinnedBytes() == 0);
-      assertThat(fixture.stats().sum(LeasequeryCounter.BYTES))
+      assertThat(fixture.stats().bytesSent.get())
           .as("there is more to read")
           .isLessThan(LARGE * 16_000L);
       ticks.shutdown();
@@ -231,8 +235,11 @@ final class LargeAnswerTest {
     requestor.reset();
 
     await()
-        .until(() -> fixture.stats().connections() == 0 && fixture.stats().snapshotsPinned() == 0);
-    assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
+        .until(
+            () ->
+                fixture.stats().connectionsOpen.get() == 0
+                    && fixture.stats().snapshotsPinned.get() == 0);
+    assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get()).isEqualTo(1);
   }
 
   // S-12, S-45, S-46, V-26: an answer that takes too long ends with DONE and FIN.
@@ -243,12 +250,12 @@ final class LargeAnswerTest {
     fixture.stopClock().start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
-      await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
-      fixture.advanceClockUntil(fixture.maxAnswerTime, LeasequeryCounter.OVER_TIME, 1);
+      await().until(() -> fixture.stats().bytesSent.get() > 0);
+      fixture.advanceClockUntil(fixture.maxAnswerTime, fixture.stats().answerTimeouts, 1);
 
       assertTerminatedLate(requestor.readAll(), "exceeded the time limit");
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.OVER_TIME)).isOne();
+    assertThat(fixture.stats().answerTimeouts.get()).isOne();
   }
 
   private static void assertTerminatedLate(List<Message> all, String reason) {
@@ -274,7 +281,7 @@ final class LargeAnswerTest {
       all.addAll(requestor.readAll());
       stopped.get();
       assertTerminatedLate(all, "stopping");
-      assertThat(fixture.stats().snapshotsPinned()).isZero();
+      assertThat(fixture.stats().snapshotsPinned.get()).isZero();
     }
   }
 
@@ -325,14 +332,14 @@ final class LargeAnswerTest {
 
   /** Waits until the buffers are full and no more bytes are sent. */
   private void awaitStall() {
-    await().until(() -> fixture.stats().sum(LeasequeryCounter.BYTES) > 0);
+    await().until(() -> fixture.stats().bytesSent.get() > 0);
     long[] before = {-1};
     await()
         .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
-              boolean isStalled = before[0] == fixture.stats().sum(LeasequeryCounter.BYTES);
-              before[0] = fixture.stats().sum(LeasequeryCounter.BYTES);
+              boolean isStalled = before[0] == fixture.stats().bytesSent.get();
+              before[0] = fixture.stats().bytesSent.get();
               return isStalled;
             });
   }

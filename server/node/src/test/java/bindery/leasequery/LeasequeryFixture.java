@@ -2,6 +2,13 @@ package bindery.leasequery;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.stats.LeasequeryStats;
+import bindery.leasequery.tcp.LeasequeryTlsOptions;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
 import bindery.query.ReadMode;
@@ -103,12 +110,12 @@ final class LeasequeryFixture implements AutoCloseable {
    * Advances the clock in steps until a counter reaches a value. A single step could come before
    * the server has started the timer.
    */
-  void advanceClockUntil(Duration step, LeasequeryCounter counter, long value) {
+  void advanceClockUntil(Duration step, AtomicLong counter, long value) {
     await()
         .until(
             () -> {
               stoppedNanos.addAndGet(step.toNanos());
-              return stats().sum(counter) >= value;
+              return counter.get() >= value;
             });
   }
 

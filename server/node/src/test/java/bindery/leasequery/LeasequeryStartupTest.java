@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.query.QueryStoreFixture;
 import java.io.IOException;
 import java.net.ConnectException;

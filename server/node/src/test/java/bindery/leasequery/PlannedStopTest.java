@@ -5,6 +5,7 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
 import java.io.IOException;
@@ -117,7 +118,7 @@ final class PlannedStopTest {
       assertThat(subscriber.read().status()).isZero();
       fixture.barrier = () -> barrier;
       busy.send(RawRequestor.query(1, 4, LINK, "") + RawRequestor.query(2, 4, LINK, ""));
-      await().until(() -> fixture.stats().answersInProgress() == 1);
+      await().until(() -> fixture.stats().answers.size() == 1);
 
       stop = prepareStop(Optional.of(Duration.ofMillis(1)));
 
@@ -129,6 +130,6 @@ final class PlannedStopTest {
       assertThat(busy.readAll()).hasSize(4).allMatch(message -> message.status() == 0);
     }
     stop.get(60, TimeUnit.SECONDS);
-    await().until(() -> fixture.stats().connections() == 0);
+    await().until(() -> fixture.stats().connectionsOpen.get() == 0);
   }
 }

@@ -9,6 +9,9 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
 import ch.qos.logback.classic.Level;
@@ -101,13 +104,13 @@ final class QueryAuditTest {
     fixture.maxQueriesPerRequestor = 1;
     startWithBlockedBarriers();
     RawRequestor requestor = fixture.connect().send(byLink(1) + byLink(2));
-    await().until(() -> fixture.stats().deferredQueries() == 1);
+    await().until(() -> fixture.stats().deferredQueries.get() == 1);
     requestor.reset();
     releaseBarriers();
 
     awaitLine("000001", "cut_off");
     awaitLine("000002", "cut_off");
-    assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(2);
+    assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get()).isEqualTo(2);
   }
 
   // V-23
@@ -119,7 +122,8 @@ final class QueryAuditTest {
       awaitLine("000001", "discarded");
       releaseBarriers();
       assertThat(requestor.readAll()).hasSize(3);
-      assertThat(fixture.stats().queries().count(4, QueryOutcome.DISCARDED)).isEqualTo(1);
+      assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.DISCARDED).get())
+          .isEqualTo(1);
     }
     await().until(() -> lines.size() == 2);
   }
@@ -135,10 +139,11 @@ final class QueryAuditTest {
       one.send(byAddress(1, ANY, ON_A)).send(byAddress(2, ANY, ON_A));
       awaitLine("000002", "unanswered"); // over the per-requestor limit
       two.send(byAddress(3, ANY, ON_A));
-      await().until(() -> fixture.stats().udp().inFlight() == 2);
+      await().until(() -> fixture.stats().udpQueries.get() == 2);
       three.send(byAddress(4, ANY, ON_A));
       awaitLine("000004", "unanswered"); // over the total limit
-      assertThat(fixture.stats().udp().queries().count(1, QueryOutcome.UNANSWERED)).isEqualTo(2);
+      assertThat(fixture.stats().queries(Transport.UDP, 1, QueryOutcome.UNANSWERED).get())
+          .isEqualTo(2);
       releaseBarriers();
 
       assertThat(one.read().has(45)).isTrue();

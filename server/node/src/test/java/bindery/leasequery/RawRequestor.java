@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Sends leasequeries over a plain TCP socket in tests, without using the production codec. */
-final class RawRequestor implements AutoCloseable {
+public final class RawRequestor implements AutoCloseable {
   static final int REPLY = 15;
   static final int DONE = 16;
   static final int DATA = 17;
@@ -88,7 +88,7 @@ final class RawRequestor implements AutoCloseable {
     in = new DataInputStream(socket.getInputStream());
   }
 
-  static String option(int code, String data) {
+  public static String option(int code, String data) {
     return String.format("%04x%04x%s", code, data.length() / 2, data);
   }
 
@@ -96,11 +96,11 @@ final class RawRequestor implements AutoCloseable {
     return option(44, String.format("%02x%s%s", type, link, options));
   }
 
-  static String frame(int type, int transactionId, String options) {
+  public static String frame(int type, int transactionId, String options) {
     return String.format("%04x%02x%06x%s", 4 + options.length() / 2, type, transactionId, options);
   }
 
-  static String query(int transactionId, int type, String link, String options) {
+  public static String query(int transactionId, int type, String link, String options) {
     return frame(14, transactionId, option(1, REQUESTOR) + lqQuery(type, link, options));
   }
 

@@ -2,6 +2,7 @@ package bindery.leasequery;
 
 import bindery.leasequery.RawRequestor.Message;
 import bindery.leasequery.RawRequestor.Option;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.query.QueryStoreFixture;
 import java.io.IOException;
 import java.net.DatagramPacket;

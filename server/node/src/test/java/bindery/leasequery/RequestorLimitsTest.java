@@ -7,6 +7,10 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
@@ -45,9 +49,9 @@ final class RequestorLimitsTest {
   @AfterEach
   void close() {
     fixture.close();
-    assertThat(fixture.stats().snapshotsPinned()).isZero();
-    assertThat(fixture.stats().deferredQueries()).isZero();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().snapshotsPinned.get()).isZero();
+    assertThat(fixture.stats().deferredQueries.get()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
     store.close();
   }
 
@@ -70,7 +74,7 @@ final class RequestorLimitsTest {
   /** Connects, and waits until the server has that many connections. */
   private RawRequestor connected(int expectedCount) throws IOException {
     RawRequestor requestor = fixture.connect();
-    await().until(() -> fixture.stats().connections() == expectedCount);
+    await().until(() -> fixture.stats().connectionsOpen.get() == expectedCount);
     return requestor;
   }
 
@@ -92,7 +96,7 @@ final class RequestorLimitsTest {
       assertThat(two.send(byLink(1)).readAnswer()).hasSize(2);
       assertThat(other.send(byLink(1)).readAnswer()).hasSize(2);
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.OVER_REQUESTOR_CAP)).isEqualTo(1);
+    assertThat(fixture.stats().requestorShareUsed.get()).isEqualTo(1);
   }
 
   @Test
@@ -103,13 +107,13 @@ final class RequestorLimitsTest {
     try (RawRequestor one = connected(1);
         RawRequestor two = fixture.connect()) {
       assertClosed(two);
-      assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isEqualTo(1);
+      assertThat(fixture.stats().queueReserved.get()).isEqualTo(1);
       try (RawRequestor other = fixture.connectFrom("127.0.0.2")) {
         assertThat(one.send(byLink(1)).readAnswer()).hasSize(2);
         assertThat(other.send(byLink(1)).readAnswer()).hasSize(2);
       }
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isEqualTo(1);
+    assertThat(fixture.stats().queueReserved.get()).isEqualTo(1);
   }
 
   // One host can use any number of addresses in a prefix.
@@ -125,7 +129,7 @@ final class RequestorLimitsTest {
       try (RawRequestor three = fixture.connectFrom("127.0.0.3")) {
         assertClosed(three);
       }
-      assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isEqualTo(1);
+      assertThat(fixture.stats().queueReserved.get()).isEqualTo(1);
       try (RawRequestor other = fixture.connectFrom("127.0.1.1")) {
         assertThat(one.send(byLink(1)).readAnswer()).hasSize(2);
         assertThat(other.send(byLink(1)).readAnswer()).hasSize(2);
@@ -145,7 +149,7 @@ final class RequestorLimitsTest {
       assertThat(one.send(byLink(1)).readAnswer()).hasSize(2);
       assertThat(two.send(byLink(1)).readAnswer()).hasSize(2);
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isZero();
+    assertThat(fixture.stats().queueReserved.get()).isZero();
   }
 
   @Test
@@ -159,7 +163,7 @@ final class RequestorLimitsTest {
       assertThat(one.send(byLink(1)).readAnswer()).hasSize(2);
       assertThat(two.send(byLink(1)).readAnswer()).hasSize(2);
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isZero();
+    assertThat(fixture.stats().queueReserved.get()).isZero();
   }
 
   @Test
@@ -171,11 +175,11 @@ final class RequestorLimitsTest {
     for (int i = 0; i < 3; i++) {
       requestors.add(fixture.connect().send(byLink(1) + byLink(2)).halfClose());
     }
-    await().until(() -> fixture.stats().answersInProgress() == 3);
-    await().until(() -> fixture.stats().deferredQueries() >= 1);
+    await().until(() -> fixture.stats().answers.size() == 3);
+    await().until(() -> fixture.stats().deferredQueries.get() >= 1);
     try (RawRequestor other = fixture.connectFrom("127.0.0.2")) {
       other.send(byLink(1)).halfClose();
-      await().until(() -> fixture.stats().answersInProgress() == 4);
+      await().until(() -> fixture.stats().answers.size() == 4);
       releaseBarriers();
       assertThat(other.readAll()).hasSize(2);
     }
@@ -205,11 +209,11 @@ final class RequestorLimitsTest {
     for (int i = 0; i < 4; i++) {
       requestors.add(fixture.connect().send(byLink(1)).halfClose());
     }
-    await().until(() -> fixture.stats().deferredQueries() == 3);
-    assertThat(fixture.stats().answersInProgress()).isEqualTo(1);
+    await().until(() -> fixture.stats().deferredQueries.get() == 3);
+    assertThat(fixture.stats().answers.size()).isEqualTo(1);
     fixture.server().setRequestors(withMaxQueries(3));
-    await().until(() -> fixture.stats().answersInProgress() == 3);
-    assertThat(fixture.stats().deferredQueries()).isEqualTo(1);
+    await().until(() -> fixture.stats().answers.size() == 3);
+    assertThat(fixture.stats().deferredQueries.get()).isEqualTo(1);
     releaseBarriers();
     for (RawRequestor requestor : requestors) {
       assertThat(requestor.readAll()).hasSize(2);
@@ -224,15 +228,17 @@ final class RequestorLimitsTest {
     blockBarriers();
     fixture.start();
     try (RawRequestor first = fixture.connect().send(byLink(1))) {
-      await().until(() -> fixture.stats().answersInProgress() == 1);
+      await().until(() -> fixture.stats().answers.size() == 1);
       RawRequestor second = fixture.connect().send(byLink(1));
-      await().until(() -> fixture.stats().deferredQueries() == 1);
+      await().until(() -> fixture.stats().deferredQueries.get() == 1);
       second.reset();
       releaseBarriers();
       assertThat(first.readAnswer()).hasSize(2);
       await()
           .until(
-              () -> fixture.stats().deferredQueries() == 0 && fixture.stats().connections() == 1);
+              () ->
+                  fixture.stats().deferredQueries.get() == 0
+                      && fixture.stats().connectionsOpen.get() == 1);
       assertThat(first.send(byLink(2)).readAnswer()).hasSize(2);
     }
   }
@@ -259,7 +265,7 @@ final class RequestorLimitsTest {
         };
     fixture.start();
     RawRequestor aborted = fixture.connect().send(byLink(1));
-    await().until(() -> fixture.stats().answersInProgress() == 1);
+    await().until(() -> fixture.stats().answers.size() == 1);
     aborted.reset();
     // Every reconnect is rejected.
     for (int i = 0; i < 20; i++) {
@@ -267,11 +273,11 @@ final class RequestorLimitsTest {
     }
     assertThat(barriers).hasValue(1);
     releaseBarriers();
-    await().until(() -> fixture.stats().connections() == 0);
+    await().until(() -> fixture.stats().connectionsOpen.get() == 0);
     try (RawRequestor again = fixture.connect()) {
       assertThat(again.send(byLink(1)).readAnswer()).hasSize(2);
     }
-    assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isEqualTo(1);
+    assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get()).isEqualTo(1);
   }
 
   // A query that was abandoned before its admission does not delay shutdown.
@@ -280,12 +286,12 @@ final class RequestorLimitsTest {
     blockBarriers();
     fixture.start();
     RawRequestor aborted = fixture.connect().send(byLink(1));
-    await().until(() -> fixture.stats().answersInProgress() == 1);
+    await().until(() -> fixture.stats().answers.size() == 1);
     aborted.reset();
     fixture.close();
 
-    assertThat(fixture.stats().answersInProgress()).isZero();
-    assertThat(fixture.stats().connections()).isZero();
+    assertThat(fixture.stats().answers.size()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
   }
 
   // At shutdown a deferred query also gets QueryTerminated, not just a closed connection.
@@ -296,9 +302,9 @@ final class RequestorLimitsTest {
     fixture.start();
     try (RawRequestor first = fixture.connect().send(byLink(1));
         RawRequestor second = fixture.connect()) {
-      await().until(() -> fixture.stats().answersInProgress() == 1);
+      await().until(() -> fixture.stats().answers.size() == 1);
       second.send(byLink(7));
-      await().until(() -> fixture.stats().deferredQueries() == 1);
+      await().until(() -> fixture.stats().deferredQueries.get() == 1);
       fixture.close();
 
       assertThat(first.readAll())
@@ -331,7 +337,7 @@ final class RequestorLimitsTest {
         assertThat(mixed.send(byLink(2 * i + 1)).readAnswer()).hasSize(2);
       }
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.GUESSED)).isEqualTo(1);
+    assertThat(fixture.stats().emptyRepliesExceeded.get()).isEqualTo(1);
   }
 
   @Test
@@ -342,7 +348,7 @@ final class RequestorLimitsTest {
         assertThat(requestor.send(unknownClient(i)).read().has(45)).isFalse();
       }
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.GUESSED)).isZero();
+    assertThat(fixture.stats().emptyRepliesExceeded.get()).isZero();
   }
 
   // S-06
@@ -366,6 +372,6 @@ final class RequestorLimitsTest {
       assertClosed(shortTimeout);
       assertThat(longTimeout.send(byLink(1).substring(40)).readAnswer()).hasSize(2);
     }
-    assertThat(fixture.stats().sum(LeasequeryCounter.STALLED)).isEqualTo(1);
+    assertThat(fixture.stats().stalled.get()).isEqualTo(1);
   }
 }

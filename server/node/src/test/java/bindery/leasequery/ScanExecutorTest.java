@@ -4,6 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.admission.AdmissionControl;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.answer.AnswerOpener;
+import bindery.leasequery.answer.AnswerPump;
+import bindery.leasequery.answer.JitWarmup;
+import bindery.leasequery.answer.ScanExecutor;
+import bindery.leasequery.answer.ServerContext;
+import bindery.leasequery.stats.LeasequeryStats;
+import bindery.leasequery.stats.QueryAudit;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
+import bindery.leasequery.stats.UdpDropReason;
+import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.log.v1.Exchange;
 import bindery.model.Duid;
 import bindery.model.LineLimit;
@@ -256,12 +270,12 @@ final class ScanExecutorTest {
     pump.abandon();
     channel.runPendingTasks();
     assertThat(listener.outcome).isNotDone();
-    assertThat(stats.answersInProgress()).isEqualTo(1);
+    assertThat(stats.answers.size()).isEqualTo(1);
     admission.complete(new ReadPoint(0, 0, 0));
     channel.runPendingTasks();
 
     assertThat(listener.outcome.join()).isEqualTo(QueryOutcome.CUT_OFF);
-    assertThat(stats.answersInProgress()).isZero();
+    assertThat(stats.answers.size()).isZero();
     assertThat(channel.finish()).isFalse();
   }
 
@@ -278,23 +292,21 @@ final class ScanExecutorTest {
             answers,
             scanExecutor,
             stats,
-            new ConnectionRegistry(limits),
-            new RequestorQueryLimiter(stats),
-            logLimiter);
-    AccessList access = new AccessList(List.of());
+            new AdmissionControl(List.of(), limits, stats, System::nanoTime),
+            logLimiter,
+            System::nanoTime);
     EmbeddedChannel socket =
         new EmbeddedChannel(
-            new UdpQueryHandler(
-                RawUdpRequestor.options(false, 1, 1, 500).get(), serverContext, () -> access));
+            new UdpQueryHandler(RawUdpRequestor.options(false, 1, 1, 500).get(), serverContext));
     InetSocketAddress from = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_024);
     for (int id = 1; id <= 2; id++) {
       byte[] bytes = HexFormat.of().parseHex(RawUdpRequestor.byClient(id, ANY, 1));
       socket.writeInbound(new DatagramPacket(Unpooled.wrappedBuffer(bytes), from, from));
       socket.runPendingTasks();
 
-      assertThat(stats.udp().dropped(UdpDropReason.UNSENT)).isEqualTo(id);
-      assertThat(stats.udp().inFlight()).isZero();
-      assertThat(stats.udp().queries().count(2, QueryOutcome.UNANSWERED)).isEqualTo(id);
+      assertThat(stats.udpDropped(UdpDropReason.UNSENT).get()).isEqualTo(id);
+      assertThat(stats.udpQueries.get()).isZero();
+      assertThat(stats.queries(Transport.UDP, 2, QueryOutcome.UNANSWERED).get()).isEqualTo(id);
     }
     assertThat(socket.finish()).isFalse();
   }

@@ -9,6 +9,10 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
+import bindery.leasequery.stats.UdpDropReason;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
@@ -59,7 +63,7 @@ final class UdpDropTest {
   }
 
   private void awaitDrop(UdpDropReason reason) {
-    await().until(() -> fixture.stats().udp().dropped(reason) == 1);
+    await().until(() -> fixture.stats().udpDropped(reason).get() == 1);
   }
 
   @Test
@@ -83,7 +87,7 @@ final class UdpDropTest {
       for (String datagram : bad) {
         requestor.send(datagram);
       }
-      await().until(() -> fixture.stats().udp().dropped(UdpDropReason.DISCARDED) == bad.size());
+      await().until(() -> fixture.stats().udpDropped(UdpDropReason.DISCARDED).get() == bad.size());
 
       assertThat(requestor.isSilent()).isTrue();
       assertThat(requestor.send(byAddress(7, ANY, ON_A)).read().has(45)).isTrue();
@@ -113,7 +117,7 @@ final class UdpDropTest {
       }
 
       assertThat(requestor.send(byAddress(7, ANY, ON_A)).read().has(45)).isTrue();
-      assertThat(fixture.stats().udp().dropped(UdpDropReason.CLIENT_MESSAGE)).isEqualTo(20);
+      assertThat(fixture.stats().udpDropped(UdpDropReason.CLIENT_MESSAGE).get()).isEqualTo(20);
     }
   }
 
@@ -126,7 +130,7 @@ final class UdpDropTest {
     try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
       requestor.send(byAddress(7, ANY, ON_A)).send(byAddress(7, ANY, ON_A));
       awaitDrop(UdpDropReason.REPEATED);
-      assertThat(fixture.stats().udp().inFlight()).isEqualTo(1);
+      assertThat(fixture.stats().udpQueries.get()).isEqualTo(1);
       store.barrier().thenAccept(barrier::complete);
 
       assertThat(requestor.read().has(45)).isTrue();
@@ -145,10 +149,11 @@ final class UdpDropTest {
           .until(
               () -> {
                 requestor.send(byAddress(7, ANY, ON_A)).send(byAddress(8, ANY, ON_A));
-                return fixture.stats().udp().dropped(UdpDropReason.TOO_MANY) > 0;
+                return fixture.stats().udpDropped(UdpDropReason.TOO_MANY).get() > 0;
               });
       // The drop is counted at once, but the admitted query is answered on another thread.
-      await().until(() -> fixture.stats().udp().queries().count(1, QueryOutcome.ANSWERED) > 0);
+      await()
+          .until(() -> fixture.stats().queries(Transport.UDP, 1, QueryOutcome.ANSWERED).get() > 0);
     }
   }
 
@@ -196,7 +201,7 @@ final class UdpDropTest {
       store.barrier().thenAccept(barrier::complete);
 
       assertThat(requestor.read().transactionId()).isEqualTo(7);
-      assertThat(fixture.stats().udp().inFlight()).isZero();
+      assertThat(fixture.stats().udpQueries.get()).isZero();
       assertThat(requestor.send(byAddress(8, ANY, ON_A)).read().transactionId()).isEqualTo(8);
     }
   }

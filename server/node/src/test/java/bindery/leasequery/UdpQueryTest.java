@@ -14,6 +14,9 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
 import bindery.leasequery.RawRequestor.Option;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
+import bindery.leasequery.udp.UdpQuery;
 import bindery.log.v1.Exchange;
 import bindery.model.Bytes;
 import bindery.query.QueryStoreFixture;
@@ -82,7 +85,8 @@ final class UdpQueryTest {
       assertThat(reply.clientOptions(1)).containsExactly(client(1).octets().hex());
       assertThat(reply.clientOptions(5)).hasSize(1);
       assertThat(requestor.isSilent()).isTrue();
-      await().until(() -> fixture.stats().udp().queries().count(1, QueryOutcome.ANSWERED) == 1);
+      await()
+          .until(() -> fixture.stats().queries(Transport.UDP, 1, QueryOutcome.ANSWERED).get() == 1);
     }
   }
 
@@ -108,10 +112,12 @@ final class UdpQueryTest {
       assertThat(requestor.send(query(4, 6, ANY, "")).read().status()).isEqualTo(7);
       assertThat(requestor.send(query(5, 1, ANY, "")).read().status()).isEqualTo(8);
       // Counted under the type that was sent, or under 0 if that is unknown.
-      QueryCounts counts = fixture.stats().udp().queries();
-      await().until(() -> counts.count(1, QueryOutcome.REFUSED) == 1);
+      await()
+          .until(() -> fixture.stats().queries(Transport.UDP, 1, QueryOutcome.REFUSED).get() == 1);
       assertThat(List.of(0, 3, 4, 5))
-          .allMatch(type -> counts.count(type, QueryOutcome.REFUSED) == 1);
+          .allMatch(
+              type ->
+                  fixture.stats().queries(Transport.UDP, type, QueryOutcome.REFUSED).get() == 1);
     }
   }
 
@@ -192,13 +198,13 @@ final class UdpQueryTest {
           .hasSize(2 * 32);
       assertThat(requestor.send(byClient(2, inWide, 5)).read().clientOptions(5).get(0))
           .startsWith("20010db80041000100000000000000");
-      assertThat(fixture.stats().sum(LeasequeryCounter.UDP_LINKS_LEFT_OUT)).isZero();
+      assertThat(fixture.stats().udpLinksOmitted.get()).isZero();
 
       // Cover the rest of the prefix too, so that no address resolves to the link.
       store.link("rest", List.of("2001:db8:41::/48"), List.of());
       Message partial = requestor.send(byClient(3, ANY, 5)).read();
       assertThat(partial.data(48)).isEqualTo("20010db8004000000000000000000000");
-      await().until(() -> fixture.stats().sum(LeasequeryCounter.UDP_LINKS_LEFT_OUT) == 1);
+      await().until(() -> fixture.stats().udpLinksOmitted.get() == 1);
     }
   }
 
@@ -303,7 +309,9 @@ final class UdpQueryTest {
 
       assertThat(reply.status()).isEqualTo(UNSPEC_FAIL);
       assertThat(reply.statusText()).contains("no leader");
-      await().until(() -> fixture.stats().udp().queries().count(1, QueryOutcome.TERMINATED) == 1);
+      await()
+          .until(
+              () -> fixture.stats().queries(Transport.UDP, 1, QueryOutcome.TERMINATED).get() == 1);
     }
   }
 

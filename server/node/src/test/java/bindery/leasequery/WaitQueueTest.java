@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
 import bindery.log.v1.Exchange;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
@@ -69,10 +73,10 @@ final class WaitQueueTest {
       requestor.close();
     }
     fixture.close();
-    assertThat(fixture.stats().connections()).isZero();
-    assertThat(fixture.stats().connectionsWaiting()).isZero();
-    assertThat(fixture.stats().slotsUsed()).isZero();
-    assertThat(fixture.stats().snapshotsPinned()).isZero();
+    assertThat(fixture.stats().connectionsOpen.get()).isZero();
+    assertThat(fixture.stats().connectionsWaiting.get()).isZero();
+    assertThat(fixture.stats().slotsUsed.get()).isZero();
+    assertThat(fixture.stats().snapshotsPinned.get()).isZero();
     store.close();
   }
 
@@ -92,9 +96,9 @@ final class WaitQueueTest {
 
   /** Connects, and waits until the server has accepted the connection. */
   private RawRequestor accepted(String source) throws IOException {
-    long before = fixture.stats().sum(LeasequeryCounter.CONNECTIONS);
+    long before = fixture.stats().connectionsAccepted.get();
     RawRequestor requestor = connect(source);
-    await().until(() -> fixture.stats().sum(LeasequeryCounter.CONNECTIONS) > before);
+    await().until(() -> fixture.stats().connectionsAccepted.get() > before);
     return requestor;
   }
 
@@ -103,7 +107,7 @@ final class WaitQueueTest {
     RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10);
     requestors.add(requestor);
     requestor.send(large(1));
-    await().until(() -> fixture.stats().snapshotsPinned() == 1);
+    await().until(() -> fixture.stats().snapshotsPinned.get() == 1);
     return requestor;
   }
 
@@ -114,7 +118,7 @@ final class WaitQueueTest {
   }
 
   private void awaitWaiting(int count) {
-    await().until(() -> fixture.stats().connectionsWaiting() == count);
+    await().until(() -> fixture.stats().connectionsWaiting.get() == count);
   }
 
   private static void assertTerminated(RawRequestor requestor, String reason) throws IOException {
@@ -130,11 +134,11 @@ final class WaitQueueTest {
     RawRequestor slow = startWithTheOnlySlotTaken();
     RawRequestor waiting = connect("127.0.0.2").send(small(1)).halfClose();
     awaitWaiting(1);
-    assertThat(fixture.stats().snapshotsPinned()).isOne();
+    assertThat(fixture.stats().snapshotsPinned.get()).isOne();
 
     assertThat(slow.readAnswer()).hasSize(LARGE + 1);
     assertThat(waiting.readAll()).hasSize(2);
-    assertThat(fixture.stats().slotWaits().sumSeconds()).isPositive();
+    assertThat(fixture.stats().slotWaits.sumSeconds()).isPositive();
   }
 
   @Test
@@ -145,8 +149,8 @@ final class WaitQueueTest {
     for (int i = 0; i < 500; i++) {
       connect("127.0." + (1 + i / 250) + "." + (1 + i % 250)).send(small(1));
     }
-    await().until(() -> fixture.stats().answersInProgress() == 500);
-    assertThat(fixture.stats().slotsUsed()).isZero();
+    await().until(() -> fixture.stats().answers.size() == 500);
+    assertThat(fixture.stats().slotsUsed.get()).isZero();
     store.barrier().thenAccept(barrier::complete);
 
     for (RawRequestor requestor : requestors) {
@@ -171,7 +175,7 @@ final class WaitQueueTest {
     RawRequestor slow = startWithTheOnlySlotTaken();
 
     assertTerminated(connect("127.0.0.2").send(small(1)), "the server is busy");
-    assertThat(fixture.stats().sum(LeasequeryCounter.WAIT_TIMEOUTS)).isOne();
+    assertThat(fixture.stats().waitTimeouts.get()).isOne();
     assertThat(slow.readAnswer()).hasSize(LARGE + 1);
   }
 
@@ -201,9 +205,9 @@ final class WaitQueueTest {
     open.add(accepted("127.0.0.5"));
     assertThat(connect("127.0.0.6").readAll()).isEmpty();
 
-    assertThat(fixture.stats().sum(LeasequeryCounter.OVER_REQUESTOR_CAP)).isOne();
-    assertThat(fixture.stats().sum(LeasequeryCounter.KEPT_FOR_OTHERS)).isOne();
-    assertThat(fixture.stats().sum(LeasequeryCounter.OVER_CAP)).isOne();
+    assertThat(fixture.stats().requestorShareUsed.get()).isOne();
+    assertThat(fixture.stats().queueReserved.get()).isOne();
+    assertThat(fixture.stats().queueFull.get()).isOne();
     for (RawRequestor requestor : open) {
       assertThat(requestor.send(small(1)).readAnswer()).hasSize(2);
     }
@@ -218,14 +222,14 @@ final class WaitQueueTest {
     RawRequestor older = accepted("127.0.0.2");
     RawRequestor longestIdle = accepted("127.0.0.3");
     assertThat(longestIdle.send(small(1)).readAnswer()).hasSize(2);
-    await().until(() -> fixture.stats().answersInProgress() == 0);
+    await().until(() -> fixture.stats().answers.size() == 0);
     assertThat(older.send(small(1)).readAnswer()).hasSize(2);
     RawRequestor third = connect("127.0.0.4");
 
     assertThat(longestIdle.readAll()).isEmpty();
     assertThat(third.send(small(1)).readAnswer()).hasSize(2);
     assertThat(older.send(small(2)).readAnswer()).hasSize(2);
-    assertThat(fixture.stats().sum(LeasequeryCounter.IDLE_EVICTED)).isOne();
+    assertThat(fixture.stats().idleEvicted.get()).isOne();
   }
 
   @Test
@@ -237,7 +241,7 @@ final class WaitQueueTest {
     awaitWaiting(1);
 
     assertThat(connect("127.0.0.4").readAll()).isEmpty();
-    assertThat(fixture.stats().sum(LeasequeryCounter.IDLE_EVICTED)).isOne();
+    assertThat(fixture.stats().idleEvicted.get()).isOne();
     sending.send(small(1).substring(20));
     assertThat(slow.readAnswer()).hasSize(LARGE + 1);
     assertThat(waiting.readAnswer()).hasSize(2);
@@ -258,7 +262,7 @@ final class WaitQueueTest {
     slow.send(large(1) + large(2));
     await().until(() -> barriers.size() == 1);
     store.barrier().thenAccept(first::complete);
-    await().until(() -> fixture.stats().snapshotsPinned() == 1);
+    await().until(() -> fixture.stats().snapshotsPinned.get() == 1);
     RawRequestor other = connect("127.0.0.2").send(small(1));
     awaitWaiting(1);
     store.barrier().thenAccept(second::complete);
@@ -275,13 +279,13 @@ final class WaitQueueTest {
     RawRequestor large =
         connect("127.0.0.2").send(query(1, 4, SMALL_LINK, padding) + small(2) + small(3));
     awaitWaiting(1);
-    assertThat(fixture.stats().answersInProgress()).isOne();
+    assertThat(fixture.stats().answers.size()).isOne();
 
     assertThat(slow.readAnswer()).hasSize(LARGE + 1);
     assertThat(large.readAnswer()).hasSize(2);
     assertThat(large.readAnswer()).hasSize(2);
     assertThat(large.readAnswer()).hasSize(2);
-    await().until(() -> fixture.stats().slotsUsed() == 0);
+    await().until(() -> fixture.stats().slotsUsed.get() == 0);
   }
 
   @Test
@@ -290,7 +294,7 @@ final class WaitQueueTest {
     startWithTheOnlySlotTaken();
 
     assertThat(connect("127.0.0.2").send("ffff0e").readAll()).isEmpty();
-    assertThat(fixture.stats().sum(LeasequeryCounter.WAIT_TIMEOUTS)).isOne();
+    assertThat(fixture.stats().waitTimeouts.get()).isOne();
   }
 
   @Test
@@ -300,9 +304,9 @@ final class WaitQueueTest {
     awaitWaiting(1);
     aborted.reset();
 
-    await().until(() -> fixture.stats().connections() == 1);
-    assertThat(fixture.stats().connectionsWaiting()).isZero();
-    assertThat(fixture.stats().queries().count(4, QueryOutcome.CUT_OFF)).isOne();
+    await().until(() -> fixture.stats().connectionsOpen.get() == 1);
+    assertThat(fixture.stats().connectionsWaiting.get()).isZero();
+    assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get()).isOne();
   }
 
   @Test

@@ -2,6 +2,7 @@ package bindery.leasequery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.leasequery.admission.RequestorRule;
 import bindery.model.LineLimit;
 import bindery.query.QueryStoreFixture;
 import ch.qos.logback.classic.Logger;

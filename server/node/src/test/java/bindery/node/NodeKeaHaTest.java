@@ -1,5 +1,4 @@
 package bindery.node;
-import bindery.node.config.NodeSettings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +14,7 @@ import bindery.kea.ha.FakeKeaHaServer;
 import bindery.model.HostPort;
 import bindery.node.config.ConfigSource;
 import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import bindery.v1.Link;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -107,7 +107,10 @@ final class NodeKeaHaTest {
         assertThat(directory.resolve("data").resolve("kea-ha")).isDirectory();
 
         try (ServerList api =
-                new ServerList(List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))));
+                new ServerList(
+                    List.of(
+                        HostPort.parse(
+                            NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))));
             FeedStream other =
                 FeedStream.open(
                     api,

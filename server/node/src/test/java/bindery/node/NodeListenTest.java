@@ -1,6 +1,4 @@
 package bindery.node;
-import bindery.node.config.LeasequerySettings;
-import bindery.node.config.NodeSettings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -50,7 +50,10 @@ final class NodeListenTest {
     return HttpClient.newHttpClient()
         .send(
             HttpRequest.newBuilder(
-                    URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
+                    URI.create(
+                        "http://"
+                            + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN))
+                            + path))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }

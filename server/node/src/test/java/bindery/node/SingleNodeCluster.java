@@ -1,6 +1,4 @@
 package bindery.node;
-import bindery.node.config.LeasequerySettings;
-import bindery.node.config.NodeSettings;
 
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +10,9 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.model.HostPort;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import bindery.tls.ReloadingTls;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
@@ -86,7 +86,9 @@ final class SingleNodeCluster implements AutoCloseable {
             : null;
     try (ServerList api =
             new ServerList(
-                List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))), security);
+                List.of(
+                    HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))),
+                security);
         FeedStream stream =
             FeedStream.open(
                 api, new FeederId(source, "test", 1), FeedOptions.DEFAULT, acked -> {})) {
@@ -97,7 +99,10 @@ final class SingleNodeCluster implements AutoCloseable {
   HttpResponse<String> response(String path) throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(
-                URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
+                URI.create(
+                    "http://"
+                        + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN))
+                        + path))
             .build(),
         HttpResponse.BodyHandlers.ofString());
   }

@@ -86,7 +86,8 @@ final class InterfaceSnapshot {
    */
   List<HostInterface> onLink(Ipv6Address address) {
     List<HostInterface> own = owners.get(address);
-    List<HostInterface> found = own == null ? networks.longestMatch(address).values().stream().distinct().toList() : own;
+    List<HostInterface> found =
+        own == null ? networks.longestMatch(address).values().stream().distinct().toList() : own;
     if (found.size() < 2) {
       return found;
     }
@@ -105,7 +106,9 @@ final class InterfaceSnapshot {
   /** Returns the smallest connected network that contains the address. */
   Optional<Ipv6Prefix> network(Ipv6Address address) {
     int length = networks.longestMatch(address).length();
-    return length < 0 ? Optional.empty() : Optional.of(new Ipv6Prefix(address.masked(length), length));
+    return length < 0
+        ? Optional.empty()
+        : Optional.of(new Ipv6Prefix(address.masked(length), length));
   }
 
   Optional<HostInterface> findByName(String name) {

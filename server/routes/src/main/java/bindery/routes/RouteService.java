@@ -1,11 +1,11 @@
 package bindery.routes;
 
+import bindery.base.DaemonThreads;
 import bindery.base.Plural;
 import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
 import bindery.metric.PrometheusTextFormatter;
-import bindery.base.DaemonThreads;
 import bindery.model.LineLimit;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

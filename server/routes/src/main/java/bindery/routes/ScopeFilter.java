@@ -96,7 +96,8 @@ final class ScopeFilter {
     Optional<QuerySubject> byAddress =
         data.leases().stream()
             .filter(lease -> lease.key().kind() != LeaseKey.Kind.PREFIX)
-            .flatMap(lease -> networks.longestMatch(lease.key().prefix().address()).values().stream())
+            .flatMap(
+                lease -> networks.longestMatch(lease.key().prefix().address()).values().stream())
             .findFirst();
     if (byAddress.isPresent() || relay.filter(this::isFromThisHost).isEmpty()) {
       return byAddress;

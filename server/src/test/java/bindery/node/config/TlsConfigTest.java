@@ -138,7 +138,8 @@ final class TlsConfigTest {
     ConfigSource source = new ConfigSource(flags, Map.of(), file);
     NodeConfig config = source.load();
     assertThat(config.fileProblems()).isEmpty();
-    List<HostPort> api = List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN))));
+    List<HostPort> api =
+        List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN))));
     try (Node node = Node.start(source, config);
         ServerList viewer =
             new ServerList(
@@ -184,7 +185,10 @@ final class TlsConfigTest {
     return HttpClient.newHttpClient()
         .send(
             HttpRequest.newBuilder(
-                    URI.create("http://" + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN)) + path))
+                    URI.create(
+                        "http://"
+                            + NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN))
+                            + path))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }

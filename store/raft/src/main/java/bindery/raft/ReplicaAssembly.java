@@ -1,8 +1,8 @@
 package bindery.raft;
 
+import bindery.base.DaemonThreads;
 import bindery.base.Plural;
 import bindery.base.ResourceCloser;
-import bindery.base.DaemonThreads;
 import bindery.raft.checkpoint.CheckpointFetcher;
 import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.member.FastElectionTrigger;
@@ -296,7 +296,7 @@ public final class ReplicaAssembly {
     Duration waitMax = proposalTimeout.multipliedBy(4).dividedBy(5);
     LocalLogAppender log = new LocalLogAppender(ratis.server(), ratis.group());
     return new ProposalDispatcher(
-        new FlowControl(log, leadership, peers, heartbeats, this::appliedIndex, waitMax, timer),
+        FlowControl.create(log, leadership, peers, heartbeats, this::appliedIndex, waitMax, timer),
         leadership,
         peers,
         timer,

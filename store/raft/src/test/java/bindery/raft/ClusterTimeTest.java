@@ -140,7 +140,7 @@ class ClusterTimeTest {
       ClockGatedLeadership leadership = new ClockGatedLeadership(ratis, clocks);
       try (ProposalDispatcher proposer =
           new ProposalDispatcher(
-              new FlowControl(
+              FlowControl.create(
                   new LocalLogAppender(ratis.server(), ratis.group()),
                   leadership,
                   peers,

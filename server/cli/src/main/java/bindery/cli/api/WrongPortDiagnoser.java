@@ -1,12 +1,12 @@
 package bindery.cli.api;
 
 import bindery.apiclient.ServerList;
+import bindery.base.DevPorts;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.QueryResult;
 import bindery.client.UnreachableException;
 import bindery.model.Bytes;
-import bindery.base.DevPorts;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.model.NodeApi;

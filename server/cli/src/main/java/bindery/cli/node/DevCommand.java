@@ -1,7 +1,7 @@
 package bindery.cli.node;
 
-import bindery.base.StateDirectory;
 import bindery.base.DevPorts;
+import bindery.base.StateDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,7 +1,8 @@
 package bindery.cli.node;
 
-import bindery.command.ReloadSignal;
 import bindery.base.DaemonThreads;
+import bindery.command.ReloadSignal;
+import bindery.node.ComponentOptions;
 import bindery.node.DirectMemoryCheck;
 import bindery.node.Logging;
 import bindery.node.Node;
@@ -119,7 +120,7 @@ public final class NodeCommand implements Callable<Integer> {
     }
     Optional<String> memoryError =
         DirectMemoryCheck.findError(
-            DirectMemoryCheck.maxDirectMemory(), loaded.leasequery().limits());
+            DirectMemoryCheck.maxDirectMemory(), ComponentOptions.limits(loaded));
     if (check) {
       loaded.warnings().forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
       LoopbackWarnings.of(loaded)

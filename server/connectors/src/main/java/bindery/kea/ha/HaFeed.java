@@ -2,12 +2,12 @@ package bindery.kea.ha;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.DaemonThreads;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
-import bindery.base.DaemonThreads;
 import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

@@ -1,11 +1,11 @@
 package bindery.kea.ha;
 
+import bindery.base.DaemonThreads;
+import bindery.base.PortProbe;
 import bindery.kea.JsonText;
 import bindery.kea.KeaRefusedException;
-import bindery.base.DaemonThreads;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
-import bindery.base.PortProbe;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;

@@ -1,7 +1,7 @@
 package bindery.kea.ha;
 
-import bindery.kea.ha.KeaHaClient.HaStatus;
 import bindery.base.DaemonThreads;
+import bindery.kea.ha.KeaHaClient.HaStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

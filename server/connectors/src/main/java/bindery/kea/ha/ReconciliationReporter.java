@@ -1,7 +1,7 @@
 package bindery.kea.ha;
 
-import bindery.kea.ha.KeaReconciler.Outcome;
 import bindery.base.DaemonThreads;
+import bindery.kea.ha.KeaReconciler.Outcome;
 import bindery.v1.JobStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Instant;

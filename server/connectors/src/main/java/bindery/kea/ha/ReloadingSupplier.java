@@ -1,7 +1,6 @@
 package bindery.kea.ha;
 
 import bindery.tls.ReloadingValue;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

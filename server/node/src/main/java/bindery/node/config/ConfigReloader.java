@@ -1,7 +1,7 @@
 package bindery.node.config;
 
-import bindery.leasequery.RequestorRule;
 import bindery.base.DaemonThreads;
+import bindery.leasequery.admission.RequestorRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +104,8 @@ public final class ConfigReloader implements AutoCloseable {
     next.warnings().stream()
         .filter(warning -> !current.warnings().contains(warning))
         .forEach(warning -> LOG.warn("event=config_warning {}", warning));
-    if (!next.list(LeasequerySettings.REQUESTORS).equals(current.list(LeasequerySettings.REQUESTORS))) {
+    if (!next.list(LeasequerySettings.REQUESTORS)
+        .equals(current.list(LeasequerySettings.REQUESTORS))) {
       requestorListener.accept(next.list(LeasequerySettings.REQUESTORS));
     }
     if (!next.list(LeasequerySettings.PROXIES).equals(current.list(LeasequerySettings.PROXIES))) {

@@ -1,12 +1,9 @@
 package bindery.node.config;
 
 import bindery.base.Plural;
-import bindery.leasequery.ActiveQueryOptions;
-import bindery.leasequery.LeasequeryLimits;
-import bindery.leasequery.ProxyList;
-import bindery.leasequery.RequestorRule;
-import bindery.leasequery.UdpOptions;
-import bindery.leasequery.WaitLimits;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.ProxyList;
+import bindery.leasequery.admission.RequestorRule;
 import bindery.model.ListenAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -16,11 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates constraints between node options. A constraint is skipped if one of its options could not be parsed.
+ * Validates constraints between node options. A constraint is skipped if one of its options could
+ * not be parsed.
  */
 final class ConfigValidator {
   private static final String SINGLE_NODE_RAFT_LISTEN = "127.0.0.1:5471";
@@ -86,7 +83,9 @@ final class ConfigValidator {
                 + " is below 30s, which is not recommended (RFC 5460 5.6)");
       }
     }
-    if (new ProxyList(Objects.requireNonNullElse(values.find(LeasequerySettings.PROXIES), List.of())).includesLoopback()) {
+    if (new ProxyList(
+            Objects.requireNonNullElse(values.find(LeasequerySettings.PROXIES), List.of()))
+        .includesLoopback()) {
       warnings.add(
           "leasequery.proxies includes a loopback address, so bindery query on this host cannot"
               + " connect directly; let the proxy connect from another address of this host");

@@ -110,8 +110,7 @@ final class KeaHaSettings {
   }
 
   private static <T> Setting<T> setting(KeaHaOption option, SettingType<T> type, String example) {
-    return GROUP.withoutDefault(
-        key(option), type, example, option.description(KeaHaSettings::key));
+    return GROUP.withoutDefault(key(option), type, example, option.description(KeaHaSettings::key));
   }
 
   private static List<URI> parseUrls(String text) {

@@ -1,10 +1,10 @@
 package bindery.node.config;
 
-import bindery.leasequery.ActiveQueryOptions;
-import bindery.leasequery.LeasequeryLimits;
 import bindery.leasequery.PlannedStop;
-import bindery.leasequery.RequestorRule;
-import bindery.leasequery.WaitLimits;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
 import bindery.wire.QueryType;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -29,7 +29,10 @@ public final class LoopbackWarnings {
     }
     if (isLoopback(config.get(LeasequerySettings.LISTEN))) {
       warnings.add(
-          message(LeasequerySettings.LISTEN, config.get(LeasequerySettings.LISTEN), "relays and routers"));
+          message(
+              LeasequerySettings.LISTEN,
+              config.get(LeasequerySettings.LISTEN),
+              "relays and routers"));
     }
     return warnings;
   }

@@ -1,17 +1,11 @@
 package bindery.node.config;
 
 import bindery.base.StateDirectory;
-import bindery.leasequery.ActiveQueryOptions;
-import bindery.leasequery.LeasequeryLimits;
-import bindery.leasequery.RequestorRule;
-import bindery.leasequery.UdpOptions;
 import bindery.model.Member;
 import bindery.raft.model.ReplicaOptions;
-import bindery.store.rocks.StoreOptions;
 import bindery.tls.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,11 +158,13 @@ public final class NodeConfig {
    */
   public List<String> fileProblems() {
     List<String> problems = new ArrayList<>();
-    tls().ifPresent(
-        files -> problems.addAll(TlsConfig.problems(files, identity.cluster(), identity.node())));
+    tls()
+        .ifPresent(
+            files ->
+                problems.addAll(TlsConfig.problems(files, identity.cluster(), identity.node())));
     var unused =
-        keaHa().map(
-            endpoint -> endpoint.options(identity.node(), identity.dataDirectory(), problems));
+        keaHa()
+            .map(endpoint -> endpoint.options(identity.node(), identity.dataDirectory(), problems));
     return problems;
   }
 

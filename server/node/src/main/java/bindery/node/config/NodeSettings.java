@@ -1,10 +1,10 @@
 package bindery.node.config;
 
-import java.util.Comparator;
 import bindery.model.NodeApi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Declares the node options. The {@code tls}, {@code leasequery} and
- * {@code kea-ha} sections have their own classes.
+ * Declares the node options. The {@code tls}, {@code leasequery} and {@code kea-ha} sections have
+ * their own classes.
  */
 public final class NodeSettings {
   private static final SettingGroup GROUP = new SettingGroup();

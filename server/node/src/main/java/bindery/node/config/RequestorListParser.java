@@ -2,8 +2,8 @@ package bindery.node.config;
 
 import bindery.base.NameSuggester;
 import bindery.feed.LinkHandler;
-import bindery.leasequery.AccessList;
-import bindery.leasequery.RequestorRule;
+import bindery.leasequery.admission.AccessList;
+import bindery.leasequery.admission.RequestorRule;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.query.QueryScope;

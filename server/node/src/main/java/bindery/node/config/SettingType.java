@@ -1,8 +1,8 @@
 package bindery.node.config;
 
-import bindery.leasequery.LeasequeryLimits;
-import bindery.leasequery.RequestorRule;
-import bindery.leasequery.UdpOptions;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.model.HostPort;
 import bindery.model.ListenAddress;
 import bindery.model.Member;

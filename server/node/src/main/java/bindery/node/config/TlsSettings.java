@@ -1,7 +1,6 @@
 package bindery.node.config;
 
 import java.nio.file.Path;
-import java.util.List;
 
 /** Declares the options of the {@code tls} section, in sample file order. */
 final class TlsSettings {

@@ -3,7 +3,7 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.leasequery.RequestorRule;
+import bindery.leasequery.admission.RequestorRule;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;

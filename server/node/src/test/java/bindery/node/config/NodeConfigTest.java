@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.Checkout;
-import bindery.leasequery.ActiveQueryOptions;
-import bindery.leasequery.RequestorRule;
+import bindery.leasequery.active.ActiveQueryOptions;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.node.ComponentOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,8 @@ final class NodeConfigTest {
     NodeConfig config = NodeConfig.load(Map.of(), Map.of(), file);
 
     assertThat(config.identity().members()).extracting("name").containsExactly("n1", "n2", "n3");
-    assertThat(config.get(LeasequerySettings.READS)).isEqualTo(LeasequerySettings.ReadConsistency.BOUNDED);
+    assertThat(config.get(LeasequerySettings.READS))
+        .isEqualTo(LeasequerySettings.ReadConsistency.BOUNDED);
     assertThat(config.list(LeasequerySettings.REQUESTORS))
         .extracting(RequestorRule::from)
         .containsExactly("2001:db8:ff::1", "2001:db8:a::/48");
@@ -88,10 +90,12 @@ final class NodeConfigTest {
 
     assertThat(configs).hasSize(3);
     assertThat(configs.get(0).identity().members()).hasSize(3);
-    assertThat(configs.get(0).list(LeasequerySettings.REQUESTORS)).contains(RequestorRule.of("127.0.0.1"));
-    assertThat(configs.get(0).get(LeasequerySettings.LISTEN).getAddress().isLoopbackAddress()).isFalse();
+    assertThat(configs.get(0).list(LeasequerySettings.REQUESTORS))
+        .contains(RequestorRule.of("127.0.0.1"));
+    assertThat(configs.get(0).get(LeasequerySettings.LISTEN).getAddress().isLoopbackAddress())
+        .isFalse();
     assertThat(configs.get(1).list(LeasequerySettings.REQUESTORS)).hasSize(4);
-    assertThat(configs.get(2).leasequery().active().offer())
+    assertThat(configs.get(2).get(LeasequerySettings.ACTIVE))
         .isEqualTo(ActiveQueryOptions.Offer.ANY);
   }
 
@@ -126,12 +130,14 @@ final class NodeConfigTest {
   void load_requestorsInEnvironment_listensBeyondLoopback() throws Exception {
     assertThat(
             NodeConfig.load(
-                    Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null).get(LeasequerySettings.LISTEN)
+                    Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null)
+                .get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
         .isFalse();
     assertThat(
-            NodeConfig.load(Map.of(), Map.of(), null).get(LeasequerySettings.LISTEN)
+            NodeConfig.load(Map.of(), Map.of(), null)
+                .get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
         .isTrue();
@@ -147,7 +153,8 @@ final class NodeConfigTest {
     assertThat(NodeConfig.load(Map.of(), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(30);
     assertThat(
-            NodeConfig.load(Map.of("leasequery.max-connections", "40"), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
+            NodeConfig.load(Map.of("leasequery.max-connections", "40"), environment, file)
+                .get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(40);
   }
 
@@ -185,7 +192,7 @@ final class NodeConfigTest {
                 "leasequery.least-progress", "1GiB"),
             Map.of(),
             null);
-    assertThat(largest.leasequery().limits().pageBytes()).isPositive();
+    assertThat(ComponentOptions.limits(largest).pageBytes()).isPositive();
     assertThat(
             NodeConfig.load(
                     Map.of(
@@ -193,7 +200,8 @@ final class NodeConfigTest {
                         "leasequery.output-memory", "198KiB",
                         "leasequery.least-progress", "1B"),
                     Map.of(),
-                    null).get(LeasequerySettings.LEAST_PROGRESS))
+                    null)
+                .get(LeasequerySettings.LEAST_PROGRESS))
         .isEqualTo(1);
   }
 
@@ -222,7 +230,8 @@ final class NodeConfigTest {
             null);
 
     assertThat(config.get(LeasequerySettings.UDP_LISTEN).getPort()).isEqualTo(547);
-    assertThat(NodeConfig.load(Map.of(), Map.of(), null).leasequery().udp()).isEmpty();
+    assertThat(NodeConfig.load(Map.of(), Map.of(), null).find(LeasequerySettings.UDP_LISTEN))
+        .isEmpty();
   }
 
   @Test

@@ -19,10 +19,12 @@ final class ProxyConfigTest {
   void validValues_areRead() throws ConfigException {
     NodeConfig config = load("proxies", "2001:db8::1, 192.0.2.0/28");
 
-    assertThat(config.list(LeasequerySettings.PROXIES)).containsExactly("2001:db8::1", "192.0.2.0/28");
+    assertThat(config.list(LeasequerySettings.PROXIES))
+        .containsExactly("2001:db8::1", "192.0.2.0/28");
     assertThat(config.find(LeasequerySettings.STOP_DELAY)).isEmpty();
     assertThat(config.warnings()).noneMatch(warning -> warning.contains("proxies"));
-    assertThat(load("stop-delay", "0s").find(LeasequerySettings.STOP_DELAY)).contains(Duration.ZERO);
+    assertThat(load("stop-delay", "0s").find(LeasequerySettings.STOP_DELAY))
+        .contains(Duration.ZERO);
   }
 
   @Test

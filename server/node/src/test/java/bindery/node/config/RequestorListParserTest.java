@@ -3,7 +3,7 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import bindery.leasequery.RequestorRule;
+import bindery.leasequery.admission.RequestorRule;
 import bindery.model.Duid;
 import bindery.query.QueryScope;
 import java.nio.file.Files;

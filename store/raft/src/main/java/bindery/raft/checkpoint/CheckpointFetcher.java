@@ -1,8 +1,8 @@
 package bindery.raft.checkpoint;
 
+import bindery.base.DaemonThreads;
 import bindery.base.DurableFiles;
 import bindery.model.Backoff;
-import bindery.base.DaemonThreads;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.raft.peer.MemberAdmission;

@@ -1,7 +1,7 @@
 package bindery.raft.propose;
 
-import bindery.log.v1.Command;
 import bindery.base.DaemonThreads;
+import bindery.log.v1.Command;
 import bindery.model.Timings;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
@@ -60,16 +61,22 @@ public final class FlowControl implements AutoCloseable {
       ProposalPriority priority,
       BooleanSupplier tryStart) {}
 
+  /** Appends to the leader's log; see {@link LocalLogAppender#append}. */
+  interface Appender {
+    CompletableFuture<ProposeReply> append(ClientId client, long call, CommandMessage message);
+  }
+
   private record Waiting(
       Request request, long bytes, long sinceNanos, CompletableFuture<ProposeReply> reply) {}
 
-  private final LocalLogAppender log;
+  private final Appender log;
   private final Leadership leadership;
   private final LongSupplier appliedIndex;
   private final Duration waitMax;
   private final ScheduledExecutorService timer;
   private final ExecutorService thread;
-  private final FollowerPoller poller;
+  private final BiConsumer<ProposalQuota, Runnable> poller;
+  private final LongSupplier nanos;
   private final ProposalQueue<Waiting> queue = new ProposalQueue<>();
   private final Timings delays = new Timings();
   private @Nullable ProposalQuota quota; // null until a leader gets its first proposal
@@ -84,7 +91,7 @@ public final class FlowControl implements AutoCloseable {
    * @param waitMax a proposal that has waited this long fails as overloaded
    * @param timer owned by the caller; its tasks only pass work to the thread that appends
    */
-  public FlowControl(
+  public static FlowControl create(
       LocalLogAppender log,
       Leadership leadership,
       Peers peers,
@@ -92,13 +99,37 @@ public final class FlowControl implements AutoCloseable {
       LongSupplier appliedIndex,
       Duration waitMax,
       ScheduledExecutorService timer) {
+    ExecutorService thread =
+        Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
+    FollowerPoller poller = new FollowerPoller(peers, heartbeats, thread);
+    return new FlowControl(
+        log::append,
+        leadership,
+        poller::poll,
+        appliedIndex,
+        waitMax,
+        timer,
+        thread,
+        System::nanoTime);
+  }
+
+  FlowControl(
+      Appender log,
+      Leadership leadership,
+      BiConsumer<ProposalQuota, Runnable> poller,
+      LongSupplier appliedIndex,
+      Duration waitMax,
+      ScheduledExecutorService timer,
+      ExecutorService thread,
+      LongSupplier nanos) {
     this.log = log;
     this.leadership = leadership;
     this.appliedIndex = appliedIndex;
     this.waitMax = waitMax;
     this.timer = timer;
-    thread = Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
-    poller = new FollowerPoller(peers, heartbeats, thread);
+    this.thread = thread;
+    this.poller = poller;
+    this.nanos = nanos;
     // Without a feed nothing else would notice that a slow follower has caught up.
     long period = ProposalQuota.PERIOD.toMillis();
     var unused =
@@ -120,7 +151,7 @@ public final class FlowControl implements AutoCloseable {
           : CompletableFuture.completedFuture(
               LocalLogAppender.notAppended(request.call(), Outcome.NOT_TAKEN, TIMED_OUT));
     }
-    Waiting proposal = new Waiting(request, bytes, System.nanoTime(), new CompletableFuture<>());
+    Waiting proposal = new Waiting(request, bytes, nanos.getAsLong(), new CompletableFuture<>());
     if (queue.size() < WAITING_MAX) {
       queue.add(proposal, request.priority());
       admit();
@@ -163,10 +194,10 @@ public final class FlowControl implements AutoCloseable {
   private void admitAsLeader() {
     ProposalQuota current = quota;
     if (current == null) {
-      current = new ProposalQuota(appliedIndex.getAsLong(), System.nanoTime());
+      current = new ProposalQuota(appliedIndex.getAsLong(), nanos.getAsLong());
       quota = current;
     }
-    long expiredNanos = System.nanoTime() - waitMax.toNanos();
+    long expiredNanos = nanos.getAsLong() - waitMax.toNanos();
     for (Waiting expired : queue.removeWhile(oldest -> oldest.sinceNanos() - expiredNanos < 0)) {
       reject(
           expired,
@@ -176,7 +207,7 @@ public final class FlowControl implements AutoCloseable {
               + " ms; send it again, and check the apply lag in bindery status");
     }
     boolean hasWork = queue.size() > 0;
-    while (queue.size() > 0 && current.hasCapacity(System.nanoTime())) {
+    while (queue.size() > 0 && current.hasCapacity(nanos.getAsLong())) {
       Waiting next = queue.next();
       if (next.request().tryStart().getAsBoolean()) {
         appendNow(next, current);
@@ -185,12 +216,12 @@ public final class FlowControl implements AutoCloseable {
       }
     }
     if (hasWork) {
-      poller.poll(current, this::admit);
+      poller.accept(current, this::admit);
     }
   }
 
   private void appendNow(Waiting proposal, ProposalQuota from) {
-    long now = System.nanoTime();
+    long now = nanos.getAsLong();
     delays.add(now - proposal.sinceNanos());
     from.acquire(proposal.bytes(), now);
     Request request = proposal.request();
@@ -206,9 +237,9 @@ public final class FlowControl implements AutoCloseable {
 
   private void completed(Waiting proposal, ProposalQuota from, Outcome outcome, long index) {
     if (outcome == Outcome.APPLIED) {
-      from.applied(proposal.bytes(), index, System.nanoTime());
+      from.applied(proposal.bytes(), index, nanos.getAsLong());
     } else {
-      from.release(proposal.bytes(), System.nanoTime());
+      from.release(proposal.bytes(), nanos.getAsLong());
     }
     admit();
   }
@@ -244,7 +275,7 @@ public final class FlowControl implements AutoCloseable {
 
   private void logSlowFollowers() {
     ProposalQuota current = quota;
-    Set<String> slow = current == null ? Set.of() : current.tooSlow(System.nanoTime());
+    Set<String> slow = current == null ? Set.of() : current.tooSlow(nanos.getAsLong());
     for (String name : slow) {
       if (!slowFollowers.contains(name)) {
         LOG.warn(

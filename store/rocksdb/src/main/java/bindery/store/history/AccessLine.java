@@ -5,7 +5,6 @@ import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
 import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
-import bindery.wire.MalformedMessageException;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import java.util.List;

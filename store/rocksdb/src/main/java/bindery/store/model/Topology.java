@@ -1,6 +1,6 @@
 package bindery.store.model;
-import bindery.base.PrefixTable;
 
+import bindery.base.PrefixTable;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.SourceInterfaceId;

@@ -1,9 +1,5 @@
 package bindery.store.scan;
 
-import bindery.wire.DhcpOption;
-import bindery.wire.RelayData;
-import bindery.wire.RelayHop;
-import java.util.List;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
@@ -13,7 +9,11 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
+import bindery.wire.DhcpOption;
+import bindery.wire.RelayData;
+import bindery.wire.RelayHop;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,0 @@
-package bindery.leasequery;
-
-import bindery.tls.CertificateAuthenticator;
-import java.net.InetSocketAddress;
-
-/** Holds the listen address and the client authenticator for leasequery over implicit TLS. */
-public record LeasequeryTlsOptions(
-    InetSocketAddress listen, CertificateAuthenticator authenticator) {}

@@ -1,0 +1,28 @@
+package bindery.leasequery.answer;
+
+import bindery.leasequery.admission.AdmissionControl;
+import bindery.leasequery.admission.ConnectionRegistry;
+import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.leasequery.stats.LeasequeryStats;
+import bindery.model.LineLimit;
+import bindery.query.AnswerFactory;
+import java.util.function.LongSupplier;
+
+/**
+ * Holds the limits, services and counters that all connections of a leasequery server share.
+ *
+ * @param logLimiter rate-limits the log lines that requestors can trigger
+ * @param nanos the monotonic clock of the connections' timeouts
+ */
+public record ServerContext(
+    LeasequeryLimits limits,
+    AnswerFactory answers,
+    ScanExecutor scanExecutor,
+    LeasequeryStats stats,
+    AdmissionControl admission,
+    LineLimit logLimiter,
+    LongSupplier nanos) {
+  public ConnectionRegistry connections() {
+    return admission.connections();
+  }
+}

@@ -1,0 +1,33 @@
+package bindery.leasequery.stats;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the client of a TCP connection.
+ *
+ * @param socketAddress the requestor's own address and port, also if it is behind a proxy
+ * @param proxy the peer that reported this address in a PROXY header; null for a direct connection
+ */
+public record Requestor(InetSocketAddress socketAddress, @Nullable InetSocketAddress proxy) {
+  public static Requestor direct(InetSocketAddress peer) {
+    return new Requestor(peer, null);
+  }
+
+  /** Returns the address to which the access list and the per-requestor limits apply. */
+  public InetAddress address() {
+    return socketAddress.getAddress();
+  }
+
+  /**
+   * Returns the text that follows {@code from=} in log lines, such as {@code [2001:db8::1]:49152
+   * proxy=192.0.2.1:40000}.
+   */
+  @Override
+  public String toString() {
+    String own = NetUtil.toSocketAddressString(socketAddress);
+    return proxy == null ? own : own + " proxy=" + NetUtil.toSocketAddressString(proxy);
+  }
+}

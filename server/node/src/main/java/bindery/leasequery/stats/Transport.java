@@ -1,0 +1,7 @@
+package bindery.leasequery.stats;
+
+/** Lists the transports of a leasequery. */
+public enum Transport {
+  TCP,
+  UDP
+}

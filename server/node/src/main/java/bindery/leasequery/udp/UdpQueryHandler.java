@@ -1,0 +1,302 @@
+package bindery.leasequery.udp;
+
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.answer.ServerContext;
+import bindery.leasequery.stats.LeasequeryStats;
+import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.Transport;
+import bindery.leasequery.stats.UdpDropReason;
+import bindery.model.Duid;
+import bindery.model.FutureFailure;
+import bindery.query.UdpReply;
+import bindery.query.UdpReplyFactory;
+import bindery.wire.Incoming;
+import bindery.wire.LeaseQuery;
+import bindery.wire.MalformedMessageException;
+import bindery.wire.MessageType;
+import bindery.wire.QueryDecoder;
+import bindery.wire.RelayPath;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers leasequeries that arrive on one UDP socket (RFC 5007), with one reply per query and no
+ * state between queries (U-12).
+ *
+ * <p>Invalid datagrams and those over a limit are dropped and counted; the sender retries. A reply
+ * returns through the same relays as its query.
+ *
+ * <p>Confined to the socket's event loop, except that replies are built on a scan thread.
+ */
+public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
+  private static final Logger LOG = LoggerFactory.getLogger(UdpQueryHandler.class);
+
+  private final UdpOptions options;
+  private final ServerContext serverContext;
+  private final LeasequeryStats stats;
+  private final UdpReplyFactory replies;
+  private final UdpRateLimiter rateLimiter;
+  private final InFlightUdpQueries inFlight;
+
+  public UdpQueryHandler(UdpOptions options, ServerContext serverContext) {
+    this.options = options;
+    this.serverContext = serverContext;
+    stats = serverContext.stats();
+    replies = new UdpReplyFactory(serverContext.answers());
+    inFlight = new InFlightUdpQueries(options.maxQueries());
+    rateLimiter = new UdpRateLimiter(options.maxPerSecond(), System::nanoTime);
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket datagram) {
+    InetSocketAddress from = datagram.sender();
+    byte[] bytes = new byte[datagram.content().readableBytes()];
+    datagram.content().readBytes(bytes);
+    if (isRelayedClientMessage(bytes)) {
+      stats.udpDropped(UdpDropReason.CLIENT_MESSAGE).incrementAndGet();
+      return;
+    }
+    Optional<RequestorRule> rule = serverContext.admission().rule(from.getAddress());
+    if (rule.isEmpty()) {
+      drop(UdpDropReason.NOT_LISTED, from, "the sender is not in leasequery.requestors");
+      return;
+    }
+    if (!rateLimiter.tryAcquire(from.getAddress())) {
+      drop(UdpDropReason.TOO_MANY, from, "the sender exceeded leasequery.udp-max-rate");
+      return;
+    }
+    try {
+      dispatch(ctx, from, rule.get(), RelayPath.read(bytes));
+    } catch (MalformedMessageException e) {
+      drop(UdpDropReason.DISCARDED, from, "malformed message: " + e.getMessage());
+    }
+  }
+
+  // A router that lists this address as a DHCPv6 server relays all its clients' messages here.
+  private static boolean isRelayedClientMessage(byte[] datagram) {
+    try {
+      RelayPath path = RelayPath.read(datagram);
+      return path.isRelayed()
+          && !path.message().isEmpty()
+          && path.message().at(0) != MessageType.LEASEQUERY.code();
+    } catch (MalformedMessageException e) {
+      return false;
+    }
+  }
+
+  private void dispatch(
+      ChannelHandlerContext ctx, InetSocketAddress from, RequestorRule rule, RelayPath path) {
+    if (path.isRelayed() && !options.answersRelayed()) {
+      drop(
+          UdpDropReason.RELAYED,
+          from,
+          "the query came through a relay, and leasequery.udp-relayed is off");
+      return;
+    }
+    if (UdpQuery.maxReplySize(from, path) < UdpReplyFactory.REPLY_SIZE_LIMIT_MIN) {
+      drop(
+          UdpDropReason.DISCARDED,
+          from,
+          "the relay headers leave no space for a reply in the datagram");
+      return;
+    }
+    Duid serverId =
+        serverContext.answers().serverId().orElseThrow(); // known before the server listens
+    byte[] message = path.message().toArray();
+    Incoming incoming =
+        QueryDecoder.decodeDatagram(message, rule.scope().addressee(message, serverId));
+    if (incoming instanceof Incoming.Query request) {
+      LeaseQuery query = rule.scope().complete(request.query());
+      answer(ctx, UdpQuery.of(from, path, query.transactionId(), incoming), query, rule);
+    } else if (incoming instanceof Incoming.Refused refused) {
+      UdpQuery query = UdpQuery.of(from, path, refused.transactionId(), incoming);
+      byte[] page = new byte[UdpReplyFactory.REPLY_SIZE_LIMIT_MIN];
+      send(ctx, query, replies.refused(refused, page), System.nanoTime());
+    } else if (incoming instanceof Incoming.Discard discard) {
+      drop(UdpDropReason.DISCARDED, from, discard.reason());
+    }
+  }
+
+  private void answer(
+      ChannelHandlerContext ctx, UdpQuery udpQuery, LeaseQuery query, RequestorRule rule) {
+    InetSocketAddress from = udpQuery.from();
+    if (inFlight.contains(udpQuery)) {
+      drop(UdpDropReason.REPEATED, from, "retransmission of a query that is still in progress");
+      return;
+    }
+    if (inFlight.countFor(from.getAddress())
+        >= rule.maxQueries().orElse(options.maxQueriesPerRequestor())) {
+      drop(
+          UdpDropReason.TOO_MANY,
+          udpQuery,
+          "the sender has too many queries in progress; see max-queries of its requestor entry, or"
+              + " leasequery.udp-max-queries-per-requestor");
+      return;
+    }
+    if (inFlight.isFull()) {
+      drop(
+          UdpDropReason.BUSY,
+          udpQuery,
+          "too many UDP queries are in progress; see leasequery.udp-max-queries");
+      return;
+    }
+    inFlight.add(udpQuery);
+    stats.udpQueries.incrementAndGet();
+    long startNanos = System.nanoTime();
+    serverContext
+        .answers()
+        .admit(query)
+        .whenComplete(
+            (point, failure) ->
+                buildReplyAsync(
+                    ctx,
+                    udpQuery,
+                    startNanos,
+                    page ->
+                        failure == null
+                            ? replies.answer(
+                                query, rule.scope(), point, page, udpQuery.maxReplySize())
+                            : replies.terminated(query, reason(failure), page)));
+  }
+
+  private static String reason(Throwable failure) {
+    return String.valueOf(FutureFailure.cause(failure).getMessage());
+  }
+
+  /** Builds the reply on a scan thread. Thread-safe. */
+  private void buildReplyAsync(
+      ChannelHandlerContext ctx,
+      UdpQuery udpQuery,
+      long startNanos,
+      Function<byte[], UdpReply> builder) {
+    try {
+      serverContext
+          .scanExecutor()
+          .execute(
+              () -> {
+                UdpReply reply = null;
+                try {
+                  reply = builder.apply(serverContext.scanExecutor().page());
+                } catch (RuntimeException | Error e) {
+                  LOG.error(
+                      "event=answer_failed xid={} internal error; the leasequery answer"
+                          + " with this transaction ID is aborted, so the requestor must query"
+                          + " again; report a bug",
+                      udpQuery.transactionId(),
+                      e);
+                }
+                UdpReply built = reply;
+                runOnEventLoop(ctx, () -> onReplyBuilt(ctx, udpQuery, built, startNanos));
+              });
+    } catch (RejectedExecutionException e) {
+      String reason = String.valueOf(e.getMessage());
+      runOnEventLoop(ctx, () -> onReplyFailed(udpQuery, reason));
+    }
+  }
+
+  private static void runOnEventLoop(ChannelHandlerContext ctx, Runnable task) {
+    try {
+      ctx.channel().eventLoop().execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("event=stopping the node is stopping; a UDP query gets no reply", e);
+    }
+  }
+
+  private void onReplyBuilt(
+      ChannelHandlerContext ctx, UdpQuery udpQuery, @Nullable UdpReply reply, long startNanos) {
+    if (reply == null) {
+      onReplyFailed(udpQuery, "cannot build the reply");
+      return;
+    }
+    inFlight.remove(udpQuery);
+    stats.udpQueries.decrementAndGet();
+    send(ctx, udpQuery, reply, startNanos);
+  }
+
+  private void onReplyFailed(UdpQuery udpQuery, String reason) {
+    inFlight.remove(udpQuery);
+    stats.udpQueries.decrementAndGet();
+    drop(UdpDropReason.UNSENT, udpQuery, reason);
+  }
+
+  private void send(ChannelHandlerContext ctx, UdpQuery udpQuery, UdpReply reply, long startNanos) {
+    if (!ctx.channel().isWritable()) {
+      drop(UdpDropReason.UNSENT, udpQuery, "the send buffer of the UDP socket is full");
+      return;
+    }
+    byte[] bytes = udpQuery.path().wrap(reply.message());
+    ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), udpQuery.replyTo()))
+        .addListener(
+            sent -> {
+              if (sent.isSuccess()) {
+                onReplySent(udpQuery, reply, bytes.length, startNanos);
+              } else {
+                drop(UdpDropReason.UNSENT, udpQuery, String.valueOf(sent.cause()));
+              }
+            });
+  }
+
+  private void onReplySent(UdpQuery udpQuery, UdpReply reply, int size, long startNanos) {
+    QueryOutcome outcome = QueryOutcome.of(reply.result());
+    stats.queries(Transport.UDP, udpQuery.type(), outcome).incrementAndGet();
+    if (reply.omittedLinks() > 0) {
+      stats.udpLinksOmitted.addAndGet(reply.omittedLinks());
+      if (serverContext.logLimiter().admits()) {
+        LOG.warn(
+            "event=links_left_out from={} count={}: a UDP reply omits links of the client, because"
+                + " all their addresses resolve to other links; give each link its own prefix or"
+                + " alias with bindery link put",
+            NetUtil.toSocketAddressString(udpQuery.from()),
+            reply.omittedLinks());
+      }
+    }
+    long nanos = System.nanoTime() - startNanos;
+    udpQuery
+        .audit()
+        .log(
+            stats.lastQueries,
+            reply.revision(),
+            reply.bindings(),
+            size,
+            nanos,
+            outcome,
+            reply.status());
+  }
+
+  private void drop(UdpDropReason dropReason, UdpQuery udpQuery, String reason) {
+    stats.queries(Transport.UDP, udpQuery.type(), QueryOutcome.UNANSWERED).incrementAndGet();
+    udpQuery.audit().logUnanswered(stats.lastQueries, QueryOutcome.UNANSWERED);
+    drop(dropReason, udpQuery.from(), reason);
+  }
+
+  private void drop(UdpDropReason dropReason, InetSocketAddress from, String reason) {
+    stats.udpDropped(dropReason).incrementAndGet();
+    if (dropReason != UdpDropReason.REPEATED && serverContext.logLimiter().admits()) {
+      LOG.warn(
+          "event=datagram_dropped from={} why={} reason=\"{}\" dropped a UDP datagram"
+              + " without a reply; many of these suggest a scan or forged source addresses",
+          NetUtil.toSocketAddressString(from),
+          dropReason,
+          reason);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    // The error affects one datagram, so the socket stays open.
+    LOG.error(
+        "event=datagram_failed error while handling one UDP datagram; the node keeps"
+            + " answering others; report a bug",
+        cause);
+  }
+}
