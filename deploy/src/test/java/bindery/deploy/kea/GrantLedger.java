@@ -88,7 +88,12 @@ final class GrantLedger {
 
   /** Records the administrator's change. Kea may end it without a word to the client. */
   void override(Grant grant) {
+    // The command sends back the relay data that Kea had stored, also for another client.
+    SubscriberLine line = keas.getOrDefault(address(grant.lease()), grant).line();
     grant(grant, false);
+    keas.put(
+        address(grant.lease()),
+        new Grant(grant.lease(), grant.client(), line, false, grant.from(), grant.until()));
     overrides.add(grant.lease() + grant.from());
   }
 

@@ -97,6 +97,9 @@ final class LeasePeriodTracker {
         };
     if (!overlay.rules().provesHistory()) {
       history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
+      // A feeder has resent the end of an earlier period, so that time says nothing about this one.
+      history.endPeriod(holder, existing, toClusterTime(existing.cltt()), now, cltt, reason);
     } else if (end.endedAt() != 0) {
       history.endPeriod(holder, existing, toClusterTime(end.endedAt()), cltt, reason);
     } else if (end.involvesClient() && cltt > existing.cltt()) {

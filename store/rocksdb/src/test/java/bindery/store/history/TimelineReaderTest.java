@@ -173,6 +173,17 @@ final class TimelineReaderTest extends TimelineTestBase {
   }
 
   @Test
+  void resentEndOfAnEarlierPeriod_doesNotShortenTheCurrentOne() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 20, at(20, X).put(P, 10, 10).item());
+    send(kea, 40, endedAt(12, at(39, X).end(P)));
+    confirm(kea, 0, 50);
+
+    assertThat(periods(1, 49)).containsExactly("X 20..30 RELEASED");
+    assertThat(unknown(1, 49)).containsExactly("END_UNKNOWN 21..30");
+  }
+
+  @Test
   void releaseRecordedAtLevel5_isNoProofOfNobodyAfterTheUpgrade() {
     ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE);
     send(kea, 10, at(10, X).put(P, 100, 100).item());
