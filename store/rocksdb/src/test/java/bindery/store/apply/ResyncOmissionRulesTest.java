@@ -12,7 +12,9 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.model.LevelRules;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +66,22 @@ class ResyncOmissionRulesTest {
     }
     feed.send(END);
     store.stepAll();
+  }
+
+  @Test
+  void resync_thatOmitsNothing_skipsTheScan() {
+    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
+    ApplyFixture.Feed counted = store.feed("counted", "a");
+    resync(counted, copy(ALICE, 10, ONE), copy(ALICE, 10, TWO));
+
+    List.of(BEGIN, copy(ALICE, 10, ONE), copy(ALICE, 10, TWO), END).forEach(counted::send);
+    assertThat(store.stepOnce().getVisited()).isZero();
+    assertThat(store.stepAll()).isZero();
+
+    List.of(BEGIN, copy(ALICE, 10, ONE), END).forEach(counted::send);
+    assertThat(store.stepOnce().getVisited()).isPositive();
+    store.stepAll();
+    assertThat(isHeld(TWO)).isFalse();
   }
 
   // A server comes back with an empty lease file; then the file is restored and read again.
