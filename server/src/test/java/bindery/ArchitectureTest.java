@@ -84,7 +84,7 @@ final class ArchitectureTest {
           uses("query", "model base store wire"),
           uses("leasequery", "model base store wire query metric tls net"),
           uses("grpc", "model raft metric tls"),
-          uses("feed", "model base store raft metric grpc"),
+          uses("feed", "model base wire store raft metric grpc"),
           uses("watch", "model base store grpc"),
           uses("lookup", "model base store wire tls query grpc"),
           uses("admin", "model base store raft metric grpc feed"),

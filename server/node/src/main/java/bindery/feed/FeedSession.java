@@ -235,7 +235,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
           result != null && result.hasRefusal()
               ? GrpcErrors.of(result.getRefusal())
               : Status.INTERNAL.withDescription(
-                  "internal error: unexpected result for the request to open a session"));
+                  "internal error: unexpected result for the request to open a session; try again, and report a bug"));
     } else if (result.getOpen().getIncarnation().isEmpty()) {
       // The incarnation assigned later would look like a restored cluster at the next Open.
       close(

@@ -222,7 +222,7 @@ final class ProposalBatcher implements AutoCloseable {
     } else {
       status =
           Status.INTERNAL.withDescription(
-              "internal error: the result does not match the proposed log entry");
+              "internal error: the result does not match the proposed log entry; send the items again, and report a bug");
     }
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && isWithinRetryTimeout(part.segment())) {

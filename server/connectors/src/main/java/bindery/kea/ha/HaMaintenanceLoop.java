@@ -113,7 +113,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
                   + " Kea; the feeder continues and will reconcile all leases; this is a bug,"
                   + " please report it",
               e);
-          gaps.open("internal error (a bug in Bindery): " + e);
+          gaps.open("internal error (report a bug with the feeder's log): " + e);
         }
         Thread.sleep(TICK_MILLIS);
       }

@@ -33,7 +33,7 @@ final class ReloadingSupplier<T> implements Supplier<T> {
   private static void logError(String error) {
     LOG.error(
         "event=kea_tls_files_refused cannot load the changed TLS files for Kea, keeping the"
-            + " previous ones: {}",
+            + " previous ones: {}; fix the files",
         error);
   }
 }

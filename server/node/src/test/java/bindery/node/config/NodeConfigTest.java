@@ -240,11 +240,15 @@ final class NodeConfigTest {
         NodeConfig.load(
             Map.of(), Map.of("XDG_STATE_HOME", "/state"), file(SampleConfig.generate()));
 
-    assertThat(config)
-        .isEqualTo(
-            NodeConfig.load(
-                // without a file the default is loopback
-                Map.of("leasequery.listen", "[::]:547"), Map.of("XDG_STATE_HOME", "/state"), null));
+    NodeConfig defaults =
+        NodeConfig.load(
+            // without a file the default is loopback
+            Map.of("leasequery.listen", "[::]:547"), Map.of("XDG_STATE_HOME", "/state"), null);
+
+    assertThat(config.identity()).isEqualTo(defaults.identity());
+    assertThat(config.feed()).isEqualTo(defaults.feed());
+    assertThat(NodeSettings.all())
+        .allSatisfy(setting -> assertThat(config.find(setting)).isEqualTo(defaults.find(setting)));
   }
 
   @Test
