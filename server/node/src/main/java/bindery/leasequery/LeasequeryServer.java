@@ -495,12 +495,10 @@ public final class LeasequeryServer implements AutoCloseable {
     ports.close();
     List<Connection> open = connections.close();
     open.forEach(connection -> connection.stop(PlannedStop.REASON));
-    for (Channel pending : connections.pending()) {
-      var unused = pending.close();
-    }
+    closeChannels(connections.pending());
     try {
       if (!connections.awaitEmpty(DRAIN_TIMEOUT)) {
-        open.forEach(connection -> connection.channel().close());
+        closeChannels(open.stream().map(Connection::channel).toList());
         if (!connections.awaitEmpty(RELEASE_TIMEOUT)) {
           LOG.error(
               "event=answers_unreleased count={} this many store snapshots were still held"
@@ -510,7 +508,7 @@ public final class LeasequeryServer implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      open.forEach(connection -> connection.channel().close());
+      closeChannels(open.stream().map(Connection::channel).toList());
       Thread.currentThread().interrupt();
     }
     active.ifPresent(activeContext -> activeContext.answers().close());
@@ -519,5 +517,11 @@ public final class LeasequeryServer implements AutoCloseable {
         .shutdownGracefully(0, EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds() - 1, TimeUnit.SECONDS)
         .awaitUninterruptibly(EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     logSuppressedWarnings();
+  }
+
+  private static void closeChannels(List<Channel> channels) {
+    for (Channel channel : channels) {
+      var unused = channel.close();
+    }
   }
 }

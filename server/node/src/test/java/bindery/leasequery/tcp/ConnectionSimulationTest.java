@@ -72,7 +72,7 @@ final class ConnectionSimulationTest {
   private final QueryStoreFixture store;
   private final ServerContext server;
   private CompletableFuture<Boolean> scanGate = new CompletableFuture<>();
-  private volatile long nanos = 1;
+  private long nanos = 1;
   private int transactionId;
 
   ConnectionSimulationTest(@TempDir Path directory) {

@@ -119,6 +119,7 @@ final class KeaHaConfigTest {
             p -> assertThat(p).startsWith("kea-ha.key: ").contains("contains no private key"))
         .hasSize(3)
         .noneSatisfy(p -> assertThat(p).contains("s3cret"));
-    assertThat(config.toString()).doesNotContain("s3cret");
+    assertThat(NodeSettings.all().stream().map(config::find).toList() + " " + config.keaHa())
+        .doesNotContain("s3cret");
   }
 }
