@@ -55,6 +55,7 @@ public final class FeedStream implements AutoCloseable {
   // exception.
   private static final Duration RETRY_WARNING_THRESHOLD = Duration.ofHours(1);
   private static final long TICK_MILLIS = 200;
+  private static final long BACKLOG_MILLIS_MIN = 1_000;
 
   private final LineLimit retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private final ServerList servers;
@@ -348,8 +349,11 @@ public final class FeedStream implements AutoCloseable {
       if (idle) {
         retryPolicy.startWaiting(System.nanoTime());
       }
-      Batch.Builder batch =
-          next.batch().toBuilder().setSourceClockMillis(options.sourceClockMillis().getAsLong());
+      Batch.Builder batch = next.batch().toBuilder();
+      // The cluster cannot distinguish a batch that waited in a queue from a clock that is behind.
+      if (idle || buffer.oldestAgeMillis() < BACKLOG_MILLIS_MIN) {
+        batch.setSourceClockMillis(options.sourceClockMillis().getAsLong());
+      }
       syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));
       if (arrivalDelayMillis != null) {
         long lagMillis = arrivalDelayMillis.getAsLong() + buffer.oldestAgeMillis();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -373,6 +374,28 @@ final class FeedStreamTest {
 
     assertThat(log.entries().get(0).getApply().getGroups(0).getSourceClockMillis())
         .isEqualTo(1_234_567);
+  }
+
+  @Test
+  void sourceClock_behindBacklog_isNotSent() throws Exception {
+    AtomicLong clock = new AtomicLong(1);
+    FeedStream stream = stream(OPTIONS.withSourceClock(clock::get), api().address());
+    log.hold();
+    putAll(stream, 1, 1);
+    await().until(() -> stream.oldestAgeMillis() > 1_000);
+    clock.set(2);
+    putAll(stream, 2, 1_001); // a full batch does not wait for the acknowledgement
+    clock.set(3);
+    log.release();
+    stream.flush();
+    putAll(stream, 1_002, 1_002);
+    stream.flush();
+
+    assertThat(log.entries())
+        .flatExtracting(entry -> entry.getApply().getGroupsList())
+        .extracting(group -> group.getSourceClockMillis())
+        .contains(1L, 3L)
+        .doesNotContain(2L);
   }
 
   @Test

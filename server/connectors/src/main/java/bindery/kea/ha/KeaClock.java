@@ -19,12 +19,18 @@ final class KeaClock implements InstantSource {
   }
 
   /**
-   * Updates the offset from a time reported by Kea and the local time of that report.
+   * Updates the offset from a time that Kea reported between two local times.
    *
    * @return how far Kea's clock is ahead, in milliseconds
    */
-  long update(Instant keaTime, long localMillis) {
-    long offset = keaTime.toEpochMilli() + 500 - localMillis; // Kea truncates to seconds
+  long update(Instant keaTime, long sentMillis, long receivedMillis) {
+    long lowest = keaTime.toEpochMilli() - receivedMillis;
+    long highest = keaTime.toEpochMilli() + 1_000 - sentMillis; // Kea truncates to seconds
+    // History is shifted by the offset, so a slow poll changes it only as far as it proves.
+    long offset =
+        highest - lowest <= OFFSET_MIN.toMillis()
+            ? (lowest + highest) / 2
+            : Math.max(lowest, Math.min(offsetMillis, highest));
     offsetMillis = Math.abs(offset) < OFFSET_MIN.toMillis() ? 0 : offset;
     return offsetMillis;
   }

@@ -90,7 +90,7 @@ final class KeaServerMonitor {
           "event=kea_answers {} is serving clients in HA state {}", kea.uri(), status.stateText());
     }
     isSilent = false;
-    long skewMillis = clock.update(status.clock(), active.localMillis());
+    long skewMillis = clock.update(status.clock(), active.sentMillis(), active.receivedMillis());
     metrics.setKeaStatus(true, skewMillis / 1e3);
     boolean isSkewed = Math.abs(skewMillis) >= SKEW_WARNING_THRESHOLD.toMillis();
     if (isSkewed != isSkewLogged) {

@@ -63,7 +63,7 @@ final class KeaServerPoller {
     this.unsyncedServers = unsyncedServers;
   }
 
-  record ActiveServer(KeaHaClient server, HaStatus status, long localMillis) {}
+  record ActiveServer(KeaHaClient server, HaStatus status, long sentMillis, long receivedMillis) {}
 
   /**
    * The result of polling all servers.
@@ -100,7 +100,8 @@ final class KeaServerPoller {
   private record ProbeResult(
       KeaHaClient server,
       @Nullable HaStatus status,
-      long localMillis,
+      long sentMillis,
+      long receivedMillis,
       boolean refusesConnections,
       String failure) {}
 
@@ -179,7 +180,7 @@ final class KeaServerPoller {
         if (!current.isServing()) {
           inactiveReasons.add(server.uri() + " is in HA state " + status.stateText());
         } else if (first == null) {
-          first = new ActiveServer(server, status, result.localMillis());
+          first = new ActiveServer(server, status, result.sentMillis(), result.receivedMillis());
         }
       } else {
         inactiveReasons.add(result.failure());
@@ -224,7 +225,7 @@ final class KeaServerPoller {
   private static long clockAheadSeconds(ProbeResult result) {
     HaStatus status = result.status();
     long clockAheadSeconds =
-        status == null ? 0 : status.clock().getEpochSecond() - result.localMillis() / 1_000;
+        status == null ? 0 : status.clock().getEpochSecond() - result.receivedMillis() / 1_000;
     return clockAheadSeconds < SKEW_SECONDS_MIN ? 0 : clockAheadSeconds;
   }
 
@@ -261,10 +262,10 @@ final class KeaServerPoller {
     try {
       long sent = System.currentTimeMillis();
       HaStatus status = server.fetchStatus();
-      return new ProbeResult(server, status, (sent + System.currentTimeMillis()) / 2, false, "");
+      return new ProbeResult(server, status, sent, System.currentTimeMillis(), false, "");
     } catch (IOException e) {
       return new ProbeResult(
-          server, null, 0, server.refusesConnections(), String.valueOf(e.getMessage()));
+          server, null, 0, 0, server.refusesConnections(), String.valueOf(e.getMessage()));
     }
   }
 }

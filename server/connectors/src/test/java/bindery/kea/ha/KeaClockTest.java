@@ -1,0 +1,34 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the estimate of Kea's clock follows a real offset, and not the delay of a poll. */
+final class KeaClockTest {
+  private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
+  private static final long MILLIS = NOW.toEpochMilli();
+
+  private final KeaClock clock = new KeaClock(InstantSource.fixed(NOW));
+
+  @Test
+  void update_slowRequestOrResponse_findsNoOffset() {
+    assertThat(clock.update(NOW, MILLIS - 5_000, MILLIS)).isZero();
+    assertThat(clock.update(NOW, MILLIS, MILLIS + 8_000)).isZero();
+  }
+
+  @Test
+  void update_slowPollAfterFastOne_keepsItsOffset() {
+    assertThat(clock.update(NOW.plusSeconds(30), MILLIS, MILLIS)).isEqualTo(30_500);
+    assertThat(clock.update(NOW.plusSeconds(30), MILLIS - 9_000, MILLIS)).isEqualTo(30_500);
+    assertThat(clock.millis()).isEqualTo(MILLIS + 30_500);
+  }
+
+  @Test
+  void update_slowPollContradictsOffset_takesNearestPossibleOne() {
+    assertThat(clock.update(NOW.plusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(30_000);
+    assertThat(clock.update(NOW.minusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(-24_000);
+  }
+}
