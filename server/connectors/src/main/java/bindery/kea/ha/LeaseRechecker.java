@@ -99,17 +99,14 @@ final class LeaseRechecker {
     }
   }
 
-  // Dated one second ago, which overrides all earlier reports but no future grant. It names no
-  // client: if both servers leased the address, one's client ends the other's lease.
+  // Dated one second ago, which overrides all earlier reports but no future grant.
   private void resendEnd(PollResult pollResult, LeaseKey key, Exchange end)
       throws IOException, InterruptedException {
     long cltt = keaClock.instant().getEpochSecond() - 1;
     try {
       KeaLease newest = fetchNewest(pollResult, key);
       if (newest == null || !newest.isActive(0)) {
-        Exchange.Builder anyClientEnd = end.toBuilder().setCltt(cltt).clearClient();
-        anyClientEnd.getLeasesBuilder(0).setEndReason(EndReason.DECLINED);
-        submitEnd(anyClientEnd.build());
+        endForAnyClient(end.toBuilder().setCltt(cltt));
       }
     } catch (MalformedLeaseException e) {
       // the reconciliation removes it
@@ -148,11 +145,19 @@ final class LeaseRechecker {
   // one: the end is the newest state.
   private void endRolledBack(KeaLease newest, Report report) throws MalformedLeaseException {
     if (!report.isEnd()) {
-      Exchange.Builder end =
-          newest.toRemoval().toBuilder().setCltt(report.cltt() + 1).clearClient();
-      end.getLeasesBuilder(0).setEndReason(EndReason.DECLINED); // ends it for any client
+      endForAnyClient(newest.toRemoval().toBuilder().setCltt(report.cltt() + 1));
+    }
+  }
+
+  // If both servers leased the address, the cluster may have another client, whose lease only a
+  // decline can end. The removal comes first, so that history does not show a decline otherwise.
+  private void endForAnyClient(Exchange.Builder end) {
+    if (!end.getClient().isEmpty()) {
+      end.getLeasesBuilder(0).setEndReason(EndReason.REMOVED);
       submitEnd(end.build());
     }
+    end.clearClient().getLeasesBuilder(0).setEndReason(EndReason.DECLINED);
+    submitEnd(end.build());
   }
 
   private void submitEnd(Exchange end) {

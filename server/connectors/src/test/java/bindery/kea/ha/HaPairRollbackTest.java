@@ -1,13 +1,14 @@
 package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
 import bindery.v1.LeaseUpdate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.ByteString;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
@@ -145,13 +146,17 @@ class HaPairRollbackTest extends HaPairTestBase {
         .atMost(HaConnectorFixture.TIMEOUT)
         .until(() -> cluster.activeLeases().equals(Set.of(3)));
     // If both servers leased it to different clients, the cluster may have the other client.
-    assertThat(
-            cluster.items().stream()
-                .map(Item::getExchange)
-                .filter(exchange -> exchange.getCltt() > 0))
-        .last()
-        .extracting(Exchange::getClient)
-        .isEqualTo(ByteString.EMPTY);
+    await()
+        .atMost(HaConnectorFixture.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        cluster.items().stream()
+                            .map(Item::getExchange)
+                            .filter(exchange -> exchange.getCltt() > 0))
+                    .extracting(
+                        end -> end.getClient().isEmpty(), end -> end.getLeases(0).getEndReason())
+                    .endsWith(tuple(false, EndReason.REMOVED), tuple(true, EndReason.DECLINED)));
   }
 
   @Test
