@@ -7,7 +7,6 @@ import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
@@ -26,7 +25,7 @@ import java.util.TreeSet;
 public record StatusResponseFactory(NodeInfo nodeInfo) {
   StatusResponse create(Replica replica) {
     try (StoreView view = replica.store().view()) {
-      return createWithoutSizes(replica).toBuilder()
+      return describe(replica, view)
           .setBindingsEstimate(BindingCounter.count(view))
           .setStoreBytes(replica.store().sizeBytes())
           .build();
@@ -35,6 +34,12 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
 
   /** Leaves out the number of bindings and the size of the store, which take time to measure. */
   public StatusResponse createWithoutSizes(Replica replica) {
+    try (StoreView view = replica.store().view()) {
+      return describe(replica, view).build();
+    }
+  }
+
+  private StatusResponse.Builder describe(Replica replica, StoreView view) {
     StatusResponse.Builder status = StatusResponse.newBuilder();
     describeNode(status);
     describeReplica(status, replica.status());
@@ -45,8 +50,8 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
               + " applies updates too slowly, so the feed does not wait for it (check its CPU, disk"
               + " and network)");
     }
-    describeStore(status, replica.store(), FeederActivity.of(replica));
-    return status.build();
+    describeStore(status, view, FeederActivity.of(replica));
+    return status.setLevelSupported(replica.store().levelSupported());
   }
 
   private void describeNode(StatusResponse.Builder status) {
@@ -91,41 +96,38 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
   }
 
   private void describeStore(
-      StatusResponse.Builder status, BindingStore store, FeederActivity activity) {
-    try (StoreView view = store.view()) {
-      status
-          .setRevision(Math.max(0, view.revision()))
-          .setClusterTimeMillis(view.clusterTimeMillis())
-          .setLevel(view.level())
-          .setLevelSupported(store.levelSupported())
-          .setCluster(view.cluster().orElse(""))
-          .setIncarnation(toByteString(view.incarnation()))
-          .setLinks(view.topology().links().size());
-      view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
-      List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
-      for (Source source : view.sources()) {
-        status.addSources(sourceStatus(source, view.isSilent(source), activity, warnings));
-        if (source.getPartlyFed()) {
-          status.addWarnings(
-              "source "
-                  + source.getName()
-                  + " is only partly loaded, so queries that match nothing get QueryTerminated"
-                  + " instead of an empty answer; fix the rejected leases, then run a full resync");
-        }
+      StatusResponse.Builder status, StoreView view, FeederActivity activity) {
+    status
+        .setRevision(Math.max(0, view.revision()))
+        .setClusterTimeMillis(view.clusterTimeMillis())
+        .setLevel(view.level())
+        .setCluster(view.cluster().orElse(""))
+        .setIncarnation(toByteString(view.incarnation()))
+        .setLinks(view.topology().links().size());
+    view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
+    for (Source source : view.sources()) {
+      status.addSources(sourceStatus(source, view.isSilent(source), activity, warnings));
+      if (source.getPartlyFed()) {
+        status.addWarnings(
+            "source "
+                + source.getName()
+                + " is only partly loaded, so queries that match nothing get QueryTerminated"
+                + " instead of an empty answer; fix the rejected leases, then run a full resync");
       }
-      warnings.forEach(warning -> status.addWarnings(warning.text()));
-      for (Job job : view.jobs()) {
-        JobStatus jobStatus = JobStatusMapper.toProto(job);
-        status.addJobs(jobStatus);
-        if (jobStatus.getKind() == JobStatus.Kind.SWEEP_HELD) {
-          status.addWarnings(JobStatusMapper.heldSweepWarning(jobStatus));
-        }
-      }
-      Settings settings = view.effectiveSettings();
-      status.putAllSettings(ClusterSettingsMapper.format(settings));
-      status.addAllWarnings(
-          ClusterSettingsMapper.mismatchWarnings(settings, nodeInfo.configuredSettings()));
     }
+    warnings.forEach(warning -> status.addWarnings(warning.text()));
+    for (Job job : view.jobs()) {
+      JobStatus jobStatus = JobStatusMapper.toProto(job);
+      status.addJobs(jobStatus);
+      if (jobStatus.getKind() == JobStatus.Kind.SWEEP_HELD) {
+        status.addWarnings(JobStatusMapper.heldSweepWarning(jobStatus));
+      }
+    }
+    Settings settings = view.effectiveSettings();
+    status.putAllSettings(ClusterSettingsMapper.format(settings));
+    status.addAllWarnings(
+        ClusterSettingsMapper.mismatchWarnings(settings, nodeInfo.configuredSettings()));
   }
 
   private static SourceStatus sourceStatus(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -90,8 +91,7 @@ public final class StoreMetrics {
         "Leases that the source assigned while another source had them valid for a different"
             + " client, since this node opened its store.",
         SourceObservation::takeovers);
-    metrics.registerDisconnected();
-    metrics.registerLag();
+    metrics.registerFeeders();
     metrics.registerWarnings();
     metrics.registerJobs();
   }
@@ -138,27 +138,32 @@ public final class StoreMetrics {
         });
   }
 
-  private void registerDisconnected() {
-    own.gauges(
+  private void registerFeeders() {
+    gaugeOfFeeders(
         "source_disconnected",
         "1 if the source has had a long-running feeder and none is connected to any node, otherwise"
             + " 0.",
+        (feeders, source) -> feeders.isDisconnected(source) ? 1 : 0);
+    gaugeOfFeeders(
+        "source_lag_seconds",
+        "Age of the updates that the source's slowest feeder is committing; 0 if none reports it.",
+        (feeders, source) -> feeders.lagMillis(source).orElse(0) / 1e3);
+  }
+
+  private void gaugeOfFeeders(
+      String name, String help, ToDoubleBiFunction<FeederActivity, Source> value) {
+    own.gauges(
+        name,
+        help,
         List.of("source"),
         callback -> {
           FeederActivity feeders = activity.get();
           try (StoreView view = views.get()) {
             for (Source source : view.sources()) {
-              callback.call(feeders.isDisconnected(source) ? 1 : 0, source.getName());
+              callback.call(value.applyAsDouble(feeders, source), source.getName());
             }
           }
         });
-  }
-
-  private void registerLag() {
-    gaugeBySource(
-        "source_lag_seconds",
-        "Age of the updates that the source's slowest feeder is committing; 0 if none reports it.",
-        (view, source) -> activity.get().lagMillis(source).orElse(0) / 1e3);
   }
 
   private void registerWarnings() {
