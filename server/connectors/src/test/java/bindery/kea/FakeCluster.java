@@ -92,6 +92,7 @@ public final class FakeCluster implements AutoCloseable {
   private final Server server;
   private final AtomicInteger refusedStreams = new AtomicInteger();
   private volatile Status refusal = Status.OK;
+  private volatile int level;
 
   public FakeCluster() throws IOException {
     server =
@@ -219,6 +220,10 @@ public final class FakeCluster implements AutoCloseable {
   public synchronized void refuse(Status status) {
     refusal = status;
     closeStreams(Status.UNAVAILABLE);
+  }
+
+  public void setLevel(int newLevel) {
+    level = newLevel;
   }
 
   public void accept() {
@@ -447,10 +452,14 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  private static final class Admin extends AdminGrpc.AdminImplBase {
+  private final class Admin extends AdminGrpc.AdminImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> response) {
-      response.onNext(StatusResponse.newBuilder().putSettings("source-silent-after", "1s").build());
+      response.onNext(
+          StatusResponse.newBuilder()
+              .setLevel(level)
+              .putSettings("source-silent-after", "1s")
+              .build());
       response.onCompleted();
     }
   }
