@@ -41,6 +41,8 @@
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests> <!-- true leaves the system tests -->
     <jdk.options></jdk.options> <!-- JVM options of the tests that only newer JDKs accept -->
+    <!-- The C2 compiler and G1 do not pay off in the tests' JVMs, which live for minutes. Huge pages save page faults. -->
+    <short-lived.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:Tier3InvocationThreshold=600 -XX:Tier3MinInvocationThreshold=300</short-lived.options>
     <excludedGroups>root</excludedGroups> <!-- the JUnit tag of unit tests that need root -->
     <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test fixtures others use -->
     <maven.compiler.release>17</maven.compiler.release>
@@ -199,11 +201,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!--
-              The C2 compiler and G1 do not pay off in JVMs that live for minutes. Netty reports every leaked buffer with
-              the place of its allocation; recording each access too would be slow.
-            -->
-            <argLine>@{argLine} ${jdk.options} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xms256m -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
+            <!-- Netty reports every leaked buffer with the place of its allocation. Recording each access too would be slow. -->
+            <argLine>@{argLine} ${jdk.options} ${short-lived.options} -Xms256m -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
             <skipTests>${skipUnitTests}</skipTests>
             <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>

@@ -200,7 +200,7 @@
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
-          <argLine>@{argLine} ${jdk.options} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>@{argLine} ${jdk.options} ${short-lived.options}</argLine>
           <forkCount>${it.forkCount}</forkCount>
           <!-- The long tests, in sub-packages, run first, so that all forks finish at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
@@ -211,8 +211,8 @@
             <bindery.store.sources>${project.basedir}/../store/rocksdb/src/main/java</bindery.store.sources>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Short-lived nodes use a third less CPU without the C2 compiler. Without relocation, all nodes share the class archive. -->
-            <BINDERY_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</BINDERY_JAVA_OPTS>
+            <!-- Without relocation, all nodes share the class archive. -->
+            <BINDERY_JAVA_OPTS>${short-lived.options} -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</BINDERY_JAVA_OPTS>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

@@ -1,7 +1,7 @@
 # Functions shared by the scripts in this directory. Source this file from the root of the checkout.
 
 # A build is too short to benefit from Java's optimizing JIT compiler and from G1. Disabling them halves the CPU time.
-export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m}
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:+UseTransparentHugePages -Xlog:pagesize=off}
 
 # need_program COMMAND PACKAGE: installs the Debian package if the command is missing.
 need_program() {

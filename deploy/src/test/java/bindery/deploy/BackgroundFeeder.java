@@ -15,11 +15,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs {@code bindery feed json} in the background and sends it 25 new clients per second until it
+ * Runs {@code bindery feed json} in the background and sends it 10 new clients per second until it
  * is stopped.
  */
 final class BackgroundFeeder implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 40;
+  private static final long PAUSE_MILLIS = 100;
   private static final long FINISH_TIMEOUT_SECONDS = 60;
 
   private final Process process;

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * that any node gave before the query began. The tests that use this class never remove bindings.
  */
 final class BackgroundRequestors implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 50;
+  private static final long PAUSE_MILLIS = 100;
   private static final long STOP_TIMEOUT_SECONDS = 60;
 
   private final DevClusterProcess cluster;

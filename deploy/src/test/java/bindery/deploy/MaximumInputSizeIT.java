@@ -33,7 +33,9 @@ final class MaximumInputSizeIT {
     program = PackagedProgram.unpack(directory);
     cluster =
         DevClusterProcess.start(
-            program, directory.resolve("cluster"), "BINDERY_JAVA_OPTS=-Xmx256m -Xms64m");
+            program,
+            directory.resolve("cluster"),
+            "BINDERY_JAVA_OPTS=-Xmx256m -Xms64m -XX:-UseSerialGC -XX:+UseG1GC");
   }
 
   @AfterAll

@@ -62,6 +62,7 @@ public final class NamespaceRunner {
             "-Xmx512m",
             "-XX:-UsePerfData", // each JVM is process 1, so all would use the same file
             "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"),
             "-Dbindery.package=" + PackageInstaller.builtTar(),

@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests HA pairs of every supported Kea version, in every HA mode and under each kind of fault.
  * {@code deploy/kea} runs it.
  */
-@Execution(ExecutionMode.CONCURRENT) // each run has its own namespaces, and mostly waits
 final class KeaPairLong {
   private static final long TIMEOUT_MINUTES = 30;
 
