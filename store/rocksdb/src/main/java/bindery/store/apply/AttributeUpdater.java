@@ -36,16 +36,11 @@ final class AttributeUpdater {
     if (!rules.storesLinePerLease()
         || !exchange.relayed()
         || binding.leases().isEmpty()
-        || hasSameRelays(binding)) {
+        || binding.hasRelaysOf(exchange)) {
       return false;
     }
     ClientLine line = ClientLine.of(binding);
     return line.isKnown() && !line.isSamePath(ClientLine.of(exchange));
-  }
-
-  private boolean hasSameRelays(BindingRecord binding) {
-    return binding.relayData().equals(exchange.relayData())
-        && binding.hasIds(exchange.relayIds(), exchange.remoteIds());
   }
 
   /** Gives a binding its first line, even if the exchange is older than the binding's last one. */
@@ -80,7 +75,7 @@ final class AttributeUpdater {
   }
 
   private boolean isMove(BindingRecord binding) {
-    if (!exchange.relayed() || hasSameRelays(binding)) {
+    if (!exchange.relayed() || binding.hasRelaysOf(exchange)) {
       return false;
     }
     if (rules.storesLinePerLease()) {

@@ -163,6 +163,11 @@ public final class BindingRecord {
     return relayIds.equals(relays) && remoteIds.equals(remotes);
   }
 
+  public boolean hasRelaysOf(DecodedExchange exchange) {
+    return relayData.equals(exchange.relayData())
+        && hasIds(exchange.relayIds(), exchange.remoteIds());
+  }
+
   public SortedMap<LeaseKey, LeaseRecord> leases() {
     return leasesView;
   }
