@@ -3,6 +3,7 @@ package bindery.query;
 import bindery.base.DaemonThreads;
 import bindery.model.DhcpTime;
 import bindery.store.ChangeListener;
+import bindery.store.model.ClusterTime;
 import bindery.store.row.BindingChange;
 import bindery.store.scan.BindingSelector;
 import java.util.List;
@@ -25,8 +26,6 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
   static final int QUEUED_CHANGES_MAX = 65_536;
 
   private static final int QUEUED_ENTRIES_MAX = 16_384;
-  // Entries from just before the start can be slightly older than the start.
-  private static final long REWIND_MILLIS_MIN = 60_000;
 
   private record AppliedEntry(long revision, long timeMillis, List<BindingChange> changes) {}
 
@@ -107,7 +106,8 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
             isOverrun = false; // reset first, because another overrun can happen meanwhile
             index.all().forEach(answer -> answer.onOverrun(reachedMillis));
           }
-          if (next.timeMillis() < reachedMillis - REWIND_MILLIS_MIN) {
+          // Entries from just before the start can be slightly older than the start.
+          if (next.timeMillis() < reachedMillis - ClusterTime.REWIND_MILLIS_MIN) {
             onTimeSetBack(next.timeMillis());
           }
           next.changes().forEach(change -> dispatch(change, next.revision()));

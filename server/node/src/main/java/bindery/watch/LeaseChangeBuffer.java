@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.ChangeListener;
+import bindery.store.model.ClusterTime;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseChangeBuffer implements ChangeListener {
   static final int CHANGES_MAX = 100_000;
-  private static final long REWIND_MILLIS_MIN = 60_000;
 
   /** A lease and its holder. Which of the client's bindings on a link has it is no change. */
   record LeaseState(
@@ -117,7 +117,7 @@ final class LeaseChangeBuffer implements ChangeListener {
   @Override
   public void onApplied(long atRevision, long clusterTimeMillis, List<BindingChange> bindings) {
     synchronized (this) {
-      if (clusterTimeMillis < timeMillis - REWIND_MILLIS_MIN) {
+      if (clusterTimeMillis < timeMillis - ClusterTime.REWIND_MILLIS_MIN) {
         onReplaced(atRevision - 1); // watchers may have dropped leases that only seemed expired
         compactedTo = atRevision;
       }

@@ -1,5 +1,6 @@
 package bindery.raft.ratis;
 
+import bindery.store.model.ClusterTime;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * unless the clock goes back by more than a minute. The store then decides whether to follow it.
  */
 public final class LeaderClock {
-  private static final long HELD_MILLIS_MAX = 60_000;
 
   private final InstantSource clock;
   private final AtomicLong last = new AtomicLong();
@@ -21,6 +21,7 @@ public final class LeaderClock {
   public long nextTimestamp() {
     return last.accumulateAndGet(
         clock.millis(),
-        (before, now) -> before - now > HELD_MILLIS_MAX ? now : Math.max(before, now));
+        (before, now) ->
+            before - now > ClusterTime.REWIND_MILLIS_MIN ? now : Math.max(before, now));
   }
 }

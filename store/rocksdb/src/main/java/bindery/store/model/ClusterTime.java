@@ -9,6 +9,11 @@ import bindery.model.DhcpTime;
  * DhcpTime}).
  */
 public record ClusterTime(long unixMillis) {
+  /**
+   * A smaller step back is only jitter between clocks. A larger one means that time was set back.
+   */
+  public static final long REWIND_MILLIS_MIN = 60_000;
+
   /** Converts from seconds since 2000. */
   public static ClusterTime ofSecond(long second) {
     return new ClusterTime(1_000 * DhcpTime.toUnixSeconds(second));
