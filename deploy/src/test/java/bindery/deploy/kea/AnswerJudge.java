@@ -48,6 +48,7 @@ final class AnswerJudge {
   private final Map<String, Holder> kea = new TreeMap<>();
   private final Map<String, Holder> ours = new TreeMap<>();
   private final Map<String, Map<String, Holder>> keaAnswers = new HashMap<>();
+  private final Map<String, Optional<SubscriberLine>> linesByRelayData = new HashMap<>();
   private int withoutKeaLine;
 
   private record Holder(String client, @Nullable SubscriberLine line) {}
@@ -153,19 +154,19 @@ final class AnswerJudge {
             SocketRequestor.byClient(HEX.parseHex(client), ANY_LINK, true),
             lease -> Objects.requireNonNull(ours.get(lease)).client().equals(client));
       }
-      for (Grant grant : ledger.latest()) {
-        if (clients.contains(grant.client())) {
-          judgeGrant(address, grant);
-        }
+      List<Grant> grants =
+          ledger.latest().stream().filter(it -> clients.contains(it.client())).toList();
+      for (SubscriberLine line : grants.stream().map(Grant::line).distinct().toList()) {
+        expectByLine(
+            address, SocketRequestor.byRemote(line.remoteId(), ANY_LINK, true), line::equals);
+      }
+      for (Grant grant : grants) {
+        judgeAddress(address, grant);
       }
     }
   }
 
-  private void judgeGrant(InetSocketAddress node, Grant grant) throws IOException {
-    expectByLine(
-        node,
-        SocketRequestor.byRemote(grant.line().remoteId(), ANY_LINK, true),
-        grant.line()::equals);
+  private void judgeAddress(InetSocketAddress node, Grant grant) throws IOException {
     byte[] address = HEX.parseHex(GrantLedger.address(grant.lease()));
     Holder found =
         query(node, SocketRequestor.byAddress(address, ANY_LINK, true), NOT_CONFIGURED)
@@ -315,7 +316,11 @@ final class AnswerJudge {
     Map<String, Holder> leases = new TreeMap<>();
     for (ParsedClientData data : answer.clientData()) {
       SubscriberLine line =
-          lines.stream().filter(it -> it.isIn(data.relayData())).findFirst().orElse(null);
+          linesByRelayData
+              .computeIfAbsent(
+                  data.relayData(),
+                  relayData -> lines.stream().filter(it -> it.isIn(relayData)).findFirst())
+              .orElse(null);
       data.leases()
           .forEach(
               (lease, lifetimes) -> {

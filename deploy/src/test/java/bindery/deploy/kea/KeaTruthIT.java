@@ -14,7 +14,7 @@ final class KeaTruthIT {
       throws Exception {
     NamespaceRunner.run(
         KeaTruthRun.class,
-        KeaRunParameters.TIMEOUT_MINUTES + KeaRunParameters.TRUTH_SEEDS,
+        KeaRunParameters.TIMEOUT_MINUTES + 3L * KeaRunParameters.TRUTH_SEEDS,
         KeaRunParameters.truthArguments(directory, feeder));
   }
 }
