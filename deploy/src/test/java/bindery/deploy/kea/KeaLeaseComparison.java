@@ -9,7 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -166,48 +168,55 @@ final class KeaLeaseComparison {
   }
 
   private void compareIdQueries() throws IOException {
-    Map<String, KeaLeaseSnapshot.Lease> newest = keaLeases.newestByBinding();
-    applyKnownMoves(newest);
-
-    Set<String> relayIds =
-        union(newest.values().stream().map(KeaLeaseSnapshot.Lease::relayIds).toList());
-    for (String relayId : relayIds) {
+    Map<String, KeaLeaseSnapshot.Lease> expected = leasesWithKnownLine();
+    for (String relayId :
+        union(expected.values().stream().map(KeaLeaseSnapshot.Lease::relayIds).toList())) {
       compareQueryResult(
           "relay " + relayId,
-          newest,
+          expected,
           NodeLeaseQueries.byRelayId(node, relayId),
           l -> l.relayIds().contains(relayId));
     }
     List<String> remoteIds =
         List.copyOf(
-            union(newest.values().stream().map(KeaLeaseSnapshot.Lease::remoteIds).toList()));
+            union(expected.values().stream().map(KeaLeaseSnapshot.Lease::remoteIds).toList()));
     int step = Math.max(1, remoteIds.size() / MAX_REMOTE_IDS_QUERIED);
     for (int i = 0; i < remoteIds.size(); i += step) {
       String remoteId = remoteIds.get(i);
       compareQueryResult(
           "remote " + remoteId,
-          newest,
+          expected,
           NodeLeaseQueries.byRemoteId(node, remoteId),
           l -> l.remoteIds().contains(remoteId));
     }
   }
 
-  // Accept a node that has the client at its real last location, even if Kea has lost that move.
-  private void applyKnownMoves(Map<String, KeaLeaseSnapshot.Lease> newest) throws IOException {
-    for (Map.Entry<String, KeaLeaseSnapshot.Lease> binding : newest.entrySet()) {
-      KeaLeaseSnapshot.Lease lease = binding.getValue();
-      Set<String> remoteIds = keaLeases.lastGrantRemoteIds(lease);
-      if (!lease.remoteIds().isEmpty()
-          && !lease.remoteIds().equals(remoteIds)
-          && nodeHasRemoteIds(remoteIds)) {
-        binding.setValue(lease.withRemoteIds(remoteIds));
+  // Relay data belongs to the lease, so a client's leases can be on different lines.
+  private Map<String, KeaLeaseSnapshot.Lease> leasesWithKnownLine() throws IOException {
+    Map<String, KeaLeaseSnapshot.Lease> known = new TreeMap<>();
+    for (Map.Entry<String, KeaLeaseSnapshot.Lease> entry : keaLeases.leases().entrySet()) {
+      KeaLeaseSnapshot.Lease lease = entry.getValue();
+      // With two clocks, the last exchange is unknown. Without relay data, the node keeps the
+      // earlier ids.
+      if (lease.isDisputed()
+          || lease.clockSkew() > 0
+          || (lease.relayIds().isEmpty() && lease.remoteIds().isEmpty())) {
+        continue;
       }
+      // Accept a node that has the lease at its real last location, even if Kea has lost that move.
+      Set<String> last = keaLeases.lastGrantRemoteIds(lease);
+      boolean hasMoved =
+          !lease.remoteIds().isEmpty()
+              && !lease.remoteIds().equals(last)
+              && isFoundByAll(entry.getKey(), last);
+      known.put(entry.getKey(), hasMoved ? lease.withRemoteIds(last) : lease);
     }
+    return known;
   }
 
-  private boolean nodeHasRemoteIds(Set<String> remoteIds) throws IOException {
+  private boolean isFoundByAll(String lease, Set<String> remoteIds) throws IOException {
     for (String remoteId : remoteIds) {
-      if (NodeLeaseQueries.byRemoteId(node, remoteId).isEmpty()) {
+      if (!NodeLeaseQueries.byRemoteId(node, remoteId).contains(lease)) {
         return false;
       }
     }
@@ -220,23 +229,12 @@ final class KeaLeaseComparison {
 
   private void compareQueryResult(
       String query,
-      Map<String, KeaLeaseSnapshot.Lease> newest,
+      Map<String, KeaLeaseSnapshot.Lease> expected,
       Set<String> actual,
-      java.util.function.Predicate<KeaLeaseSnapshot.Lease> matchesQuery) {
-    for (Map.Entry<String, KeaLeaseSnapshot.Lease> entry : keaLeases.leases().entrySet()) {
+      Predicate<KeaLeaseSnapshot.Lease> matchesQuery) {
+    for (Map.Entry<String, KeaLeaseSnapshot.Lease> entry : expected.entrySet()) {
       KeaLeaseSnapshot.Lease lease = entry.getValue();
-      KeaLeaseSnapshot.@Nullable Lease binding = newest.get(lease.bindingKey());
-      if (lease.isDisputed() || (binding != null && binding.isDisputed())) {
-        continue;
-      }
-      if (binding != null && binding.clockSkew() > 0) {
-        continue; // with two clocks, the client's last exchange is unknown
-      }
-      if (binding != null && binding.relayIds().isEmpty() && binding.remoteIds().isEmpty()) {
-        // Granted again after a release, without relay data: the node keeps the earlier ids.
-        continue;
-      }
-      boolean isExpected = binding != null && matchesQuery.test(binding);
+      boolean isExpected = matchesQuery.test(lease);
       if (isExpected && mustBeReturned(lease) && !actual.contains(entry.getKey())) {
         differences.add("missing by " + query + ": " + entry.getKey() + ", " + lease);
       }

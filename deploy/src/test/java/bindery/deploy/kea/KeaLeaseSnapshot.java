@@ -52,11 +52,6 @@ final class KeaLeaseSnapshot {
       Set<String> remoteIds,
       boolean isDisputed,
       long clockSkew) {
-    /** Returns the key of the lease's binding: its client and link. */
-    String bindingKey() {
-      return client + "@" + link;
-    }
-
     private Lease disputed() {
       return new Lease(
           link, client, cltt, preferredUntil, validUntil, relayIds, remoteIds, true, clockSkew);
@@ -282,27 +277,5 @@ final class KeaLeaseSnapshot {
    */
   Map<String, Lease> leases() {
     return leases;
-  }
-
-  // Kea does not record the order of two exchanges through different ports in the same second.
-  private static Lease later(Lease one, Lease other) {
-    if (one.cltt() == other.cltt()) {
-      boolean isSamePath =
-          one.relayIds().equals(other.relayIds()) && one.remoteIds().equals(other.remoteIds());
-      return isSamePath ? one : one.disputed();
-    }
-    return other.cltt() > one.cltt() ? other : one;
-  }
-
-  /**
-   * Returns the most recent lease of each client on each link, which determines the binding's relay
-   * data.
-   */
-  Map<String, Lease> newestByBinding() {
-    Map<String, Lease> newest = new HashMap<>();
-    for (Lease lease : leases.values()) {
-      newest.merge(lease.bindingKey(), lease, KeaLeaseSnapshot::later);
-    }
-    return newest;
   }
 }
