@@ -11,13 +11,13 @@ enum ConcurrentFault {
   /** No additional failure. */
   CALM {
     @Override
-    void inject(KeaHaPair pair) {}
+    void inject(KeaHaPair pair, DhcpLoadGenerator load) {}
   },
 
   /** One connector is killed and restarted. */
   CONNECTOR {
     @Override
-    void inject(KeaHaPair pair) {
+    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
       RestartableProcess last = pair.connectors().get(pair.connectors().size() - 1);
       last.kill();
       last.start();
@@ -27,7 +27,7 @@ enum ConcurrentFault {
   /** All connectors are killed and restarted without their saved state. */
   CONNECTORS_ANEW {
     @Override
-    void inject(KeaHaPair pair) {
+    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
       pair.connectors().forEach(RestartableProcess::kill);
       SystemCommands.run("rm -rf " + pair.testbed().stateDirectory());
       pair.connectors().forEach(RestartableProcess::start);
@@ -37,15 +37,14 @@ enum ConcurrentFault {
   /** One node is killed and restarted. */
   NODE {
     @Override
-    void inject(KeaHaPair pair) {
+    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
       KeaTestbedNode node = pair.testbed().nodes().get(0);
       node.process().kill();
-      node.process().start();
-      node.awaitReady();
+      load.startThrottled(node);
     }
   };
 
-  abstract void inject(KeaHaPair pair);
+  abstract void inject(KeaHaPair pair, DhcpLoadGenerator load);
 
   static ConcurrentFault of(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));

@@ -78,8 +78,7 @@ final class RandomProcessKiller {
         KeaTestbedNode node = findNode(victim == Victim.LEADER);
         terminate(node.process());
         nodeDown.add(NODE_DOWN_EXCHANGES, load.awaitExchanges(NODE_DOWN_EXCHANGES));
-        node.process().start();
-        node.awaitReady();
+        load.startThrottled(node);
       }
       case KEA -> {
         terminate(testbed.kea().process());

@@ -23,7 +23,7 @@ final class SimulatedDhcpRelay implements Runnable {
   // RFC 8415 7.6: the timeout starts at one second and doubles. Real clients never give up.
   private static final int INITIAL_TIMEOUT_MILLIS = 1_000;
   private static final int MAX_ATTEMPTS = 4;
-  private static final int MAX_RENEW_ATTEMPTS = 2;
+  private static final int MAX_ATTEMPTS_IN_PAIR = 2;
   private static final int CHECK_ONE_IN = 25;
 
   private final DatagramSocket socket;
@@ -129,9 +129,8 @@ final class SimulatedDhcpRelay implements Runnable {
 
   private void extend(int type, SimulatedDhcpClient client, List<SimulatedDhcpClient.Lease> leases)
       throws IOException {
-    int attempts = servers.size() > 1 ? MAX_RENEW_ATTEMPTS : MAX_ATTEMPTS;
     List<RawDhcpOption> reply =
-        exchange(client.buildMessage(type, ++transaction, leases), attempts);
+        exchange(client.buildMessage(type, ++transaction, leases), attemptsAtOwnServer());
     if (reply.isEmpty() && servers.size() > 1) {
       // The client's server is gone, so any other server may extend the lease (RFC 8415 18.2.5).
       reply =
@@ -145,6 +144,11 @@ final class SimulatedDhcpRelay implements Runnable {
     }
   }
 
+  // A server ignores messages for its dead partner, and the relay's other clients wait meanwhile.
+  private int attemptsAtOwnServer() {
+    return servers.size() > 1 ? MAX_ATTEMPTS_IN_PAIR : MAX_ATTEMPTS;
+  }
+
   // The client stops using the leases even if it gets no reply.
   private void releaseOrDecline(
       int type, SimulatedDhcpClient client, List<SimulatedDhcpClient.Lease> leases)
@@ -152,7 +156,8 @@ final class SimulatedDhcpRelay implements Runnable {
     if (leases.isEmpty()) {
       return;
     }
-    List<RawDhcpOption> reply = exchange(client.buildMessage(type, ++transaction, leases));
+    List<RawDhcpOption> reply =
+        exchange(client.buildMessage(type, ++transaction, leases), attemptsAtOwnServer());
     client.drop(leases);
     load.recordRelease(client);
     if (!reply.isEmpty()) {
