@@ -78,7 +78,8 @@ final class Housekeeping {
                 LevelUpgrade.initialLevel(
                     store.levelSupported(), parts.peers.others(), heartbeats::lastReply));
     ClockSkewMonitor clock = new ClockSkewMonitor();
-    JobDriver jobs = new JobDriver(store, parts.proposer, ratis::isLeaderReady, parts.executor);
+    JobDriver jobs =
+        new JobDriver(store, parts.proposer::proposeInternal, ratis::isLeaderReady, parts.executor);
     everySecond =
         List.of(
             heartbeats::sendRegular,

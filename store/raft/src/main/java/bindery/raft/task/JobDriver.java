@@ -6,7 +6,6 @@ import bindery.log.v1.Result;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
-import bindery.raft.propose.ProposalDispatcher;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import java.time.Duration;
@@ -15,8 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ public final class JobDriver {
   private static final long PURGE = 0;
 
   private final BindingStore store;
-  private final ProposalDispatcher proposer;
+  private final BiFunction<Command, Duration, CompletableFuture<Result>> proposer;
   private final BooleanSupplier isLeaderReady;
   private final Executor worker;
   private final AtomicBoolean isBusy = new AtomicBoolean();
@@ -48,7 +49,7 @@ public final class JobDriver {
 
   public JobDriver(
       BindingStore store,
-      ProposalDispatcher proposer,
+      BiFunction<Command, Duration, CompletableFuture<Result>> proposer,
       BooleanSupplier isLeaderReady,
       Executor worker) {
     this.store = store;
@@ -124,7 +125,7 @@ public final class JobDriver {
     Command command = Command.newBuilder().setLevel(1).setStep(step).build();
     var unused =
         proposer
-            .proposeInternal(command, TIMEOUT)
+            .apply(command, TIMEOUT)
             .whenCompleteAsync((result, failure) -> onStepCompleted(step, result, failure), worker);
   }
 

@@ -21,11 +21,18 @@ import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
+import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.rocks.StoreOptions;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
 import bindery.store.tool.StoreVerifier;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +40,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tests that the current leader drives jobs to the same result on every member. */
 public class JobDriverTest {
@@ -227,6 +236,42 @@ public class JobDriverTest {
         }
       }
       assertThat(hashes).hasSize(1);
+    }
+  }
+
+  @Test
+  void step_proposalFails_logsKindOfJobAndRetriesAtNextTick(@TempDir Path directory) {
+    Logger logger = (Logger) LoggerFactory.getLogger(JobDriver.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+    try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
+      Command.Builder command = Command.newBuilder().setLevel(1);
+      command.setOpenSession(OpenSession.newBuilder().setSource("kea").setFeeder("a").setEpoch(1));
+      long session = store.apply(1, 1, command.build()).getOpen().getSession();
+      command.setApply(Apply.newBuilder().addGroups(resync(1, 1).setSession(session)));
+      store.apply(1, 2, command.build());
+      JobDriver driver =
+          new JobDriver(
+              store,
+              (step, timeout) -> CompletableFuture.failedFuture(new IOException("no quorum")),
+              () -> true,
+              Runnable::run);
+
+      driver.tick();
+      driver.tick();
+
+      assertThat(log.list)
+          .extracting(ILoggingEvent::getFormattedMessage)
+          .hasSize(2)
+          .allSatisfy(
+              line ->
+                  assertThat(line)
+                      .contains("event=step-failed", "the sweep after a resync", "no quorum"));
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(null);
     }
   }
 }
