@@ -18,6 +18,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_LINES = 6;
   public static final int LEVEL_OF_COVERAGE = 6;
   public static final int LEVEL_OF_REPAIRS = 6;
+  public static final int LEVEL_OF_SERVER_ORDER = 7;
 
   public LevelRules {
     limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
@@ -113,6 +114,11 @@ public record LevelRules(long level, EntryLimits limits) {
   /** The store counts the leases of each new source, so that a sweep can skip its scan. */
   public boolean countsLeases() {
     return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** A lease is on the link that both its subnet id and its own address or prefix select. */
+  public boolean followsServerSubnet() {
+    return level >= LEVEL_OF_SERVER_ORDER;
   }
 
   /** The interface-ids of links select a lease's link before the link-address does. */
