@@ -1,10 +1,10 @@
 package bindery.routes;
 
 import bindery.model.Bytes;
-import bindery.model.Ipv6Address;
 import bindery.routes.ClientLocation.Hop;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the interface for the route of one relayed client. The first row that applies decides.
@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * <pre>
  *    relay   Interface-ID                      other evidence                interface
- * 1  any                                       --interface, and its link     that one
- * 2  other                                     --interface, another link     none
+ * 1  any     (shows no other interface)        --interface, and its link     that one
+ * 2  any                                       --interface, anything else    none
  * 3  other   (means nothing on this host)      one on link, or not           that one, or none
  * 4  this    none                              one on link, or not           that one, or none
  * 5  this    names one that is down                                          none
@@ -30,7 +30,6 @@ import java.util.Optional;
  * the relay would have sent one of those. Otherwise there is no way to know.
  */
 final class InterfaceChooser {
-  private static final int LINK_LENGTH = 64;
 
   // Allows for a DHCPv6 server whose clock is behind that of the leasequery server.
   private static final long CLOCK_SLACK_SECONDS = 30;
@@ -59,19 +58,36 @@ final class InterfaceChooser {
   /**
    * Applies rows 1 and 2.
    *
-   * @param links the link-addresses that the query asked for
+   * @param links the links that were queried; null if the answer has only this relay's clients
    */
-  Choice confirm(String device, List<Ipv6Address> links) {
-    // An address of this host stands for this relay alone. Any other stands for its link.
-    Ipv6Address network = hop.link().masked(LINK_LENGTH);
+  Choice confirm(String device, @Nullable NamedLinks links) {
+    Optional<HostInterface> port = host.findByName(device);
+    if (isOwnHop || hop.link().isUnspecified()) {
+      Optional<HostInterface> other = port.flatMap(this::otherInterface);
+      return other.isPresent()
+          ? new None("the relay data shows interface " + other.get().name() + ", not " + device)
+          : new Chosen(device);
+    }
     boolean isServed =
-        isOwnHop
-            || hop.link().isUnspecified()
-            || host.findByName(device).filter(port -> port.isOnLink(hop.link())).isPresent()
-            || links.stream()
-                .anyMatch(
-                    link -> !host.hasAddress(link) && link.masked(LINK_LENGTH).equals(network));
+        links == null
+            || port.filter(it -> it.isOnLink(hop.link())).isPresent()
+            || links.includes(hop.link(), host);
     return isServed ? new Chosen(device) : fromOtherRelay(device + " is not");
+  }
+
+  // A link-address alone may be borrowed, and an index alone may be from before a reboot.
+  private Optional<HostInterface> otherInterface(HostInterface given) {
+    Bytes id = hop.interfaceId();
+    List<HostInterface> shown =
+        host.findById(id)
+            .filter(HostInterface::canRoute)
+            .filter(
+                it -> it.isOnLink(hop.link()) || (id != null && host.findByNameId(id).isPresent()))
+            .map(List::of)
+            .orElseGet(() -> host.onLink(hop.peer()));
+    return shown.stream().map(host::portOf).anyMatch(host.portOf(given)::equals)
+        ? Optional.empty()
+        : shown.stream().findFirst();
   }
 
   private None fromOtherRelay(String interfaces) {
@@ -98,8 +114,7 @@ final class InterfaceChooser {
           : new None(linkAddress(onLink) + ", and the relay sent no Interface-ID");
     }
     Optional<HostInterface> named = host.findByNameId(id);
-    HostInterface found =
-        named.or(() -> host.findByIndexId(id)).filter(HostInterface::canRoute).orElse(null);
+    HostInterface found = host.findById(id).filter(HostInterface::canRoute).orElse(null);
     if (found == null) {
       boolean isDown = named.filter(device -> !device.isUp()).isPresent();
       return !isDown && isCertain(onLink) ? new Chosen(onLink.get(0).name()) : noMatch(onLink, id);

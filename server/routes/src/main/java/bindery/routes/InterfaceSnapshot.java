@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds an immutable snapshot of this host's network interfaces, and finds the interface for a
@@ -70,6 +71,10 @@ final class InterfaceSnapshot {
     return owners.containsKey(address);
   }
 
+  boolean hasAddressIn(Ipv6Prefix network) {
+    return owners.keySet().stream().anyMatch(network::contains);
+  }
+
   /** Returns whether several interfaces have this address, or had it in an earlier snapshot. */
   boolean isShared(Ipv6Address address) {
     return shared.contains(address);
@@ -97,7 +102,8 @@ final class InterfaceSnapshot {
         : found;
   }
 
-  private HostInterface portOf(HostInterface device) {
+  /** Returns the parent of a macvlan or ipvlan, and any other interface itself. */
+  HostInterface portOf(HostInterface device) {
     return findByName(device.parent())
         .filter(parent -> parent.canRoute() && parent.table() == device.table())
         .orElse(device);
@@ -120,6 +126,13 @@ final class InterfaceSnapshot {
     return findByName(name).map(HostInterface::table).orElse(Route.MAIN_TABLE);
   }
 
+  /** Returns the interface whose name or else whose index is this Interface-ID. */
+  Optional<HostInterface> findById(@Nullable Bytes interfaceId) {
+    return interfaceId == null
+        ? Optional.empty()
+        : findByNameId(interfaceId).or(() -> findByIndexId(interfaceId));
+  }
+
   /** Returns the interface whose name is this Interface-ID. */
   Optional<HostInterface> findByNameId(Bytes interfaceId) {
     return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
@@ -129,7 +142,7 @@ final class InterfaceSnapshot {
    * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
    * it.
    */
-  Optional<HostInterface> findByIndexId(Bytes interfaceId) {
+  private Optional<HostInterface> findByIndexId(Bytes interfaceId) {
     if (interfaceId.size() != Integer.BYTES) {
       return Optional.empty();
     }

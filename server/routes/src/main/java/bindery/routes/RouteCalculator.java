@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +21,15 @@ import org.jspecify.annotations.Nullable;
  * Computes the route of a delegated prefix, or the reason why it has none. Thread-safe.
  *
  * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
- * an address leased to the same client. {@link InterfaceChooser} chooses the interface.
+ * an address leased to the same client. {@link HopChooser} finds this relay in the path, and {@link
+ * InterfaceChooser} chooses the interface.
  */
 public final class RouteCalculator {
   private final RouteRules rules;
   private final Optional<String> device;
   private final OptionalLong table;
   private final Supplier<InterfaceSnapshot> interfaces;
-  private final @Nullable List<Ipv6Address> queriedLinks;
+  private final @Nullable NamedLinks queriedLinks;
 
   public interface Receiver {
     /**
@@ -76,7 +76,7 @@ public final class RouteCalculator {
       Optional<String> device,
       OptionalLong table,
       Supplier<InterfaceSnapshot> interfaces,
-      @Nullable List<Ipv6Address> queriedLinks) {
+      @Nullable NamedLinks queriedLinks) {
     this.queriedLinks = queriedLinks;
     this.rules = rules;
     this.device = device;
@@ -90,7 +90,7 @@ public final class RouteCalculator {
    * @param links the link-addresses that the operator gave; may be empty
    */
   RouteCalculator forLinks(List<Ipv6Address> links) {
-    return new RouteCalculator(rules, device, table, interfaces, links);
+    return new RouteCalculator(rules, device, table, interfaces, new NamedLinks(links));
   }
 
   /** Returns a calculator for clients behind this interface. Reads this host's interfaces once. */
@@ -203,34 +203,22 @@ public final class RouteCalculator {
     }
 
     Result byRelay() {
-      Optional<Hop> own =
-          find(Hop::hasOwnRelayId)
-              .or(() -> find(hop -> host.hasAddress(hop.link())))
-              .or(
-                  () ->
-                      find(
-                          hop ->
-                              RouteRules.isNextHop(hop.sender()) && host.hasAddress(hop.sender())));
+      NamedLinks named = queriedLinks == null ? new NamedLinks(List.of()) : queriedLinks;
+      Optional<Hop> own = new HopChooser(host, device, named).findOwn(location);
       // Otherwise another relay on the same link forwarded the message.
       Hop hop = own.orElseGet(location::nearest);
       if (!RouteRules.isNextHop(hop.peer())) {
         return new Skipped("the client's peer-address " + hop.peer() + " is not a valid next hop");
       }
-      if (device.isPresent() && queriedLinks == null) {
-        return routed(hop.peer(), device.get(), expiry);
-      }
+
       InterfaceChooser chooser = new InterfaceChooser(host, hop, own.isPresent());
       InterfaceChooser.Choice choice =
-          device.isPresent() && queriedLinks != null
+          device.isPresent()
               ? chooser.confirm(device.get(), queriedLinks)
               : chooser.choose(location.lastExchange());
       return choice instanceof InterfaceChooser.Chosen chosen
           ? routed(hop.peer(), chosen.name(), expiry)
           : new Skipped(((InterfaceChooser.None) choice).reason());
-    }
-
-    private Optional<Hop> find(Predicate<Hop> wanted) {
-      return location.hops().stream().filter(wanted).findFirst();
     }
   }
 }

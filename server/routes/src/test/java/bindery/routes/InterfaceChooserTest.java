@@ -9,6 +9,7 @@ import bindery.model.Ipv6Address;
 import bindery.routes.HostInterface.Kind;
 import bindery.wire.MessageBuilder;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,12 +71,37 @@ final class InterfaceChooserTest {
     "1, bare, f::a, f::a, bare",
     "1, access, f::a, c::3, access",
     "1, bare, 7::1, 7::2, bare",
+    "1, bare, f::a f::b, f::b, bare",
+    "2, bare, f::a f::b, f::c, none: another relay",
+    "2, bare, f::b, f::c, none: another relay",
+    "2, bare, f::a 7::1, 7::2, none: another relay",
+    "2, bare, 7::1 7::2, 7::3, none: another relay",
     "2, bare, f::a, f::b, none: another relay",
     "2, access, 7::1, f::b, none: another relay"
   })
   void confirm_givenInterface_followsTheTable(
       int row, String device, String queried, String link, String expected) {
-    assertChoice(chooser(link, "-").confirm(device, List.of(address(queried))), expected);
+    assertChoice(
+        chooser(link, "-")
+            .confirm(
+                device,
+                new NamedLinks(
+                    Stream.of(queried.split(" ", -1)).map(InterfaceChooserTest::address).toList())),
+        expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bare, a::1, office, none: shows interface office",
+    "bare, a::1, 5, none: shows interface office",
+    "bare, e::1, 5, bare",
+    "bare, e::1, -, bare",
+    "access, c::1, vrrp, access",
+    "office, a::1, member, office"
+  })
+  void confirm_ownHop_neverContradictsTheRelayData(
+      String device, String link, String id, String expected) {
+    assertChoice(chooser(link, id).confirm(device, null), expected);
   }
 
   @ParameterizedTest(name = "row {0}: {1} with Interface-ID {2}")

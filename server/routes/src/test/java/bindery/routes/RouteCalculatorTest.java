@@ -9,13 +9,17 @@ import static bindery.routes.RouteSamples.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.wire.ClientData;
 import bindery.wire.MessageBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the choice of next hop, interface and table. */
 final class RouteCalculatorTest {
@@ -31,11 +35,13 @@ final class RouteCalculatorTest {
   private OptionalLong table = OptionalLong.empty();
   private Optional<String> only = Optional.empty();
   private long now;
+  private List<Ipv6Address> links = List.of();
 
   /** Returns the route without its prefix, or the reason. */
   private String result(ClientData data) {
+    RouteCalculator calculator = new RouteCalculator(RouteSamples.RULES, only, table, () -> host);
     RouteCalculator.Result result =
-        new RouteCalculator(RouteSamples.RULES, only, table, () -> host)
+        (links.isEmpty() ? calculator : calculator.forLinks(links))
             .compute(
                 Ipv6Prefix.parse(P), 9_000, ClientLocation.of(data, List.of(RELAY_ID), now), now);
     return result instanceof RouteCalculator.Routed routed
@@ -136,6 +142,39 @@ final class RouteCalculatorTest {
     only = Optional.empty();
     host = RouteSamples.host(port("up", 2, "2001:db8:d::2/64"), port("lan", 3, "2001:db8:c::1/64"));
     assertThat(result(UPLINK, outer)).isEqualTo("via fe80::1 dev lan");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2001:db8:d::2, down, , via 2001:db8:d::2 dev down",
+    "2001:db8:d::2, down, down, via 2001:db8:d::2 dev down",
+    "2001:db8:d::2, ge-0/0/1, , via 2001:db8:d::2 dev down",
+    "2001:db8:d::2, ge-0/0/1, down, via 2001:db8:d::2 dev down",
+    "2001:db8:d::2, down, up, 'the relay data shows interface down, not up'",
+    "fe80::2, down, , via fe80::2 dev down",
+    "fe80::2, down, down, via fe80::2 dev down",
+    "2001:db8:ff::3, ge-0/0/1, down, via fe80::1 dev down"
+  })
+  void secondRelay_withoutLinkAddressOrSource_isFoundByItsPort(
+      String peer, String id, @Nullable String device, String expected) {
+    host = RouteSamples.host(UP, port("down", 3, "2001:db8:d::1/64"));
+    links = List.of(Ipv6Address.parse("2001:db8:c::1"));
+    only = Optional.ofNullable(device);
+
+    assertThat(
+            result(
+                "::",
+                hop("::", peer).option(18, name(id)).option(9, hop("2001:db8:c::1", "fe80::1"))))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void partnerBehindACentralRelay_isNotANextHop() {
+    host = RouteSamples.host(UP, ONE);
+    MessageBuilder central = hop("::", "2001:db8:ff::3").option(18, name("up"));
+
+    assertThat(result("::", central.option(9, hop("2001:db8:a::2", "fe80::1"))))
+        .isEqualTo("via fe80::1 dev port1");
   }
 
   @Test
