@@ -127,7 +127,7 @@ public final class KeaLinkSync {
     try {
       KeaConfigLinks parsed = KeaConfigReader.read(bytes, provider.name(), source);
       backupAckListener.accept(parsed.backupAck());
-      LinkImporter.Result result = importer.apply(parsed.links(), source);
+      LinkImporter.Result result = importer.apply(parsed, source);
       logProblems(parsed);
       boolean isSameRefusals = logRefusedLinks(result.refused());
       if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals) {

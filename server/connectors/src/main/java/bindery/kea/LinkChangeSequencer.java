@@ -18,8 +18,7 @@ import java.util.Set;
  *
  * <p>First, links gain their new contents, each after its new ids have left their old link. Then
  * empty links are deleted. Finally, links lose what has moved elsewhere. A link that would have no
- * subnet, or is {@link LinkDraft#isMatchedByAddress}, gets a placeholder id that no Kea subnet
- * uses.
+ * subnet gets a placeholder id that no Kea subnet uses.
  */
 final class LinkChangeSequencer {
   /** Placeholder ids range from here to 4294967295; Kea numbers its subnets from 1. */
@@ -71,7 +70,7 @@ final class LinkChangeSequencer {
   // Returns the union of the old and new ranges, with the final subnet ids.
   private LinkContents expandedContents(LinkDraft draft) {
     boolean losesAllIds = draft.after.subnetIds.isEmpty() && !draft.before.subnetIds.isEmpty();
-    if (losesAllIds || (draft.isMatchedByAddress && draft.isClaimed)) {
+    if (losesAllIds) {
       draft.after.subnetIds.add(
           draft.before.subnetIds.stream()
               .filter(LinkChangeSequencer::isPlaceholder)

@@ -81,6 +81,12 @@ final class LinkContents {
         .forEach(aliases::add);
   }
 
+  void clearRanges() {
+    prefixes.clear();
+    pools.clear();
+    aliases.clear();
+  }
+
   void removeInterfaceIds(String source) {
     interfaceIds.removeIf(id -> id.getSource().equals(source));
   }

@@ -19,12 +19,6 @@ final class LinkDraft {
   /** True if a link of the Kea configuration maps to this link. */
   boolean isClaimed;
 
-  /**
-   * True if leases are assigned to this link by address instead of by subnet id, because its ids
-   * used to belong to other subnets.
-   */
-  boolean isMatchedByAddress;
-
   /** The link that took over this link's prefixes; null while any prefix remains here. */
   @Nullable LinkDraft successor;
 
@@ -33,7 +27,6 @@ final class LinkDraft {
     version = stored.getVersion();
     before = LinkContents.of(stored, source);
     after = before.copy();
-    isMatchedByAddress = before.subnetIds.stream().anyMatch(LinkChangeSequencer::isPlaceholder);
   }
 
   boolean shouldDelete() {

@@ -103,6 +103,15 @@ public final class LinkImporter {
   }
 
   /**
+   * Updates the cluster's links to match a configuration. One with skipped or missing parts only
+   * adds and moves.
+   */
+  public Result apply(KeaConfigLinks config, String source)
+      throws ApiException, InterruptedException {
+    return apply(config.links(), config.problems().isEmpty() && !config.hasConfigBackend(), source);
+  }
+
+  /**
    * Updates the cluster's links to match the given ones.
    *
    * @param source the source name of this Kea server
@@ -111,8 +120,13 @@ public final class LinkImporter {
    */
   public Result apply(List<KeaLink> links, String source)
       throws ApiException, InterruptedException {
+    return apply(links, true, source);
+  }
+
+  private Result apply(List<KeaLink> links, boolean isComplete, String source)
+      throws ApiException, InterruptedException {
     ImportRun run = new ImportRun();
-    LinkMergePlanner.Plan plan = plan(links, source);
+    LinkMergePlanner.Plan plan = plan(links, isComplete, source);
     try {
       if (run.applyInBatches(plan)) {
         return run.result(plan);
@@ -126,7 +140,7 @@ public final class LinkImporter {
       }
       // The HA partner may have imported first; plan again to merge with its link.
       LinkMergePlanner.Plan previous = plan;
-      plan = plan(links, source);
+      plan = plan(links, isComplete, source);
       if (isAtomic && plan.equals(previous)) {
         throw e;
       }
@@ -136,15 +150,15 @@ public final class LinkImporter {
     }
     run.applyIndividually(plan);
     if (!run.refused.isEmpty()) {
-      plan = plan(links, source);
+      plan = plan(links, isComplete, source);
       run.applyIndividually(plan);
     }
     return run.result(plan);
   }
 
-  private LinkMergePlanner.Plan plan(List<KeaLink> links, String source)
+  private LinkMergePlanner.Plan plan(List<KeaLink> links, boolean isComplete, String source)
       throws ApiException, InterruptedException {
-    return LinkMergePlanner.plan(links, source, client.list().getLinksList());
+    return LinkMergePlanner.plan(links, isComplete, source, client.list().getLinksList());
   }
 
   private final class ImportRun {

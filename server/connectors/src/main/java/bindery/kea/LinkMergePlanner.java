@@ -1,14 +1,18 @@
 package bindery.kea;
 
+import bindery.base.PrefixTable;
+import bindery.model.Bytes;
 import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -19,13 +23,13 @@ import java.util.stream.Stream;
  * servers of an HA pair use one link although they name it differently. Otherwise it is merged into
  * the stored link of the same name, if they share a subnet id. Otherwise it is new.
  *
- * <p>Merging adds prefixes, pools, aliases and subnets. Anything that the configuration now has on
- * another link moves there, for example a subnet that joined or left a shared network. A link left
- * empty is deleted. Anything that the configuration does not mention stays.
+ * <p>Anything that the configuration now has on another link moves there, for example a relay, or a
+ * subnet that joined a shared network. A link left empty is deleted.
  *
- * <p>Tools that number subnets by list position can reuse an id for another subnet. Such an id is
- * removed from all links, because leases of both subnets carry it until they are renewed. These
- * leases are assigned to a link by their relay or address.
+ * <p>A link that an import named, and that no other source uses, also loses what the configuration
+ * no longer has. Other links keep that, because an operator or another source may have added it. A
+ * link that the configuration does not mention stays: its leases may still be valid, or it may
+ * belong to another server of the source.
  */
 public final class LinkMergePlanner {
   private final String source;
@@ -71,12 +75,20 @@ public final class LinkMergePlanner {
    */
   public record Change(Link link, long storedVersion, boolean isDeletion) {}
 
-  public static Plan plan(List<KeaLink> links, String source, List<Link> stored) {
+  /**
+   * Plans the changes.
+   *
+   * @param isComplete false if the server may have more than {@code links}, so that nothing is
+   *     removed for being absent
+   */
+  public static Plan plan(
+      List<KeaLink> links, boolean isComplete, String source, List<Link> stored) {
     LinkMergePlanner merge = new LinkMergePlanner(source, stored);
     Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
     targets.forEach(merge::removeFromOtherLinks);
-    targets.forEach(merge::add);
+    merge.removeReassignedSelectors(targets);
     merge.moveToSuccessors();
+    targets.forEach((link, draft) -> merge.add(link, draft, isComplete));
     List<String> unchanged =
         targets.values().stream()
             .filter(draft -> draft.version > 0 && draft.after.equals(draft.before))
@@ -160,12 +172,10 @@ public final class LinkMergePlanner {
   }
 
   private void removeFromOtherLinks(KeaLink link, LinkDraft to) {
-    for (int i = 0; i < link.subnetIds().size(); i++) {
-      Long id = link.subnetIds().get(i);
+    for (Long id : link.subnetIds()) {
       LinkDraft from = bySubnet.get(id);
       if (from != null && from != to) {
         from.after.subnetIds.remove(id);
-        to.isMatchedByAddress |= !from.before.prefixes.contains(link.prefixes().get(i));
       }
     }
     for (Ipv6Prefix pool : link.pools()) {
@@ -176,7 +186,7 @@ public final class LinkMergePlanner {
           .forEach(
               from -> {
                 from.after.prefixes.remove(prefix);
-                link.relays().forEach(from.after.aliases::remove);
+
                 if (from.after.prefixes.isEmpty() && !from.isClaimed) {
                   from.successor = to;
                 }
@@ -184,11 +194,39 @@ public final class LinkMergePlanner {
     }
   }
 
-  private void add(KeaLink link, LinkDraft draft) {
-    draft.after.add(link, source);
-    if (draft.isMatchedByAddress) {
-      draft.after.subnetIds.retainAll(draft.before.subnetIds);
+  // A relay address or interface-id that stayed on its former link would keep attracting leases.
+  private void removeReassignedSelectors(Map<KeaLink, LinkDraft> targets) {
+    PrefixTable<LinkDraft> byRelay = new PrefixTable<>();
+    Set<Bytes> interfaceIds = new HashSet<>();
+    targets.forEach(
+        (link, draft) -> {
+          link.prefixes().forEach(prefix -> byRelay.add(prefix, draft));
+          link.relays().forEach(relay -> byRelay.add(new Ipv6Prefix(relay, 128), draft));
+          interfaceIds.addAll(link.interfaceIds());
+        });
+    for (LinkDraft draft : drafts.values()) {
+      if (!draft.before.subnetIds.isEmpty()) {
+        draft.after.aliases.removeIf(
+            alias -> {
+              List<LinkDraft> owners = byRelay.longestMatch(alias).values();
+              return !owners.isEmpty() && !owners.contains(draft);
+            });
+        draft.after.interfaceIds.removeIf(
+            id ->
+                id.getSource().equals(source)
+                    && interfaceIds.contains(Bytes.wrap(id.getInterfaceId().toByteArray())));
+      }
     }
+  }
+
+  private void add(KeaLink link, LinkDraft draft, boolean isComplete) {
+    boolean isNamedByImport = draft.name.equals(link.name()) || draft.name.startsWith(source + "/");
+    if (isComplete && isNamedByImport && draft.after.otherSourceSubnets.isEmpty()) {
+      draft.after.clearRanges();
+      draft.after.subnetIds.clear();
+    }
+    draft.after.subnetIds.removeIf(LinkChangeSequencer::isPlaceholder);
+    draft.after.add(link, source);
   }
 
   // Links that do not belong to this source are never changed.

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +48,7 @@ final class LinkMergePlannerTest {
 
   private static List<Link> finalLinks(List<KeaLink> configured, List<Link> existing) {
     Map<String, Link> links = new TreeMap<>();
-    LinkMergePlanner.plan(configured, "s", existing)
+    LinkMergePlanner.plan(configured, true, "s", existing)
         .changes()
         .forEach(change -> links.put(change.link().getName(), change.link()));
     return List.copyOf(links.values());
@@ -71,7 +72,7 @@ final class LinkMergePlannerTest {
   }
 
   private LinkMergePlanner.Plan plan(String source, KeaLink... links) {
-    return LinkMergePlanner.plan(List.of(links), source, List.copyOf(stored.values()));
+    return LinkMergePlanner.plan(List.of(links), true, source, List.copyOf(stored.values()));
   }
 
   private void apply(String source, KeaLink... links) {
@@ -161,7 +162,7 @@ final class LinkMergePlannerTest {
     apply("a", link("a/1", "2001:db8:1::/64", "", 1L));
     apply("a", link("a/1", "2001:db8:8::/64", "", 1L));
 
-    assertThat(links()).containsExactly("a/1 [2001:db8:1::/64, 2001:db8:8::/64] [a:1]");
+    assertThat(links()).containsExactly("a/1 [2001:db8:8::/64] [a:1]");
   }
 
   @Test
@@ -201,7 +202,7 @@ final class LinkMergePlannerTest {
 
   // This happens with tools that number subnets by list position.
   @Test
-  void plan_subnetsRenumbered_replacesIdsWithPlaceholders() {
+  void plan_subnetsRenumbered_movesTheIds() {
     apply(
         "a",
         link("a/1", "2001:db8:1::/64", "", 1L),
@@ -215,10 +216,10 @@ final class LinkMergePlannerTest {
 
     assertThat(links())
         .containsExactly(
-            "a/1 [2001:db8:1::/64] [a:4294967292]",
-            "a/2 [2001:db8:2::/64] [a:4294967295]",
-            "a/2001:db8:4::/64 [2001:db8:4::/64] [a:4294967293]",
-            "a/3 [2001:db8:3::/64] [a:4294967294]");
+            "a/1 [2001:db8:1::/64] [a:4294967295]",
+            "a/2 [2001:db8:2::/64] [a:1]",
+            "a/2001:db8:4::/64 [2001:db8:4::/64] [a:3]",
+            "a/3 [2001:db8:3::/64] [a:2]");
   }
 
   @Test
@@ -240,17 +241,47 @@ final class LinkMergePlannerTest {
         .containsExactly("b/lan [2001:db8:7::/64] [b:1]", "lan [2001:db8:1::/64] [a:1]");
   }
 
-  /** Returns the link that the cluster would assign a lease to. */
-  private Link linkOf(Ipv6Prefix subnetPrefix, long subnetId) {
-    return stored.values().stream()
-        .filter(link -> link.getSubnetsList().contains(subnet("a", subnetId)))
-        .findFirst()
-        .orElseGet(
-            () ->
-                stored.values().stream()
-                    .filter(link -> LinkContents.of(link, "a").prefixes.contains(subnetPrefix))
-                    .reduce((one, other) -> Link.getDefaultInstance()) // ambiguous: no link
-                    .orElseThrow());
+  @Test
+  void plan_relayRemoved_losesItsAliasUnlessTheConfigurationIsIncomplete() {
+    apply("a", link("a/1", "2001:db8:1::/64", "2001:db8:9::1", 1L));
+    KeaLink later = link("a/1", "2001:db8:1::/64", "", 1L);
+    assertThat(
+            LinkMergePlanner.plan(List.of(later), false, "a", List.copyOf(stored.values()))
+                .changes())
+        .isEmpty();
+
+    apply("a", later);
+
+    assertThat(stored.values()).extracting(Link::getAliasesCount).containsExactly(0);
+  }
+
+  @Test
+  void plan_linkOfAnOperator_keepsWhatTheConfigurationLacks() {
+    apply("a", link("north", "2001:db8:1::/64 2001:db8:2::/64", "2001:db8:9::1", 1L, 2L));
+
+    assertThat(plan("a", link("a/1", "2001:db8:1::/64", "", 1L)).changes()).isEmpty();
+  }
+
+  @Test
+  void plan_sharedLink_losesOnlyTheRelayThatGotAnotherSubnet() {
+    apply("a", link("a/1", "2001:db8:1::/64", "2001:db8:2::1", 1L));
+    apply("b", link("b/1", "2001:db8:1::/64", "2001:db8:9::1", 1L));
+
+    apply("a", link("a/1", "2001:db8:1::/64", "", 1L), link("a/2", "2001:db8:2::/64", "", 2L));
+
+    assertThat(stored.values())
+        .flatExtracting(link -> LinkContents.of(link, "a").aliases)
+        .containsExactly(Ipv6Address.parse("2001:db8:9::1"));
+  }
+
+  private String onlyLink(Predicate<LinkContents> matches) {
+    List<String> names =
+        stored.values().stream()
+            .filter(link -> matches.test(LinkContents.of(link, "a")))
+            .map(Link::getName)
+            .toList();
+    assertThat(names).hasSize(1);
+    return names.get(0);
   }
 
   @Test
@@ -259,7 +290,7 @@ final class LinkMergePlannerTest {
       Random random = new Random(seed);
       boolean hasNetworks = random.nextBoolean();
       stored.clear();
-      Map<Ipv6Prefix, Long> leases = new TreeMap<>(); // subnet id at the time of the grant
+
       for (int change = 0; change < 4; change++) {
         KeaLink[] links = randomConfig(random, hasNetworks);
         apply("a", links);
@@ -269,14 +300,9 @@ final class LinkMergePlannerTest {
           for (int i = 0; i < link.prefixes().size(); i++) {
             Ipv6Prefix subnetPrefix = link.prefixes().get(i);
             long id = link.subnetIds().get(i);
-            linkNames.add(linkOf(subnetPrefix, id).getName());
-            // A link does not record which id belonged to which subnet of a shared network.
-            linkNames.add(
-                linkOf(subnetPrefix, hasNetworks ? id : leases.getOrDefault(subnetPrefix, id))
-                    .getName());
-            if (random.nextBoolean()) {
-              leases.put(subnetPrefix, id);
-            }
+            linkNames.add(onlyLink(contents -> contents.subnetIds.contains(id)));
+            // The prefix decides for a lease that still has an earlier id.
+            linkNames.add(onlyLink(contents -> contents.prefixes.contains(subnetPrefix)));
           }
           assertThat(linkNames).as("seed " + seed).hasSize(1);
           assertThat(names.addAll(linkNames)).as("seed " + seed).isTrue();

@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
       "Creates or updates links from the subnets and shared networks of a Kea"
           + " configuration. A link is named after its shared network, or else SOURCE/SUBNET-ID.",
       "A subnet joins the link that already has its prefix, so the servers of an HA pair share"
-          + " links. A subnet that the file now puts on another link is moved. Anything not in the"
-          + " file is kept.",
+          + " links. A subnet or relay that the file now puts on another link is moved.",
+      "A link loses the prefixes, pools, aliases and subnets that the file no longer has, unless you named the link or another source shares it. A link that is not in the file is kept.",
       "Included files are looked up next to the file that includes them.",
       "Invalid parts of the file are reported and skipped (exit code 1). If the cluster refuses a"
           + " link, no link is changed (exit code 5); with a feeder certificate or older nodes, the"
@@ -81,7 +81,7 @@ public final class LinkImportKeaCommand implements Callable<Integer> {
     LinkImporter.Result outcome;
     try (ServerList servers = api.servers()) {
       LinkClient client = new LinkClient(servers, api.timeout());
-      outcome = LinkImporter.atomic(client, err::println).apply(links.links(), source.text());
+      outcome = LinkImporter.atomic(client, err::println).apply(links, source.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");
     } finally {
