@@ -91,9 +91,11 @@ final class QueryPlanner {
     }
     List<Integer> links = List.of();
     if (!query.linkAddress().isUnspecified()) {
-      links = view.topology().containing(query.linkAddress());
+      links = view.linksOf(query.linkAddress());
       if (links.isEmpty()) {
-        return notConfigured("no configured link contains " + query.linkAddress());
+        return RehomingWaiter.isRehoming(view, links)
+            ? AnswerPlan.Refuse.withheld(WithheldReason.REHOMING)
+            : notConfigured("no configured link contains " + query.linkAddress());
       }
     }
     if (!scope.links().isEmpty()) {

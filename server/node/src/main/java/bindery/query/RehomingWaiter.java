@@ -49,9 +49,13 @@ final class RehomingWaiter {
   }
 
   static boolean isRehoming(StoreView view, List<Integer> links) {
+    // The job may yet find clients of a relay whose link-address is on no link.
+    boolean isUndecided = links.isEmpty() && view.rules().followsServerSubnet();
     return view.jobs().stream()
         .filter(Job::hasRehome)
-        .anyMatch(job -> job.getRehome().getLinksList().stream().anyMatch(links::contains));
+        .anyMatch(
+            job ->
+                isUndecided || job.getRehome().getLinksList().stream().anyMatch(links::contains));
   }
 
   /**
@@ -92,7 +96,7 @@ final class RehomingWaiter {
   private boolean isLinkRehoming(Ipv6Address linkAddress) {
     try (StoreView view = views.get()) {
       return view.jobs().stream().anyMatch(Job::hasRehome)
-          && isRehoming(view, view.topology().containing(linkAddress));
+          && isRehoming(view, view.linksOf(linkAddress));
     } catch (StoreException e) {
       return false; // the answer hits the same error and reports it
     }

@@ -15,6 +15,7 @@ import bindery.store.apply.ClockGuard;
 import bindery.store.apply.FeederSessions;
 import bindery.store.apply.LinkResolver;
 import bindery.store.apply.PendingJobs;
+import bindery.store.apply.RelayLinks;
 import bindery.store.apply.RetentionPurge;
 import bindery.store.apply.SourceLiveness;
 import bindery.store.apply.SourceObserver;
@@ -51,6 +52,8 @@ import bindery.store.scan.StoredBinding;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +156,20 @@ public final class StoreView implements AutoCloseable {
 
   public synchronized Topology topology() {
     return checkOpen().database().topologyCache().get(reader);
+  }
+
+  /** Returns the links that a query with this link-address searches, in ascending order. */
+  public List<Integer> linksOf(Ipv6Address linkAddress) {
+    Set<Integer> links = new TreeSet<>(topology().containing(linkAddress));
+    links.addAll(relayLinks(linkAddress));
+    return List.copyOf(links);
+  }
+
+  /** Returns the links on which a relay has clients although they lack its link-address. */
+  public synchronized List<Integer> relayLinks(Ipv6Address linkAddress) {
+    return linkAddress.isUnspecified()
+        ? List.of()
+        : RelayLinks.find(checkOpen(), linkAddress, () -> silentSince().orElse(time.second()));
   }
 
   /** Returns all sources, sorted by name. */

@@ -88,6 +88,7 @@ final class JobCommandApplier {
               allChanged.addAll(job.getRehome().getChangedList());
             });
     jobs.removeIf(Job::hasRehome);
+    overlay.relayLinks().clear();
     return start(
         Job.newBuilder()
             .setRehome(Rehome.newBuilder().addAllLinks(allAffected).addAllChanged(allChanged)));

@@ -97,11 +97,13 @@ final class LeaseRehomer {
    */
   int rehomeBinding(BindingRecord from) {
     Map<LeaseKey, Integer> leaving = new LinkedHashMap<>();
-    from.leases()
-        .forEach(
-            (key, lease) ->
-                leaving.put(key, links.resolveStored(lease, from).orElse(fallbackLink(from))));
-    leaving.values().removeIf(link -> link == from.link());
+    for (LeaseRecord lease : from.leases().values()) {
+      int link = links.resolveStored(lease, from).orElse(fallbackLink(from));
+      links.trackRelay(lease, link, from.relayData(), overlay.relayLinks());
+      if (link != from.link()) {
+        leaving.put(lease.key(), link);
+      }
+    }
     int cost = 0;
     for (Map.Entry<LeaseKey, Integer> move : leaving.entrySet()) {
       cost += move(from, move.getKey(), move.getValue());

@@ -3,6 +3,7 @@ package bindery.store.apply;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.store.history.AccessLine;
 import bindery.store.model.LevelRules;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>the link name, if the source sent one;
+ *   <li>from level 7 on, the link of the source's subnet id, if its prefix or pool contains the
+ *       lease;
  *   <li>the interface-id, from level 6 on, unless the pool and the subnet id show that the server
  *       chose another link;
- *   <li>the innermost link-address (RFC 8415 13.1);
+ *   <li>the innermost link-address (RFC 8415 13.1); from level 7 on, the pool or else the subnet id
+ *       chooses among several links of one relay;
  *   <li>the prefix or pool that contains the lease;
  *   <li>the link of an address in the same exchange;
- *   <li>the source's subnet id, which comes late because servers renumber their subnets;
+ *   <li>the source's subnet id, which alone comes late because servers renumber their subnets;
  *   <li>the lease's current link.
  * </ol>
  *
@@ -42,8 +47,12 @@ public final class LinkResolver {
   private final Supplier<List<Source>> sources;
   private final boolean isSubnetFirst;
   private final boolean matchesInterfaceIds;
+  private final boolean followsServerSubnet;
   private final Map<Integer, String> sourceNames = new HashMap<>();
   private boolean areAllSourcesLoaded;
+  // The last lookup of a subnet id, which each exchange repeats several times.
+  private LinkHint lastHint = LinkHint.NONE;
+  private Optional<Link> lastSubnet = Optional.empty();
 
   /**
    * Creates a resolver.
@@ -56,6 +65,7 @@ public final class LinkResolver {
     this.topology = topology;
     this.sources = sources;
     isSubnetFirst = !rules.prefersLinkAddress();
+    followsServerSubnet = rules.followsServerSubnet();
     matchesInterfaceIds = rules.matchesInterfaceIds() && topology.hasInterfaceIds();
   }
 
@@ -92,6 +102,61 @@ public final class LinkResolver {
     return candidates.size() == 1 ? OptionalInt.of(candidates.get(0).getId()) : byHint(hint);
   }
 
+  /**
+   * Returns the link of an exchange without leases: the relay's, or else the subnet's if the client
+   * is not on it.
+   */
+  OptionalInt byHint(LinkHint hint, Bytes relayData, IntPredicate hasClient) {
+    OptionalInt link = byHint(hint, relayData);
+    return isChosenByServer(hint) && link.stream().noneMatch(hasClient) ? bySubnet(hint) : link;
+  }
+
+  private boolean isChosenByServer(LinkHint hint) {
+    return followsServerSubnet && hint.hasSubnet() && hint.name().isEmpty();
+  }
+
+  // A subnet id needs confirmation, because a lease keeps its id when the subnets are renumbered.
+  private Optional<Link> byServerChoice(LeaseKey lease, LinkHint hint, Bytes relayData) {
+    Optional<Link> byPool = topology.byLease(lease);
+    Optional<Link> bySubnet = findBySubnet(hint);
+    if (byPool.isPresent() && id(byPool).equals(id(bySubnet))) {
+      return byPool;
+    }
+    Optional<Link> byPort = byInterfaceId(lease, hint, relayData);
+    Ipv6Address relay = hint.linkAddress();
+    return byPort.isPresent() || relay == null
+        ? byPort
+        : chooseAmong(topology.ofRelay(relay), byPool, bySubnet);
+  }
+
+  private static Optional<Link> chooseAmong(
+      List<Link> candidates, Optional<Link> byPool, Optional<Link> bySubnet) {
+    return byPool.filter(candidates::contains).or(() -> bySubnet.filter(candidates::contains));
+  }
+
+  /**
+   * Records a lease that a query by its relay's link-address would miss. A port that the server
+   * identifies by its interface-id is exempt, because it only borrows that address.
+   */
+  void trackRelay(LeaseRecord lease, int link, Bytes relayData, RelayLinks relayLinks) {
+    LinkHint hint = lease.hint();
+    // With a subnet id on any link, all queries by link wait while re-homing rebuilds the records.
+    if (!isChosenByServer(hint)
+        || topology.byId(link).filter(it -> it.getSubnetsCount() > 0).isEmpty()) {
+      return;
+    }
+    Ipv6Address relay = hint.linkAddress();
+    if (relay == null) {
+      relay = AccessLine.of(relayData).map(AccessLine::linkAddress).orElse(Ipv6Address.UNSPECIFIED);
+    }
+    if (!relay.isUnspecified()
+        && id(topology.byLinkAddress(relay)).orElse(NO_LINK) != link
+        && !topology.containing(relay).contains(link)
+        && withInterfaceId(hint, relayData).stream().noneMatch(port -> port.getId() == link)) {
+      relayLinks.add(relay, link, lease.validEnd());
+    }
+  }
+
   private List<Link> withInterfaceId(LinkHint hint, Bytes relayData) {
     if (!matchesInterfaceIds || !hint.hasSubnet() || !hint.name().isEmpty()) {
       return List.of();
@@ -115,7 +180,7 @@ public final class LinkResolver {
     if (byPool.isEmpty() && bySubnet.isEmpty() && candidates.size() == 1) {
       return Optional.of(candidates.get(0));
     }
-    return byPool.filter(candidates::contains).or(() -> bySubnet.filter(candidates::contains));
+    return chooseAmong(candidates, byPool, bySubnet);
   }
 
   OptionalInt byHint(LinkHint hint) {
@@ -143,7 +208,14 @@ public final class LinkResolver {
 
   private Optional<Link> findBySubnet(LinkHint hint) {
     String source = hint.hasSubnet() ? sourceName(hint.source()) : null;
-    return source == null ? Optional.empty() : topology.bySubnet(source, hint.subnet());
+    if (source == null) {
+      return Optional.empty();
+    }
+    if (hint.source() != lastHint.source() || hint.subnet() != lastHint.subnet()) {
+      lastHint = hint;
+      lastSubnet = topology.bySubnet(source, hint.subnet());
+    }
+    return lastSubnet;
   }
 
   /**
@@ -231,7 +303,10 @@ public final class LinkResolver {
   }
 
   private OptionalInt byHintOrPrefix(LeaseKey lease, LinkHint hint, Bytes relayData) {
-    Optional<Link> chosen = byInterfaceId(lease, hint, relayData);
+    Optional<Link> chosen =
+        isChosenByServer(hint)
+            ? byServerChoice(lease, hint, relayData)
+            : byInterfaceId(lease, hint, relayData);
     OptionalInt resolved = chosen.isPresent() ? id(chosen) : byNameOrLinkAddress(hint);
     return resolved.isPresent() ? resolved : byPrefixOrPool(lease);
   }

@@ -66,6 +66,7 @@ final class Overlay {
   private final ChangeCollector changes;
   private final HistoryWriter history;
   private final LeaseCounts counts;
+  private final RelayLinks relayLinks;
   private final LevelRules rules;
   private long bytes;
   private long modifications;
@@ -103,6 +104,7 @@ final class Overlay {
     history = new HistoryWriter(reader, rules, time);
     this.reader = reader;
     counts = new LeaseCounts(reader);
+    relayLinks = new RelayLinks(reader);
     this.rules = rules;
     limits = rules.limits();
     prefixLengths = new TreeSet<>(reader.database().bounds().prefixLengths());
@@ -129,6 +131,10 @@ final class Overlay {
 
   LeaseCounts counts() {
     return counts;
+  }
+
+  RelayLinks relayLinks() {
+    return relayLinks;
   }
 
   HistoryWriter history() {
@@ -368,6 +374,7 @@ final class Overlay {
     if (rules.countsLeases()) {
       counts.writeTo(batch);
     }
+    relayLinks.writeTo(batch);
     history.writeTo(batch);
     // Listeners get the changes in the order of the updates.
     bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::collectChange);

@@ -152,6 +152,18 @@ public final class Topology {
     return unique(ranges().prefixes.longestMatch(linkAddress).values());
   }
 
+  /**
+   * Returns the links among which a server chooses for a relay: those that have its link-address as
+   * an alias, and those with the longest on-link prefix that contains it.
+   */
+  public List<Link> ofRelay(Ipv6Address linkAddress) {
+    List<Link> found = new ArrayList<>(ranges().prefixes.longestMatch(linkAddress).values());
+    // Aliases are in the table with a length of 128.
+    found.addAll(
+        ranges().prefixes.longestMatch(new Ipv6Prefix(linkAddress.masked(127), 127)).values());
+    return found;
+  }
+
   public boolean hasInterfaceIds() {
     return !names().byInterfaceId.isEmpty();
   }

@@ -10,6 +10,7 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.apply.LeaseCounts;
 import bindery.store.apply.PendingJobs;
+import bindery.store.apply.RelayLinks;
 import bindery.store.history.SourceLinks;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
@@ -134,7 +135,8 @@ final class ContentHasher {
         List.of(
             MarkPage.keyPrefix(),
             new byte[] {SourceLinks.KEY_TYPE},
-            new byte[] {LeaseCounts.KEY_TYPE})) {
+            new byte[] {LeaseCounts.KEY_TYPE},
+            new byte[] {RelayLinks.KEY_TYPE})) {
       try (RowIterator rows = reader.prefix(ColumnFamily.META, prefix)) {
         while (rows.next()) {
           out.u8(MARKS).bytes(rows.key()).lengthPrefixed(rows.value());
