@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.MessageLimit;
 import bindery.apiclient.ServerList.Server;
@@ -11,6 +12,8 @@ import bindery.v1.Open;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,14 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
                         .setEpoch(feeder.epoch())
                         .setMode(mode))
                 .build());
+  }
+
+  /** Returns the cluster's epoch of a feeder that it has fenced; otherwise 0. */
+  static long heldEpoch(ApiException failure) {
+    Matcher epoch =
+        Pattern.compile(Pattern.quote(NodeApi.HELD_EPOCH) + "(\\d{1,18})$")
+            .matcher(String.valueOf(failure.getMessage()));
+    return failure.kind() == Kind.FENCED && epoch.find() ? Long.parseLong(epoch.group(1)) : 0;
   }
 
   /**

@@ -268,8 +268,13 @@ public final class LeaseFileTailer {
       try {
         runSession(from);
       } catch (ApiException e) {
-        // Another program used a higher epoch, and may have exited long ago.
-        if (e.kind() == Kind.FENCED && from.isPresent() && !isOpen) {
+        long heldEpoch = isOpen ? 0 : FeedCall.heldEpoch(e);
+        if (heldEpoch > System.currentTimeMillis()) {
+          reporter.accept(
+              "the clock was set back since this feeder's last start; using a higher epoch");
+          epoch = heldEpoch;
+        } else if (e.kind() == Kind.FENCED && from.isPresent() && !isOpen) {
+          // Another program used a higher epoch, and may have exited long ago.
           LOG.warn(
               "event=position_unusable another program has used this feeder name since the position"
                   + " was saved: {}; running a full resync",

@@ -180,6 +180,16 @@ final class TailerClusterFailureTest extends TailerTestBase {
   }
 
   @Test
+  void run_clockSetBackSinceTheLastStart_continuesAboveTheStoredEpoch() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    cluster.simulateOtherFeeder(System.currentTimeMillis() + 3_600_000);
+
+    start().awaitCaughtUp();
+
+    awaitActiveLeases(1);
+  }
+
+  @Test
   void run_otherFeederUsedHigherEpoch_resyncsUnderANewEpoch() {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
     start().awaitCaughtUp().stop();

@@ -2,6 +2,7 @@ package bindery.admin;
 
 import bindery.admin.HealthCheck.CheckType;
 import bindery.base.Plural;
+import bindery.log.v1.Source;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
@@ -9,6 +10,7 @@ import bindery.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Evaluates a node's health checks from the status of its replica and its store. */
@@ -142,13 +144,39 @@ public final class ReplicaHealthChecks {
     return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
   }
 
+  private static String rewindAdvice(StoreView view) {
+    if (!view.rules().followsServerClock()) {
+      return "run bindery upgrade finalize";
+    }
+    return view.clocks().isEmpty()
+        ? "start a feeder that reports its server's clock"
+        : "the cluster sets its time back when a DHCPv6 server's clock agrees";
+  }
+
   private static HealthCheck clock(ReplicaStatus status, StoreView view) {
-    if (view.isTimeContradicted()) {
+    if (view.hasTimeJumped()) {
       return HealthCheck.warning(
           CheckType.CLOCK,
           "cluster time has jumped "
               + view.clockJump().getAheadMillis() / 1_000
-              + " s ahead of the DHCPv6 servers' clocks, so queries are refused; check the time synchronization of all these machines");
+              + " s ahead of a DHCPv6 server's clock, so "
+              + (view.isTimeContradicted()
+                  ? "queries are refused"
+                  : "lease history has wrong or unknown times")
+              + "; check the time synchronization of all these machines");
+    }
+    Optional<Source> uncertain =
+        view.sources().stream()
+            .filter(Source::hasSkewMillis)
+            .filter(view.clocks()::isUncertain)
+            .findFirst();
+    if (uncertain.isPresent()) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "source "
+              + uncertain.get().getName()
+              + " has not reported its clock since an outage or a step of cluster time, so answers with leases that seem expired end with an error;"
+              + " start its feeder, or run bindery source remove-feeder if it will not return");
     }
     long ahead =
         view.clusterTimeMillis() - (System.currentTimeMillis() - status.clockOffsetMillis());
@@ -157,7 +185,8 @@ public final class ReplicaHealthChecks {
           CheckType.CLOCK,
           "cluster time is "
               + ahead / 1_000
-              + " s ahead of the members' clocks; check their time synchronization; if they are right, run bindery upgrade finalize and start a feeder");
+              + " s ahead of the members' clocks; check their time synchronization; if they are right, "
+              + rewindAdvice(view));
     }
     return ClockSkewWarning.forOffset(status.clockOffsetMillis())
         .map(text -> HealthCheck.warning(CheckType.CLOCK, text))

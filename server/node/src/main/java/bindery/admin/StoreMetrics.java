@@ -40,7 +40,7 @@ public final class StoreMetrics {
     metrics.gauge(
         "cluster_time_contradicted",
         "1 if cluster time has jumped ahead of the sources' clocks, so that queries are refused, otherwise 0.",
-        view -> view.isTimeContradicted() ? 1 : 0);
+        view -> view.hasTimeJumped() ? 1 : 0);
     metrics.gauge(
         "data_lost_timestamp_seconds",
         "Cluster time at which the loss of acknowledged updates was last found; 0 if never.",

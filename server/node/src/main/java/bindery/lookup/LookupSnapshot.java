@@ -31,6 +31,7 @@ final class LookupSnapshot implements AutoCloseable {
 
   private LookupSnapshot(StoreView view, LookupContext context, long barrierMillis) {
     this.view = view;
+    view.setReadTime(barrierMillis);
     node = context.node();
     // The snapshot may contain entries that are later than the barrier.
     now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
@@ -121,9 +122,9 @@ final class LookupSnapshot implements AutoCloseable {
   /** Returns the reasons why leases may be missing from this snapshot. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (view.isTimeContradicted()) {
+    if (view.isTimeContradicted() || view.clocks().uncertainSeconds() > 0) {
       warnings.add(
-          "the nodes' clocks have jumped ahead of the DHCPv6 servers' clocks, so valid leases may seem expired");
+          "the nodes' clocks have jumped, and a DHCPv6 server has not confirmed their time, so valid leases may seem expired");
     }
     SyncState state = view.syncState();
     if (state == SyncState.NEVER_FED) {

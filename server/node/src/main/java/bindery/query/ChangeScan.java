@@ -70,7 +70,11 @@ final class ChangeScan implements AutoCloseable {
     long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
     // Such a start time can be a base-time from before cluster time was set back.
     boolean isInFuture = view.rules().repairsItself() && since > now + FUTURE_SECONDS_MAX;
-    if (!isInFuture && since >= now - view.effectiveSettings().getRetainEndedSeconds()) {
+    // A step of a server's clock changes all its lifetimes, without a change of any binding.
+    boolean isBeforeStep = since < DhcpTime.ofUnixMillis(view.clocks().lastStepMillis());
+    if (!isInFuture
+        && !isBeforeStep
+        && since >= now - view.effectiveSettings().getRetainEndedSeconds()) {
       history = view.historySince(since).orElse(null);
     }
     if (history == null) {

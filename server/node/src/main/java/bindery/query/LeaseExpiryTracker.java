@@ -38,12 +38,15 @@ final class LeaseExpiryTracker {
 
   private final int capacity;
 
-  @GuardedBy("this") private final PriorityQueue<Expiry> queue =
+  @GuardedBy("this")
+  private final PriorityQueue<Expiry> queue =
       new PriorityQueue<>(Comparator.comparingLong(Expiry::end));
 
-  @GuardedBy("this") private long nextScanAt = Long.MIN_VALUE;
+  @GuardedBy("this")
+  private long nextScanAt = Long.MIN_VALUE;
 
-  @GuardedBy("this") private long reportedUntil;
+  @GuardedBy("this")
+  private long reportedUntil;
 
   LeaseExpiryTracker() {
     this(QUEUE_CAPACITY);
@@ -55,11 +58,11 @@ final class LeaseExpiryTracker {
 
   /**
    * Returns the time up to which expiries are certain. A silent source's server may have renewed
-   * its leases since.
+   * its leases since, and a server's clock may not have made a jump of cluster time.
    */
   static long knownUntil(StoreView view) {
     long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
-    return Math.min(now, view.silentSince().orElse(now));
+    return Math.min(now - view.clocks().uncertainSeconds(), view.silentSince().orElse(now));
   }
 
   synchronized void onChange(BindingChange change) {
@@ -68,7 +71,8 @@ final class LeaseExpiryTracker {
     }
   }
 
-  @GuardedBy("this") private void enqueue(Expiry expiry) {
+  @GuardedBy("this")
+  private void enqueue(Expiry expiry) {
     if (queue.size() < capacity) {
       queue.add(expiry);
     } else {

@@ -34,8 +34,8 @@ public enum WithheldReason {
           + " source list)"),
   CLOCK(
       StatusCode.QUERY_TERMINATED,
-      "the server's clock has jumped ahead of the DHCPv6 servers' clocks",
-      "check the time synchronization of the nodes and the DHCPv6 servers"),
+      "the server's clock has jumped, and leases that seem expired may be live at their DHCPv6 server",
+      "start the feeders, and check the time synchronization of the nodes (see bindery health)"),
   /** The bindings of the queried link are being re-homed. */
   REHOMING(
       StatusCode.QUERY_TERMINATED,

@@ -122,6 +122,12 @@ final class WatchStream {
     WatchResponse.Builder builder = WatchResponse.newBuilder();
     try (BindingCursor cursor = view.scan(filter.selector(), true, now)) {
       while (cursor.next()) {
+        if (cursor.hasUncertainExpiry()) {
+          throw Status.UNAVAILABLE
+              .withDescription(
+                  "cluster time has jumped, and leases that seem expired may be live; see bindery health")
+              .asRuntimeException();
+        }
         StoredBinding binding = view.binding(cursor.key()).orElseThrow();
         BindingState state = binding.state();
         for (StoredLease lease : state.storedLeases()) {

@@ -173,7 +173,7 @@ public final class QueryStoreFixture implements AutoCloseable {
     return this;
   }
 
-  private Result apply(Command.Builder command) {
+  Result apply(Command.Builder command) {
     Result result =
         store.apply(1, ++index, command.setLevel(1).setProposedAtMillis(millis).build());
     if (result.hasRefusal()) {

@@ -168,12 +168,16 @@ final class RequestorMirror {
   }
 
   private List<ServerMessage> decode(int size) {
+    return decode(page, size, query.requestor());
+  }
+
+  static List<ServerMessage> decode(byte[] page, int size, Duid requestor) {
     List<ServerMessage> messages = new ArrayList<>();
     int at = 0;
     while (at < size) {
       int length = (page[at] & 0xff) << 8 | (page[at + 1] & 0xff);
       try {
-        messages.add(ReplyDecoder.decodeActive(page, at + 2, length, query.requestor()));
+        messages.add(ReplyDecoder.decodeActive(page, at + 2, length, requestor));
       } catch (MalformedMessageException e) {
         throw new AssertionError(e);
       }

@@ -44,6 +44,7 @@ import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
+import bindery.store.row.SourceClocks;
 import bindery.store.scan.AddressSearch;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSearch;
@@ -69,6 +70,9 @@ public final class StoreView implements AutoCloseable {
   private final RowReader reader;
   private final AppliedIndex applied;
   private final ClusterTime time;
+  private long unloggedMillis;
+  private @Nullable SourceClocks clocks;
+  private @Nullable List<Source> sources;
   private boolean closed;
 
   /** Takes ownership of a database reference that the caller acquired. */
@@ -174,7 +178,31 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns all sources, sorted by name. */
   public synchronized List<Source> sources() {
-    return FeederSessions.readSources(checkOpen());
+    RowReader open = checkOpen();
+    if (sources == null) {
+      sources = List.copyOf(FeederSessions.readSources(open));
+    }
+    return sources;
+  }
+
+  /**
+   * Sets the cluster time of the read barrier, in milliseconds since 1970. It can include a step
+   * that is not in the log yet. Call this before reading leases.
+   */
+  public synchronized void setReadTime(long millis) {
+    unloggedMillis = millis - time.unixMillis();
+    clocks = null;
+  }
+
+  /** Returns the servers' clocks, by which this view converts all leases to cluster time. */
+  public synchronized SourceClocks clocks() {
+    if (clocks == null) {
+      clocks =
+          rules().followsServerClock()
+              ? new SourceClocks(sources(), clockJump(), unloggedMillis)
+              : SourceClocks.NONE;
+    }
+    return clocks;
   }
 
   public SyncState syncState() {
@@ -184,12 +212,14 @@ public final class StoreView implements AutoCloseable {
   /**
    * Returns the time after which an expiry is not certain, in seconds since 2000; empty if all are.
    * That is the last item of a silent source (see {@link SourceLiveness}), or the time without a
-   * jump that no source has confirmed.
+   * jump that no source has confirmed, unless {@link #clocks} decides for each source.
    */
   public OptionalLong silentSince() {
     ClockJump jump = clockJump();
     LongStream unconfirmed =
-        jump.getHoldMillis() > 0 && jump.getVerdict() != ClockJump.Verdict.CONFIRMED
+        jump.getHoldMillis() > 0
+                && jump.getVerdict() != ClockJump.Verdict.CONFIRMED
+                && clocks().isEmpty()
             ? LongStream.of(DhcpTime.ofUnixMillis(time.unixMillis() - jump.getAheadMillis()))
             : LongStream.empty();
     return LongStream.concat(
@@ -202,9 +232,15 @@ public final class StoreView implements AutoCloseable {
     return ClockGuard.lastJump(checkOpen());
   }
 
-  /** Returns true if cluster time has jumped ahead of the sources' clocks. */
+  /** Returns true if cluster time has jumped ahead of a source's clock. */
+  public boolean hasTimeJumped() {
+    return isTimeContradicted() || clocks().verdict() == ClockJump.Verdict.CONTRADICTED;
+  }
+
+  /** Returns true after such a jump at level 6, where it makes live leases seem expired. */
   public boolean isTimeContradicted() {
-    return clockJump().getVerdict() == ClockJump.Verdict.CONTRADICTED;
+    return clockJump().getVerdict() == ClockJump.Verdict.CONTRADICTED
+        && !rules().followsServerClock();
   }
 
   /**
@@ -288,7 +324,7 @@ public final class StoreView implements AutoCloseable {
    */
   public synchronized BindingSearch search(Runnable onRow) {
     checkOpen();
-    return new BindingSearch(pinned, onRow);
+    return new BindingSearch(pinned, clocks(), onRow);
   }
 
   /**
@@ -297,11 +333,11 @@ public final class StoreView implements AutoCloseable {
    * @param selector its links need not exist
    * @param bulk true if the answer may be large, so that its blocks bypass the cache
    * @param now seconds since 2000; a search by address considers only leases that are live then,
-   *     and other selectors ignore it
+   *     and the cursor reports expiries that are uncertain then
    */
   public synchronized BindingCursor scan(BindingSelector selector, boolean bulk, long now) {
     checkOpen();
-    return BindingCursor.open(pinned, selector, bulk, now);
+    return BindingCursor.open(pinned, selector, bulk, now, clocks());
   }
 
   /** Returns one binding; empty if the client has no lease on that link. */
@@ -313,6 +349,9 @@ public final class StoreView implements AutoCloseable {
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(row, 0, row.length);
     BindingRecord binding = BindingCodec.decode(key, row);
+    if (clocks().affects(clientData, time.second())) {
+      clocks().encode(binding, clientData);
+    }
     BindingState state =
         new BindingState(
             binding.relayIds(),
@@ -334,7 +373,7 @@ public final class StoreView implements AutoCloseable {
    */
   public synchronized List<BindingKey> owners(Ipv6Address address) {
     checkOpen();
-    return new AddressSearch(pinned, Long.MIN_VALUE).findHolders(address);
+    return new AddressSearch(pinned).findHolders(address);
   }
 
   /**
@@ -358,7 +397,8 @@ public final class StoreView implements AutoCloseable {
   public LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
     PinnedSnapshot snapshot = pin();
     try {
-      return new TimelineReader(snapshot.reader(), sources(), time).read(target, from, to);
+      return new TimelineReader(snapshot.reader(), sources(), clocks(), time)
+          .read(target, from, to);
     } finally {
       snapshot.release();
     }

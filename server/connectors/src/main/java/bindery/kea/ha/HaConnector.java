@@ -70,7 +70,8 @@ public final class HaConnector implements AutoCloseable {
   private final LeaseTrackers trackers;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -129,7 +130,7 @@ public final class HaConnector implements AutoCloseable {
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
             .asService()
-            .withSourceClock(clock::millis)
+            .withSourceClock(clock::knownMillis)
             .withWindow(limits.queued(), QUEUED_BYTES_MAX)
             .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
     ArrivalDelay arrivalDelay = new ArrivalDelay(clock, System::nanoTime);

@@ -3,6 +3,7 @@ package bindery.kea.ha;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.OptionalLong;
 
 /**
  * Estimates Kea's clock as the local clock plus the last measured offset. Kea reports whole
@@ -10,9 +11,12 @@ import java.time.InstantSource;
  */
 final class KeaClock implements InstantSource {
   private static final Duration OFFSET_MIN = Duration.ofSeconds(2);
+  private static final Duration LOCAL_STEP_MIN = Duration.ofSeconds(30);
 
   private final InstantSource localClock;
   private volatile long offsetMillis;
+  // The local clock minus the monotonic one at the last update. It changes when the clock is set.
+  private volatile OptionalLong localOriginMillis = OptionalLong.empty();
 
   KeaClock(InstantSource localClock) {
     this.localClock = localClock;
@@ -32,7 +36,25 @@ final class KeaClock implements InstantSource {
             ? (lowest + highest) / 2
             : Math.max(lowest, Math.min(offsetMillis, highest));
     offsetMillis = Math.abs(offset) < OFFSET_MIN.toMillis() ? 0 : offset;
+    localOriginMillis = OptionalLong.of(localOriginMillis());
     return offsetMillis;
+  }
+
+  private long localOriginMillis() {
+    return localClock.millis() - System.nanoTime() / 1_000_000;
+  }
+
+  /**
+   * Returns Kea's time for the cluster, which expires leases by it. Returns 0 if Kea has not
+   * responded since the local clock was last set.
+   */
+  long knownMillis() {
+    OptionalLong origin = localOriginMillis;
+    long millis = millis();
+    return origin.isPresent()
+            && Math.abs(localOriginMillis() - origin.getAsLong()) < LOCAL_STEP_MIN.toMillis()
+        ? millis
+        : 0;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the estimate of Kea's clock follows a real offset, and not the delay of a poll. */
@@ -17,6 +18,21 @@ final class KeaClockTest {
   void update_slowRequestOrResponse_findsNoOffset() {
     assertThat(clock.update(NOW, MILLIS - 5_000, MILLIS)).isZero();
     assertThat(clock.update(NOW, MILLIS, MILLIS + 8_000)).isZero();
+  }
+
+  @Test
+  void knownMillis_localClockWasSet_isUnknownUntilKeaResponds() {
+    AtomicReference<Instant> local = new AtomicReference<>(NOW);
+    KeaClock stepped = new KeaClock(local::get);
+    assertThat(stepped.knownMillis()).isZero();
+    assertThat(stepped.update(NOW, MILLIS, MILLIS)).isZero();
+    assertThat(stepped.knownMillis()).isEqualTo(MILLIS);
+
+    local.set(NOW.plusSeconds(3_600));
+
+    assertThat(stepped.knownMillis()).isZero();
+    assertThat(stepped.update(NOW, MILLIS + 3_600_000, MILLIS + 3_600_000)).isNegative();
+    assertThat(stepped.knownMillis()).isEqualTo(MILLIS + 500);
   }
 
   @Test

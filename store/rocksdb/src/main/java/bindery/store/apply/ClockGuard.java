@@ -3,40 +3,58 @@ package bindery.store.apply;
 import bindery.log.v1.ClockJump;
 import bindery.log.v1.ClockJump.Verdict;
 import bindery.log.v1.Command;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Group;
 import bindery.log.v1.Source;
+import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
+import bindery.store.model.ServerClock;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
+import bindery.store.row.SourceClocks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Derives each entry's cluster time from its timestamp, so that wrong clocks destroy nothing.
  *
- * <p>A running cluster logs an entry every few seconds. A larger step forward is a jump: an outage
- * or a wrong clock, which look the same. Cluster time follows it, but the purge ignores it for a
- * day of small steps. Cluster time goes back only to undo a jump, or if a source's clock agrees
- * with the members' clocks. Otherwise it waits for them. Times are milliseconds since 1970.
+ * <p>Cluster time follows the members' clocks. It does not decide which leases are live: {@link
+ * SourceClocks} does, and this class records each step for it. A step forward is a jump: an outage
+ * or a wrong clock, which look the same. The purge ignores it for a day of running time. Times are
+ * milliseconds since 1970.
  */
 public final class ClockGuard {
-  /** The smallest jump. Part of the replicated rules. */
-  public static final Duration JUMP_MIN = Duration.ofMinutes(5);
-
   private static final long HOLD_MILLIS = Duration.ofDays(1).toMillis();
-  private static final long WAIT_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
   // Machines without a battery all boot with the same early time.
-  private static final long PLAUSIBLE_FROM = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
+  static final long PLAUSIBLE_FROM = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
 
   private final long jumpMillis;
+  private final Level6ClockRule level6;
 
+  ClockGuard() {
+    jumpMillis = ClusterTime.STEP_MILLIS;
+    level6 = new Level6ClockRule(Level6ClockRule.JUMP_MIN);
+  }
+
+  /** Creates a guard that ignores smaller jumps at every level. */
   public ClockGuard(Duration jumpMin) {
     jumpMillis = jumpMin.toMillis();
+    level6 = new Level6ClockRule(jumpMin);
+  }
+
+  static SourceClocks sourceClocks(RowReader reader, LevelRules rules) {
+    return rules.followsServerClock()
+        ? new SourceClocks(FeederSessions.readSources(reader), lastJump(reader), 0)
+        : SourceClocks.NONE;
   }
 
   /** Returns the last jump; the default instance if there is none. */
@@ -62,63 +80,103 @@ public final class ClockGuard {
    *     the entry is then replayed, the stored time shows that this is done
    */
   ClusterTime advance(
-      RowReader reader, RowBatch batch, long index, Command command, Runnable writeBatch) {
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      long index,
+      Command command,
+      Runnable writeBatch) {
+    if (rules.repairsItself() && !rules.followsServerClock()) {
+      return level6.advance(reader, batch, index, command, writeBatch);
+    }
     long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
     long stamp = command.getProposedAtMillis();
-    ClockJump jump = lastJump(reader);
-    if (stamp < before - jumpMillis && shouldRewind(jump, before, command)) {
-      ClusterTime time = new ClusterTime(stamp);
-      List<Source.Builder> sources =
-          FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
-      ClockRewind.apply(
-          reader,
-          batch,
-          sources,
-          time,
-          isExplained(jump, stamp) ? Math.min(jump.getFromMillis(), stamp) : stamp);
-      if (jump.getHoldMillis() == 0
-          || !isExplained(jump, stamp)) { // the purge has trusted the time
-        ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, stamp), time);
-      }
-      sources.forEach(source -> FeederSessions.write(batch, source));
-      batch.delete(ColumnFamily.META, MetaKey.CLOCK_JUMP.toBytes());
-      putTime(batch, stamp);
-      writeBatch.run();
-      return time;
-    }
     long now = Math.max(before, stamp);
-    boolean isJump = now - before > jumpMillis;
-    if (isJump || jump.getHoldMillis() > 0) {
-      ClockJump.Builder next = isJump ? extend(jump, before, now) : countDown(jump, now - before);
-      judge(next, now, command);
-      batch.put(
-          ColumnFamily.META,
-          MetaKey.CLOCK_JUMP.toBytes(),
-          MetaRowCodec.encodeMessage(next.build()));
-      putTime(batch, now);
+    if (!rules.repairsItself()) {
+      return new ClusterTime(now);
     }
-    if (isJump) {
+    ClockJump jump = lastJump(reader);
+    Supplier<Verdict> verdict = () -> sourceClocks(reader, rules).verdict();
+    if (stamp - before > jumpMillis || shouldRewind(jump, verdict, before, command)) {
+      step(reader, rules, batch, index, before, new ClusterTime(stamp));
       writeBatch.run();
+      return new ClusterTime(stamp);
+    }
+    if (jump.getHoldMillis() > 0) {
+      long hold = jump.getHoldMillis() - (now - before);
+      if (hold <= 0) {
+        hold = verdict.get() == Verdict.CONTRADICTED ? HOLD_MILLIS : 0;
+      }
+      putJump(batch, jump.toBuilder().setHoldMillis(hold));
+      putTime(batch, now);
     }
     return new ClusterTime(now);
   }
 
-  private boolean isExplained(ClockJump jump, long stamp) {
-    return jump.getAheadMillis() > 0 && stamp >= jump.getFromMillis() - jumpMillis;
-  }
-
-  private boolean shouldRewind(ClockJump jump, long before, Command command) {
+  /**
+   * Setting the time back makes history unknown, so the members' clocks alone can only undo a jump
+   * that the servers have not confirmed. Otherwise a server's clock must be nearer to theirs.
+   */
+  private static boolean shouldRewind(
+      ClockJump jump, Supplier<Verdict> verdict, long before, Command command) {
     long stamp = command.getProposedAtMillis();
-    if (stamp < PLAUSIBLE_FROM) {
+    if (before - stamp <= ClusterTime.REWIND_MILLIS_MIN || stamp < PLAUSIBLE_FROM) {
       return false;
     }
-    boolean hasWitness = anySourceClock(command, clock -> Math.abs(clock - stamp) <= jumpMillis);
-    return isExplained(jump, stamp)
-        ? hasWitness || (jump.getHoldMillis() > 0 && jump.getVerdict() != Verdict.CONFIRMED)
-        : hasWitness && before - stamp > WAIT_MILLIS_MAX;
+    return (undoes(jump, stamp) && verdict.get() != Verdict.CONFIRMED)
+        || anySourceClock(
+            command, clock -> clock >= PLAUSIBLE_FROM && clock - stamp < before - clock);
   }
 
-  private static ClockJump.Builder extend(ClockJump jump, long before, long now) {
+  private static boolean undoes(ClockJump jump, long stamp) {
+    return jump.getHoldMillis() > 0 && stamp >= jump.getFromMillis() - ClusterTime.STEP_MILLIS;
+  }
+
+  private static void step(
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      long index,
+      long before,
+      ClusterTime time) {
+    long now = time.unixMillis();
+    ClockJump jump = lastJump(reader);
+    List<Source.Builder> sources =
+        FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
+    sources.stream()
+        .flatMap(source -> source.getFeedersBuilderList().stream())
+        .filter(Feeder.Builder::hasClock)
+        .forEach(
+            feeder ->
+                ServerClock.onClusterStep(
+                    feeder.getClockBuilder(), now - before, time, jump.getHoldMillis() == 0));
+    if (now > before) {
+      putJump(batch, extend(jump, before, now));
+    } else {
+      boolean isUndo = undoes(jump, now);
+      ClockRewind.apply(
+          reader, batch, sources, time, isUndo ? Math.min(jump.getFromMillis(), now) : now);
+      if (!isUndo && before - now <= HOLD_MILLIS) {
+        new SourceGapLog(reader, rules, time).addRepeated(sources, before / 1_000, batch);
+      }
+      long purgedUntil =
+          withoutJump(reader, new ClusterTime(before)).second()
+              - StoreSettings.retainEndedSeconds(StoreSettings.read(reader));
+      if (purgedUntil > time.second()) {
+        ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, now), time);
+      }
+      long remaining = jump.getAheadMillis() - (before - now);
+      putJump(
+          batch,
+          isUndo && remaining > ClusterTime.STEP_MILLIS
+              ? jump.toBuilder().setAheadMillis(remaining)
+              : ClockJump.newBuilder());
+    }
+    sources.forEach(source -> FeederSessions.write(batch, source));
+    putTime(batch, now);
+  }
+
+  static ClockJump.Builder extend(ClockJump jump, long before, long now) {
     boolean isHeld = jump.getHoldMillis() > 0;
     return ClockJump.newBuilder()
         .setFromMillis(isHeld ? jump.getFromMillis() : before)
@@ -126,24 +184,12 @@ public final class ClockGuard {
         .setHoldMillis(HOLD_MILLIS);
   }
 
-  private static ClockJump.Builder countDown(ClockJump jump, long step) {
-    return jump.getVerdict() == Verdict.CONTRADICTED
-        ? jump.toBuilder()
-        : jump.toBuilder().setHoldMillis(Math.max(0, jump.getHoldMillis() - step));
+  private static void putJump(RowBatch batch, ClockJump.Builder jump) {
+    batch.put(
+        ColumnFamily.META, MetaKey.CLOCK_JUMP.toBytes(), MetaRowCodec.encodeMessage(jump.build()));
   }
 
-  // A source whose clock matches neither time is wrong itself.
-  private void judge(ClockJump.Builder jump, long now, Command command) {
-    long unjumped = now - jump.getAheadMillis();
-    if (anySourceClock(command, clock -> Math.abs(clock - now) <= jumpMillis)) {
-      jump.setVerdict(Verdict.CONFIRMED);
-    } else if (jump.getVerdict() == Verdict.UNCONFIRMED
-        && anySourceClock(command, clock -> Math.abs(clock - unjumped) <= jumpMillis)) {
-      jump.setVerdict(Verdict.CONTRADICTED);
-    }
-  }
-
-  private static boolean anySourceClock(Command command, LongPredicate condition) {
+  static boolean anySourceClock(Command command, LongPredicate condition) {
     return command.getApply().getGroupsList().stream()
         .mapToLong(Group::getSourceClockMillis)
         .anyMatch(clock -> clock != 0 && condition.test(clock));

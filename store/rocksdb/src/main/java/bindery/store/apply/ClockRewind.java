@@ -35,7 +35,6 @@ final class ClockRewind {
           .setUncoveredSince(Math.min(source.getUncoveredSince(), seconds));
       for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
         feeder
-            .clearClock()
             .setLastItemMillis(Math.min(feeder.getLastItemMillis(), millis))
             .setMissingSince(Math.min(feeder.getMissingSince(), seconds))
             .setReplayBegan(Math.min(feeder.getReplayBegan(), seconds));

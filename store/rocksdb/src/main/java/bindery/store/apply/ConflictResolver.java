@@ -25,7 +25,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
 
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
   private boolean isNewerThan(long storedCltt) {
-    return cltt > storedCltt || (!copy && storedCltt > now);
+    return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
   }
 
   boolean putBeats(LeaseRecord existing) {

@@ -374,8 +374,7 @@ final class ExchangeApplier {
       }
     }
     boolean isNew = !target.leases().containsKey(lease.key());
-    // If the source's clock is ahead, count from now so that the lifetime is not extended.
-    long from = Math.min(lease.granted(), now);
+    long from = rules.followsServerClock() ? lease.granted() : Math.min(lease.granted(), now);
     times.granted = lease.granted();
     times.preferredEnd = DhcpTime.end(from, lease.preferred());
     times.validEnd = DhcpTime.end(from, lease.valid());

@@ -15,13 +15,13 @@ import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.history.CoverageTracker;
-import bindery.store.history.ServerClock;
 import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
+import bindery.store.model.ServerClock;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -187,7 +187,7 @@ final class FeedEntryApplier {
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
     if (first == 0 && rules.provesHistory() && group.getSourceClockMillis() != 0) {
-      ServerClock.observe(feeder, group.getSourceClockMillis(), time);
+      ServerClock.observe(feeder, group.getSourceClockMillis(), time, rules);
     }
     startMarkingIfNeeded(source);
     links.registerSource(source.getId(), source.getName());
@@ -269,8 +269,12 @@ final class FeedEntryApplier {
       long sequence) {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
-        if (DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) > time.second()) {
+        long secondsAhead = DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) - time.second();
+        if (secondsAhead > 0) {
           source.setAhead(source.getAhead() + 1);
+          if (rules.followsServerClock()) {
+            ServerClock.observeCltAhead(feeder, secondsAhead);
+          }
         }
         ItemResult.Builder result =
             part.applier().apply(prefetcher, i, origin(source, feeder, sequence));
@@ -306,7 +310,7 @@ final class FeedEntryApplier {
         source.getSyncGeneration(),
         feeder.getId(),
         sequence,
-        rules.provesHistory() ? CoverageTracker.stateOf(feeder) : FeederState.UNKNOWN);
+        rules.provesHistory() ? CoverageTracker.stateOf(feeder, rules) : FeederState.UNKNOWN);
   }
 
   private ItemResult.@Nullable Builder applyUnchanged(

@@ -182,7 +182,7 @@ final class JobStepRunner {
       if (holder.source() == sweep.getSourceId()) {
         boolean isOmitted = holder.generation() < sweep.getGeneration();
         sweep.setIsEmpty(sweep.getIsEmpty() && !isOmitted);
-        if (lease.isLive(now)) {
+        if (overlay.clocks().mayBeLive(lease, now)) {
           sweep.setLive(sweep.getLive() + 1).setGoing(sweep.getGoing() + (isOmitted ? 1 : 0));
         }
       }

@@ -62,7 +62,10 @@ final class LeaseHolderRemover {
     LeasePeriod.Reason reason =
         omittedBy == null ? LeasePeriod.Reason.SOURCE_REMOVED : LeasePeriod.Reason.SWEPT;
     // A resync omits an expired lease anyway, which shows no earlier end.
-    long earliest = omittedBy != null && lease.isLive(now) ? lease.cltt() : now;
+    long earliest =
+        omittedBy != null && overlay.clocks().mayBeLive(lease, now)
+            ? overlay.clocks().toClusterTime(lease).cltt()
+            : now;
     overlay.history().endPeriod(binding, lease, earliest, now, lease.cltt(), reason);
     overlay.history().finishChange();
     overlay.remove(binding, lease.key());

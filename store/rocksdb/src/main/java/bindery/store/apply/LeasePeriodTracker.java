@@ -44,6 +44,12 @@ final class LeasePeriodTracker {
     return Math.min(serverTime - feeder.clockAhead(), now);
   }
 
+  private long expiry(LeaseRecord lease) {
+    return lease
+        .shiftedBy(overlay.rules().followsServerClock() ? -feeder.clockAhead() : 0)
+        .validEnd();
+  }
+
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
     LeaseRecord existing = decision.existing;
@@ -51,15 +57,15 @@ final class LeasePeriodTracker {
     if (existing == null || holder == null) {
       return start(lease, effectiveTime);
     }
-    if (!isSameLocation(holder, target, decision.line) || existing.validEnd() < effectiveTime) {
+    if (!isSameLocation(holder, target, decision.line) || expiry(existing) < effectiveTime) {
       Reason reason = holder.client().equals(target.client()) ? Reason.MOVED : Reason.REASSIGNED;
       history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
       return start(lease, effectiveTime);
     }
-    if (existing.isLive(now) && !lease.isLive(now)) {
+    if (expiry(existing) > now && expiry(lease) <= now) {
       // The put shortens the lifetime into the past, so a search by expiry would miss it.
-      history.endPeriod(holder, existing, lease.validEnd(), cltt, Reason.EXPIRED);
-      return start(lease, lease.validEnd());
+      history.endPeriod(holder, existing, expiry(lease), cltt, Reason.EXPIRED);
+      return start(lease, expiry(lease));
     }
     if (!holder.key().equals(target)) {
       started.add(lease.key()); // its period already has the target's line
@@ -104,7 +110,7 @@ final class LeasePeriodTracker {
       history.endPeriod(holder, existing, toClusterTime(end.endedAt()), cltt, reason);
     } else if (end.involvesClient() && cltt > existing.cltt()) {
       history.endPeriod(holder, existing, effectiveTime, cltt, reason);
-    } else if (reason == Reason.EXPIRED && !existing.isLive(now)) {
+    } else if (reason == Reason.EXPIRED && expiry(existing) <= now) {
       history.endPeriod(holder, existing, now, cltt, reason);
     } else {
       // The CLT is that of the last renewal. The feeder would have delivered an earlier end before

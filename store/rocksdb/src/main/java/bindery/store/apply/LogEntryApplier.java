@@ -66,7 +66,7 @@ public final class LogEntryApplier {
    * @param entryLimits bounds one entry, from the cluster level that enforces these limits
    */
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
-    this(jobLimits, entryLimits, new ClockGuard(ClockGuard.JUMP_MIN));
+    this(jobLimits, entryLimits, new ClockGuard());
   }
 
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits, ClockGuard clock) {
@@ -89,13 +89,7 @@ public final class LogEntryApplier {
       Command command,
       Runnable writeBatch) {
     LevelRules rules = new LevelRules(MetaRowCodec.readNumber(reader, MetaKey.LEVEL), entryLimits);
-    ClusterTime time =
-        rules.repairsItself()
-            ? clock.advance(reader, batch, position.index(), command, writeBatch)
-            : new ClusterTime(
-                Math.max(
-                    MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME),
-                    command.getProposedAtMillis()));
+    ClusterTime time = clock.advance(reader, rules, batch, position.index(), command, writeBatch);
     Result.Builder result =
         Result.newBuilder().setRevision(position.index()).setClusterTimeMillis(time.unixMillis());
     HistoryCoverage.closeGap(reader, batch, time);

@@ -25,6 +25,7 @@ import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Schema;
+import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import bindery.store.row.Tombstone;
 import java.util.ArrayList;
@@ -70,8 +71,9 @@ final class Overlay {
   private final LevelRules rules;
   private long bytes;
   private long modifications;
+  private @Nullable SourceClocks clocks;
 
-  private static final class Entry {
+  private final class Entry {
     final BindingRecord record;
     final boolean existed;
     final Set<Duid> relaysBefore;
@@ -94,14 +96,14 @@ final class Overlay {
       scheduledExpiryBefore = record.scheduledExpiry();
       clttBefore = record.cltt();
       hardwareBefore = record.hardwareAddress();
-      leasesBefore = hasListeners ? BindingState.toStoredLeases(record.leases().values()) : null;
+      leasesBefore = hasListeners ? leasesForListeners(record) : null;
       relaysNow = relaysBefore;
       remotesNow = remotesBefore;
     }
   }
 
   Overlay(RowReader reader, LevelRules rules, ClusterTime time) {
-    history = new HistoryWriter(reader, rules, time);
+    history = new HistoryWriter(reader, rules, time, this::clocks);
     this.reader = reader;
     counts = new LeaseCounts(reader);
     relayLinks = new RelayLinks(reader);
@@ -127,6 +129,19 @@ final class Overlay {
 
   LevelRules rules() {
     return rules;
+  }
+
+  /** Returns the sources' clocks as they were before this write. */
+  SourceClocks clocks() {
+    if (clocks == null) {
+      clocks = ClockGuard.sourceClocks(reader, rules);
+    }
+    return clocks;
+  }
+
+  private List<StoredLease> leasesForListeners(BindingRecord binding) {
+    return BindingState.toStoredLeases(
+        binding.leases().values().stream().map(clocks()::toClusterTime).toList());
   }
 
   LeaseCounts counts() {
@@ -404,7 +419,7 @@ final class Overlay {
                 entry.relaysNow,
                 entry.remotesNow,
                 record.hardwareAddress(),
-                BindingState.toStoredLeases(record.leases().values())),
+                leasesForListeners(record)),
             cltt,
             record.lastChange()));
   }

@@ -20,7 +20,8 @@ import java.util.Set;
 /**
  * Removes expired leases and tombstones that are older than {@code retain-ended}, and history
  * records that are older than {@code retain-history}. The leases of a silent source are kept,
- * because its server may have renewed them.
+ * because its server may have renewed them. So are leases that are not that old by their server's
+ * clock.
  *
  * <p>Each step processes some due rows of the expiry index, starting at the bound in {@link
  * RowBounds}. Every visited row is deleted or rescheduled, so no cursor is needed.
@@ -158,11 +159,12 @@ public final class RetentionPurge {
 
   private int purgeBinding(BindingRecord binding) {
     int cost = 0;
-    boolean keptForSilentSource = false;
+    boolean isKept = false;
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
       if (lease.validEnd() < cutoff) {
-        if (lease.holders().stream().anyMatch(holder -> silentSources.contains(holder.source()))) {
-          keptForSilentSource = true;
+        if (lease.holders().stream().anyMatch(holder -> silentSources.contains(holder.source()))
+            || overlay.clocks().mayBeLive(lease, cutoff)) {
+          isKept = true;
         } else {
           if (lease.validEnd() >= historyCutoff) {
             overlay.history().endPurged(binding, lease);
@@ -174,7 +176,7 @@ public final class RetentionPurge {
       }
     }
     cost += Overlay.estimateRows(binding) + 2;
-    overlay.reschedule(binding, keptForSilentSource ? now + RECHECK_SECONDS : 0);
+    overlay.reschedule(binding, isKept ? now + RECHECK_SECONDS : 0);
     return cost;
   }
 }

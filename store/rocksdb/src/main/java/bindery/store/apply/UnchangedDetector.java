@@ -9,7 +9,9 @@ import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
+import bindery.store.history.CoverageTracker;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.FeederState;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
@@ -115,7 +117,14 @@ public final class UnchangedDetector {
         new ExchangePrefetcher(items, source.getId(), rules.limits(), links);
     // The items may begin a resync that the snapshot lacks. A rule that depends on the generation
     // finds a change for a later one whenever it does for an earlier one.
-    ItemOrigin origin = new ItemOrigin(source.getId(), Long.MAX_VALUE, feeder.getId(), 0);
+    long futureAfter = CoverageTracker.stateOf(feeder, rules).futureAfter();
+    ItemOrigin origin =
+        new ItemOrigin(
+            source.getId(),
+            Long.MAX_VALUE,
+            feeder.getId(),
+            0,
+            new FeederState(0, futureAfter, 0, 0, false));
     int next = 0;
     while (next < items.size()) {
       Overlay overlay = new Overlay(reader, rules, time);

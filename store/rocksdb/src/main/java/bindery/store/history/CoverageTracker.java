@@ -3,12 +3,15 @@ package bindery.store.history;
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
+import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap.Reason;
 import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
+import bindery.store.model.LevelRules;
+import bindery.store.model.ServerClock;
 
 /**
  * Advances the time up to which each live feeder has confirmed its server's changes, and stores
@@ -18,8 +21,10 @@ import bindery.store.model.FeederState;
  * <p>For level 6 and above. Times are seconds since 1970. Serves one log entry.
  */
 public final class CoverageTracker {
-  // Further behind, a server's short leases are expired on arrival and leave no period.
+  // If a server is further behind, cluster time may be wrong, and with it the times of history.
   private static final long CLOCK_BEHIND_SECONDS_MAX = 300;
+  // The estimate of a server's clock is low by the delivery time.
+  private static final long DELIVERY_SECONDS = 5;
 
   private final SourceGapLog gaps;
   private final long now;
@@ -29,11 +34,14 @@ public final class CoverageTracker {
     now = time.unixMillis() / 1_000;
   }
 
-  public static FeederState stateOf(Feeder.Builder feeder) {
+  public static FeederState stateOf(FeederOrBuilder feeder, LevelRules rules) {
     FeederCoverage coverage = feeder.getCoverage();
     long ahead = ServerClock.secondsAhead(feeder);
     return new FeederState(
         ahead < -CLOCK_BEHIND_SECONDS_MAX ? 0 : ahead, // cluster time may be the wrong one
+        rules.followsServerClock() && Math.abs(ahead) * 1_000 > ClusterTime.STEP_MILLIS
+            ? ahead + DELIVERY_SECONDS
+            : 0,
         coverage.getConfirmed() ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil()) : 0,
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())

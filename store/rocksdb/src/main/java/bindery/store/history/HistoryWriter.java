@@ -21,11 +21,13 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
+import bindery.store.row.SourceClocks;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,7 @@ public final class HistoryWriter {
   private final RowReader reader;
   private final long now;
   private final LevelRules rules;
+  private final Supplier<SourceClocks> clocks;
   private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
   private final List<Finished> finished = new ArrayList<>();
   private final List<byte[]> purged = new ArrayList<>();
@@ -50,7 +53,9 @@ public final class HistoryWriter {
 
   private record Finished(long time, HistoryRecord record) {}
 
-  public HistoryWriter(RowReader reader, LevelRules rules, ClusterTime time) {
+  public HistoryWriter(
+      RowReader reader, LevelRules rules, ClusterTime time, Supplier<SourceClocks> clocks) {
+    this.clocks = clocks;
     this.reader = reader;
     now = time.second();
     this.rules = rules;
@@ -88,11 +93,12 @@ public final class HistoryWriter {
    */
   public void endPeriod(
       BindingRecord binding,
-      LeaseRecord lease,
+      LeaseRecord stored,
       long earliest,
       long endTime,
       long cltt,
       LeasePeriod.Reason reason) {
+    LeaseRecord lease = clocks.get().toClusterTime(stored);
     if (!lease.hasOpenPeriod(now)) {
       return;
     }
@@ -151,8 +157,9 @@ public final class HistoryWriter {
    * the expiry, so that retention counts from then and no subscriber is notified again.
    */
   public void endPurged(BindingRecord binding, LeaseRecord lease) {
-    endPeriod(binding, lease, lease.validEnd(), lease.cltt(), LeasePeriod.Reason.EXPIRED);
-    finishChange(lease.validEnd());
+    long expiry = clocks.get().toClusterTime(lease).validEnd();
+    endPeriod(binding, lease, expiry, lease.cltt(), LeasePeriod.Reason.EXPIRED);
+    finishChange(expiry);
   }
 
   private static EndedPeriods.Builder newRecord(BindingRecord binding) {

@@ -11,6 +11,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.history.LeaseTimeline.Unknown.Reason;
+import bindery.store.model.ServerClock;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowReader;
 import java.util.ArrayList;

@@ -173,6 +173,14 @@ public final class SourceGapLog {
         .build();
   }
 
+  /**
+   * Writes a gap for the times that the cluster passes a second time, after its time was set back.
+   */
+  public void addRepeated(List<Source.Builder> sources, long until, RowBatch batch) {
+    sources.forEach(source -> add(source, Reason.MISSED, now, until));
+    writeTo(batch);
+  }
+
   /** Moves every time after {@code now} back to it, in seconds since 1970. */
   public static void rewind(RowReader reader, RowBatch batch, long now) {
     SourceGaps.Builder gaps = SourceGaps.newBuilder().addAllGaps(read(reader));

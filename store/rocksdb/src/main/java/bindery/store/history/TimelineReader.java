@@ -23,6 +23,7 @@ import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,7 @@ public final class TimelineReader {
       Set.of(LeasePeriod.Reason.RELEASED, LeasePeriod.Reason.DECLINED, LeasePeriod.Reason.REMOVED);
 
   private final RowReader reader;
+  private final SourceClocks clocks;
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
@@ -58,7 +60,9 @@ public final class TimelineReader {
   private boolean isTruncated;
 
   /** Reads from a snapshot that the caller holds, with that snapshot's sources and cluster time. */
-  public TimelineReader(RowReader reader, List<Source> sources, ClusterTime time) {
+  public TimelineReader(
+      RowReader reader, List<Source> sources, SourceClocks clocks, ClusterTime time) {
+    this.clocks = clocks;
     this.reader = reader;
     now = time.second();
     lastGapEnd = HistoryCoverage.lastGapEnd(reader);
@@ -244,7 +248,9 @@ public final class TimelineReader {
     }
     byte[] row = reader.get(ColumnFamily.BINDING, owner.toBytes());
     BindingRecord binding =
-        row == null ? new BindingRecord(owner) : BindingCodec.decode(owner, row);
+        row == null
+            ? new BindingRecord(owner)
+            : clocks.toClusterTime(BindingCodec.decode(owner, row));
     LeaseRecord lease = binding.leases().get(key);
     if (lease == null) {
       throw Keys.corrupt(

@@ -14,6 +14,12 @@ public record ClusterTime(long unixMillis) {
    */
   public static final long REWIND_MILLIS_MIN = 60_000;
 
+  /**
+   * A clock that changes by more has been set. A running cluster logs an entry every 10 s, and a
+   * feeder gives up on a batch after 30 s. Part of the replicated rules.
+   */
+  public static final long STEP_MILLIS = 45_000;
+
   /** Converts from seconds since 2000. */
   public static ClusterTime ofSecond(long second) {
     return new ClusterTime(1_000 * DhcpTime.toUnixSeconds(second));

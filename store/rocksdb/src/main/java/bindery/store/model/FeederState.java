@@ -1,14 +1,16 @@
 package bindery.store.model;
 
 /**
- * Holds what the rules of level 6 need to know about the feeder of an item. Times are seconds since
+ * Holds what the apply rules need to know about the feeder of an item. Times are seconds since
  * 2000.
  *
  * @param clockAhead how many seconds the server's clock is ahead of cluster time
+ * @param futureAfter a CLT more than this many seconds after cluster time is in the server's future
  * @param coveredUntil the feeder had delivered every change before this time; 0 if unknown
  * @param replayBegan when the open resync began, if it replays a journal; otherwise 0
  * @param isLive true if the item is a live feeder's update outside a resync
  */
-public record FeederState(long clockAhead, long coveredUntil, long replayBegan, boolean isLive) {
-  public static final FeederState UNKNOWN = new FeederState(0, 0, 0, false);
+public record FeederState(
+    long clockAhead, long futureAfter, long coveredUntil, long replayBegan, boolean isLive) {
+  public static final FeederState UNKNOWN = new FeederState(0, 0, 0, 0, false);
 }

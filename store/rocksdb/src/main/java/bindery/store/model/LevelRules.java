@@ -116,6 +116,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_COVERAGE;
   }
 
+  /**
+   * Leases keep their server's times, and that server's clock decides which are live. A grant in
+   * the future is no longer moved to cluster time.
+   */
+  public boolean followsServerClock() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
   /** A lease is on the link that both its subnet id and its own address or prefix select. */
   public boolean followsServerSubnet() {
     return level >= LEVEL_OF_SERVER_ORDER;

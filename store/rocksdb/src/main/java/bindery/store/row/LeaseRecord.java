@@ -165,6 +165,29 @@ public record LeaseRecord(
     return isAssumed == isLineAssumed ? this : with(holders, sequence, since, isAssumed);
   }
 
+  /** Moves the server's times. The start of the period is in cluster time already. */
+  public LeaseRecord shiftedBy(long seconds) {
+    if (seconds == 0) {
+      return this;
+    }
+    return new LeaseRecord(
+        key,
+        iaid,
+        granted + seconds,
+        preferredEnd == Long.MAX_VALUE ? preferredEnd : preferredEnd + seconds,
+        validEnd == Long.MAX_VALUE ? validEnd : validEnd + seconds,
+        cltt + seconds,
+        hint,
+        feeder,
+        sequence,
+        holders,
+        options,
+        poolId,
+        hostname,
+        since,
+        isLineAssumed);
+  }
+
   public boolean hasSameContent(LeaseRecord other) {
     return cltt == other.cltt
         && with(other.holders, other.sequence, other.since, isLineAssumed).equals(other);

@@ -10,6 +10,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.SourceClocks;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -25,13 +26,20 @@ import org.jspecify.annotations.Nullable;
 public final class AddressSearch {
   private final RowReader reader;
   private final long now;
+  private final RowTimeConverter converter;
+
+  /** Searches a snapshot that the caller holds, for live and expired leases. */
+  public AddressSearch(PinnedSnapshot pinned) {
+    this(pinned, Long.MIN_VALUE, new RowTimeConverter(pinned.reader(), SourceClocks.NONE, 0));
+  }
 
   /**
    * Searches a snapshot that the caller holds.
    *
    * @param now seconds since 2000; leases that have expired by then are ignored
    */
-  public AddressSearch(PinnedSnapshot pinned, long now) {
+  AddressSearch(PinnedSnapshot pinned, long now, RowTimeConverter converter) {
+    this.converter = converter;
     this.reader = pinned.reader();
     this.now = now;
   }
@@ -77,6 +85,9 @@ public final class AddressSearch {
     }
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(binding, 0, binding.length);
+    if (converter.affects(clientData)) {
+      converter.convert(owner, clientData);
+    }
     return clientData.isLive(lease, now) ? owner : null;
   }
 }

@@ -9,6 +9,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
+import bindery.store.row.SourceClocks;
 import bindery.wire.DhcpOption;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
@@ -52,11 +53,17 @@ public record BindingCensus(
    * @param onRow called for each row that is read
    */
   static BindingCensus take(
-      PinnedSnapshot pinned, long revision, long now, long rowsMax, Runnable onRow) {
+      PinnedSnapshot pinned,
+      SourceClocks clocks,
+      long revision,
+      long now,
+      long rowsMax,
+      Runnable onRow) {
     Map<Integer, Long> byLink = new HashMap<>();
     Map<Duid, Long> byRelay = new HashMap<>();
     Map<Ipv6Address, Long> byLinkAddress = new HashMap<>();
     EncodedClientData row = new EncodedClientData();
+    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks, now);
     byte[] relayData = new byte[0xffff];
     long bindings = 0;
     long relayed = 0;
@@ -64,8 +71,9 @@ public record BindingCensus(
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
       for (; bindings < rowsMax && scan.next(); bindings++) {
         onRow.run();
-        hasOverflow |= !increment(byLink, BindingKey.parse(scan.copyKey(), 0).link());
-        if (readIsLive(scan, row, now)) {
+        BindingKey key = BindingKey.parse(scan.copyKey(), 0);
+        hasOverflow |= !increment(byLink, key.link());
+        if (read(scan, key, converter, row).isLive(now)) {
           Ipv6Address linkAddress =
               linkAddressWithoutRelayId(relayData, row.copyRelayData(relayData, 0));
           hasOverflow |= linkAddress != null && !increment(byLinkAddress, linkAddress);
@@ -75,8 +83,9 @@ public record BindingCensus(
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.RELAY)) {
       for (; relayed < rowsMax && scan.next(); relayed++) {
         onRow.run();
-        if (readIsLive(scan, row, now)) {
-          hasOverflow |= !increment(byRelay, Keys.parseRelay(scan.copyKey()).relay());
+        var key = Keys.parseRelay(scan.copyKey());
+        if (read(scan, key.binding(), converter, row).isLive(now)) {
+          hasOverflow |= !increment(byRelay, key.relay());
         }
       }
     }
@@ -84,10 +93,14 @@ public record BindingCensus(
     return new BindingCensus(revision, bindings, isPartial, byLink, byRelay, byLinkAddress);
   }
 
-  private static boolean readIsLive(RangeScan scan, EncodedClientData row, long now) {
+  private static EncodedClientData read(
+      RangeScan scan, BindingKey key, RowTimeConverter converter, EncodedClientData row) {
     int size = scan.readValue();
     row.wrap(scan.value(), 0, size);
-    return row.isLive(now);
+    if (converter.affects(row)) {
+      converter.convert(key, row);
+    }
+    return row;
   }
 
   /**

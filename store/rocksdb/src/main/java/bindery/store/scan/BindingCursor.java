@@ -8,6 +8,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
+import bindery.store.row.SourceClocks;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,7 @@ import java.util.List;
  * Iterates in key order over the bindings that match a {@link BindingSelector}, returning each
  * once. Bindings whose leases have all expired are included (check {@link
  * EncodedClientData#isLive}), except in a search by address. Registered addresses are omitted.
+ * Times are in cluster time.
  *
  * <p>Not thread-safe. Holds one RocksDB iterator (two for a search by remote-ID), one row and its
  * snapshot until the caller closes it. Call {@link #suspend} before a pause.
@@ -22,22 +24,31 @@ import java.util.List;
 public final class BindingCursor implements AutoCloseable {
   private final PinnedSnapshot pinned;
   private final BindingRowSource source;
+  private final RowTimeConverter converter;
   private final EncodedClientData row = new EncodedClientData();
   private boolean hasCurrent;
   private boolean exhausted;
   private boolean closed;
 
-  private BindingCursor(PinnedSnapshot pinned, BindingRowSource source) {
+  private BindingCursor(
+      PinnedSnapshot pinned, BindingRowSource source, RowTimeConverter converter) {
+    this.converter = converter;
     this.pinned = pinned;
     this.source = source;
   }
 
   /** Opens a cursor over a snapshot that the caller holds during the call. */
   public static BindingCursor open(
-      PinnedSnapshot pinned, BindingSelector selector, boolean bulk, long now) {
+      PinnedSnapshot pinned,
+      BindingSelector selector,
+      boolean bulk,
+      long now,
+      SourceClocks clocks) {
+    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks, now);
     pinned.retain();
     try {
-      return new BindingCursor(pinned, openSource(pinned, selector, bulk, now));
+      return new BindingCursor(
+          pinned, openSource(pinned, selector, bulk, now, converter), converter);
     } catch (RuntimeException e) {
       pinned.release();
       throw e;
@@ -46,7 +57,11 @@ public final class BindingCursor implements AutoCloseable {
 
   // Uses instanceof because Java 17 has no switch over sealed types.
   private static BindingRowSource openSource(
-      PinnedSnapshot pinned, BindingSelector selector, boolean bulk, long now) {
+      PinnedSnapshot pinned,
+      BindingSelector selector,
+      boolean bulk,
+      long now,
+      RowTimeConverter converter) {
     List<Integer> links = selector.links();
     if (selector instanceof BindingSelector.All) {
       return new RangeRowSource(
@@ -71,7 +86,8 @@ public final class BindingCursor implements AutoCloseable {
     }
     if (selector instanceof BindingSelector.ByAddress byAddress) {
       return new PointRowSource(
-          pinned.reader(), findByAddress(pinned, byAddress.address(), links, now));
+          pinned.reader(),
+          findByAddress(new AddressSearch(pinned, now, converter), byAddress.address(), links));
     }
     throw new IllegalArgumentException("unknown type of binding selector: " + selector);
   }
@@ -92,8 +108,8 @@ public final class BindingCursor implements AutoCloseable {
   }
 
   private static List<BindingKey> findByAddress(
-      PinnedSnapshot pinned, Ipv6Address address, List<Integer> links, long now) {
-    BindingKey holder = new AddressSearch(pinned, now).findHolder(address);
+      AddressSearch search, Ipv6Address address, List<Integer> links) {
+    BindingKey holder = search.findHolder(address);
     boolean matches = holder != null && (links.isEmpty() || links.contains(holder.link()));
     return matches ? List.of(holder) : List.of();
   }
@@ -113,7 +129,15 @@ public final class BindingCursor implements AutoCloseable {
       hasCurrent = !exhausted && source.next(row);
     } while (hasCurrent && row.isRegistered());
     exhausted = !hasCurrent;
+    if (hasCurrent && converter.affects(row)) {
+      converter.convert(source.key(), row);
+    }
     return hasCurrent;
+  }
+
+  /** Returns true if a lease so far counts as expired, but may be live by its server's clock. */
+  public boolean hasUncertainExpiry() {
+    return converter.hasUncertainExpiry();
   }
 
   /** Returns the link of the current binding, or 0 if unknown. */

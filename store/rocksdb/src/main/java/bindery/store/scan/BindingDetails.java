@@ -8,6 +8,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +34,8 @@ public record BindingDetails(
    */
   public record LeaseDetails(StoredLease stored, int iaid, List<Integer> sources) {}
 
-  static BindingDetails decode(BindingKey key, byte[] row) {
-    BindingRecord binding = BindingCodec.decode(key, row);
+  static BindingDetails decode(BindingKey key, byte[] row, SourceClocks clocks) {
+    BindingRecord binding = clocks.toClusterTime(BindingCodec.decode(key, row));
     List<LeaseDetails> leases = new ArrayList<>(binding.leases().size());
     for (LeaseRecord lease : binding.leases().values()) {
       leases.add(

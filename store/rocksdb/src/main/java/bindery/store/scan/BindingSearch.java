@@ -14,6 +14,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class BindingSearch {
   private final PinnedSnapshot pinned;
   private final RowReader reader;
   private final Runnable onRow;
+  private final SourceClocks clocks;
 
   /** Receives the leases that a search finds. */
   @FunctionalInterface
@@ -52,7 +54,8 @@ public final class BindingSearch {
    *
    * @param onRow called for each row that is read; may pause the search, or throw to abort it
    */
-  public BindingSearch(PinnedSnapshot pinned, Runnable onRow) {
+  public BindingSearch(PinnedSnapshot pinned, SourceClocks clocks, Runnable onRow) {
+    this.clocks = clocks;
     this.pinned = pinned;
     this.reader = pinned.reader();
     this.onRow = onRow;
@@ -94,7 +97,7 @@ public final class BindingSearch {
         if (filter.accepts(scan.value(), size)) {
           BindingKey key = BindingKey.parse(scan.copyKey(), 0);
           if (!visitLeases(
-              BindingDetails.decode(key, Arrays.copyOf(scan.value(), size)), visitor)) {
+              BindingDetails.decode(key, Arrays.copyOf(scan.value(), size), clocks), visitor)) {
             return false;
           }
           if (++visits % VISITS_PER_ITERATOR == 0) {
@@ -205,7 +208,7 @@ public final class BindingSearch {
    * @param now seconds since 2000
    */
   public BindingCensus census(long revision, long now, long rowsMax) {
-    return BindingCensus.take(pinned, revision, now, rowsMax, onRow);
+    return BindingCensus.take(pinned, clocks, revision, now, rowsMax, onRow);
   }
 
   /** Counts the bindings without reading their rows, up to a limit. */
@@ -237,6 +240,11 @@ public final class BindingSearch {
   }
 
   private BindingDetails read(BindingKey key) {
+    return BindingDetails.decode(key, readRow(reader, key), clocks);
+  }
+
+  /** Reads a binding that an index names. */
+  static byte[] readRow(RowReader reader, BindingKey key) {
     byte[] row = reader.get(ColumnFamily.BINDING, key.toBytes());
     if (row == null) {
       throw Keys.corrupt(
@@ -244,7 +252,7 @@ public final class BindingSearch {
           key.toBytes(),
           "a row in column family binding");
     }
-    return BindingDetails.decode(key, row);
+    return row;
   }
 
   private static boolean visitLeases(BindingDetails binding, Visitor visitor) {

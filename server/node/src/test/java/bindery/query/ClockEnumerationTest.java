@@ -1,0 +1,287 @@
+package bindery.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.RemoveFeeder;
+import bindery.model.Duid;
+import bindery.model.Ipv6Address;
+import bindery.store.BindingStore;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
+import bindery.wire.ClientData;
+import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
+import bindery.wire.ServerMessage;
+import bindery.wire.Status;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Enumerates clock faults against a real store, and judges the encoded answers by each server's own
+ * list of leases. An answer must have them all or end with an error. Once the clocks are steady, it
+ * must succeed, with the server's lifetimes.
+ */
+final class ClockEnumerationTest {
+  private static final int HOUR = 3_600;
+  private static final int YEAR = 365 * 24 * HOUR;
+  private static final int INTERVAL = 5;
+  // Smaller changes of a clock are followed with a delay.
+  private static final int UNSTEADY_TOLERANCE = 45;
+  private static final int[] LIFETIMES = {55, 300, 1_800, 2 * HOUR, 48 * HOUR, 2 * YEAR};
+  private static final Duid REQUESTOR = QueryStoreFixture.client(0);
+
+  private final QueryStoreFixture store;
+  private final AnswerFactory answers;
+  private final List<ClockedServer> servers = new ArrayList<>();
+  private final byte[] page = new byte[Answer.PAGE_BYTES_MIN];
+  private long nodeClock = QueryStoreFixture.NOW + 3L * YEAR;
+  private int hosts;
+
+  enum Wrong {
+    NODES,
+    SERVER,
+    BOTH
+  }
+
+  /** A second server always has the right time. The first can be six minutes slow throughout. */
+  enum Servers {
+    ONE,
+    ONE_SLOW,
+    TWO
+  }
+
+  ClockEnumerationTest(@TempDir Path directory) {
+    store =
+        QueryStoreFixture.withoutIdentity(directory)
+            .at(nodeClock)
+            .bootstrap()
+            .level(BindingStore.LEVEL_SUPPORTED);
+    ReadGate gate =
+        new ReadGate(
+            store::barrier, ReadMode.LINEARIZABLE, store::view, Runnable::run, () -> 0, () -> 0);
+    answers =
+        new AnswerFactory(
+            gate,
+            store::view,
+            Runnable::run,
+            () -> 0,
+            Duration.ofSeconds(5),
+            Set.of(),
+            Assertions::fail);
+    assertThat(answers.loadServerId()).isPresent();
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  static List<Arguments> faults() {
+    List<Arguments> faults = new ArrayList<>();
+    for (int outage : new int[] {0, 600}) {
+      for (Wrong wrong : Wrong.values()) {
+        for (int error : new int[] {60, -60, 360, -360, HOUR, -HOUR, YEAR, -YEAR}) {
+          for (Servers servers : Servers.values()) {
+            faults.add(Arguments.of(outage, wrong, error, servers));
+          }
+        }
+      }
+    }
+    return faults;
+  }
+
+  @ParameterizedTest(name = "outage of {0} s, {1} off by {2} s, servers {3}")
+  @MethodSource("faults")
+  void wrongClocks_beforeAndAfterTheirCorrection_giveNoShortAnswer(
+      int outage, Wrong wrong, int error, Servers kind) {
+    servers.add(new ClockedServer(store, "a", nodeClock - (kind == Servers.ONE_SLOW ? 360 : 0)));
+    if (kind == Servers.TWO) {
+      servers.add(new ClockedServer(store, "b", nodeClock));
+    }
+    servers.forEach(this::grant);
+
+    pass(outage);
+    setClocks(wrong, error);
+    settle();
+
+    setClocks(wrong, -error);
+    settle();
+    assertThat(read(StoreView::clusterTimeMillis)).isEqualTo(nodeClock * 1_000);
+  }
+
+  @Test
+  void outage_feederDoesNotReturn_failsOnlyItsOwnUncertainAnswers() {
+    ClockedServer stopped = new ClockedServer(store, "a", nodeClock);
+    ClockedServer running = new ClockedServer(store, "b", nodeClock);
+    servers.addAll(List.of(stopped, running));
+    servers.forEach(this::grant);
+
+    pass(600);
+    running.heartbeat();
+
+    assertThat(byLink(stopped)).isEmpty();
+    judge(running, true);
+    store.apply(
+        Command.newBuilder()
+            .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("a").setFeeder("feeder")));
+    judge(stopped, true);
+  }
+
+  @Test
+  void clockAhead_thatNoLeaseShows_expiresNothing() {
+    ClockedServer server = new ClockedServer(store, "a", nodeClock);
+    server.grant(1, HOUR);
+
+    server.advance(YEAR);
+    server.heartbeat();
+
+    assertThat(byLink(server).orElseThrow()).containsOnlyKeys(1);
+  }
+
+  @Test
+  void jumpThatAServerContradicts_putsAnImportInDoubt() {
+    ClockedServer server = new ClockedServer(store, "a", nodeClock);
+    server.grant(1, HOUR);
+    store.apply(
+        Command.newBuilder()
+            .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("a").setFeeder("feeder")));
+    servers.add(new ClockedServer(store, "b", nodeClock));
+
+    setClocks(Wrong.NODES, 2 * HOUR);
+    servers.get(0).heartbeat();
+
+    assertThat(byLink(server)).isEmpty();
+  }
+
+  @Test
+  void serverAlwaysAYearBehind_keepsItsLeasesThroughThePurge() {
+    servers.add(new ClockedServer(store, "a", nodeClock - YEAR));
+
+    settle();
+
+    assertThat(byLink(servers.get(0)).orElseThrow()).isNotEmpty();
+  }
+
+  private <T> T read(Function<StoreView, T> reader) {
+    try (StoreView view = store.view()) {
+      return reader.apply(view);
+    }
+  }
+
+  private void pass(int seconds) {
+    nodeClock += seconds;
+    store.at(nodeClock);
+    servers.forEach(server -> server.advance(seconds));
+  }
+
+  private void setClocks(Wrong wrong, int seconds) {
+    nodeClock += wrong == Wrong.SERVER ? 0 : seconds;
+    store.at(nodeClock);
+    servers.get(0).advance(wrong == Wrong.NODES ? 0 : seconds);
+  }
+
+  private void grant(ClockedServer server) {
+    server.grant(0, 2 * HOUR);
+    for (int lifetime : LIFETIMES) {
+      server.grant(++hosts, lifetime);
+    }
+  }
+
+  /** Lets two minutes pass, and judges the answers after each kind of event. */
+  private void settle() {
+    judgeAll(false); // only the read barrier has the new time
+    store.finishJobs();
+    judgeAll(false);
+    for (ClockedServer server : servers) {
+      server.heartbeat();
+      judgeAll(false);
+      grant(server);
+      judgeAll(false);
+    }
+    for (int time = 0; time < 120; time += INTERVAL) {
+      pass(INTERVAL);
+      servers.forEach(ClockedServer::heartbeat);
+    }
+    servers.forEach(this::grant);
+    store.finishJobs();
+    judgeAll(true);
+  }
+
+  private void judgeAll(boolean isSteady) {
+    servers.forEach(server -> judge(server, isSteady));
+  }
+
+  private void judge(ClockedServer server, boolean isSteady) {
+    Optional<Map<Integer, ClientData>> byLink = byLink(server);
+    assertThat(ask(LeaseQuery.of(1, REQUESTOR, new QueryKey.ByRelayId(server.relay()))))
+        .matches(byRelay -> byRelay.equals(byLink) || hosts == 0);
+    if (isSteady) {
+      assertThat(byLink.map(Map::keySet)).hasValue(server.leases().keySet());
+    }
+    server
+        .leases()
+        .forEach(
+            (host, grant) -> {
+              QueryKey address = new QueryKey.ByAddress(Ipv6Address.parse(server.address(host)));
+              for (var answer : List.of(byLink, ask(LeaseQuery.of(1, REQUESTOR, address)))) {
+                if (isSteady
+                    || (answer.isPresent() && server.remaining(grant) > UNSTEADY_TOLERANCE)) {
+                  ClientData found =
+                      answer.orElseThrow(() -> new AssertionError("the query failed")).get(host);
+                  if (found == null) {
+                    throw new AssertionError(
+                        address + " is missing with " + server.remaining(grant) + " s left");
+                  }
+                  assertThat(found.client()).isEqualTo(QueryStoreFixture.client(grant.client()));
+                  if (isSteady) {
+                    assertThat(found.leases().get(0).validLifetime())
+                        .isEqualTo(server.remaining(grant));
+                  }
+                }
+              }
+            });
+  }
+
+  private Optional<Map<Integer, ClientData>> byLink(ClockedServer server) {
+    return ask(LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.parse(server.address(1))));
+  }
+
+  /** Returns the client of each host number; empty if the answer ends with an error. */
+  private Optional<Map<Integer, ClientData>> ask(LeaseQuery query) {
+    List<ClientData> clients = new ArrayList<>();
+    try (Answer answer =
+        answers.start(query, QueryScope.ALL, new ReadPoint(0, nodeClock * 1_000, 0))) {
+      for (ServerMessage message : RequestorMirror.decode(page, answer.fill(page), REQUESTOR)) {
+        if (message instanceof ServerMessage.Reply reply) {
+          reply.clientData().ifPresent(clients::add);
+        } else if (message instanceof ServerMessage.Data data) {
+          clients.add(data.clientData());
+        }
+      }
+      assertThat(answer.hasEnded()).isTrue();
+      return answer.status().equals(Status.SUCCESS)
+          ? Optional.of(
+              clients.stream()
+                  .collect(
+                      Collectors.toMap(
+                          client -> (int) client.leases().get(0).key().prefix().address().low(),
+                          client -> client)))
+          : Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package bindery.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Alive;
+import bindery.log.v1.Apply;
+import bindery.log.v1.BeginSync;
+import bindery.log.v1.Command;
+import bindery.log.v1.EndSync;
+import bindery.log.v1.Group;
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease;
+import bindery.log.v1.OpenSession;
+import bindery.model.Duid;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Simulates a DHCPv6 server with its own clock and link, and its feeder. It keeps the list of
+ * leases by which a test judges answers. Times are seconds since 1970.
+ */
+final class ClockedServer {
+  private final QueryStoreFixture store;
+  private final String name;
+  private final Map<Integer, Grant> leases = new TreeMap<>();
+  private long now;
+  private long latestSinceReport;
+  private long epoch;
+  private long session;
+  private long sequence;
+  private int clients;
+
+  record Grant(int client, long cltt, int valid) {}
+
+  /** Creates a server whose name, in hexadecimal digits, also selects its prefix. */
+  ClockedServer(QueryStoreFixture store, String name, long now) {
+    this.store = store;
+    this.name = name;
+    this.now = now;
+    store.link(name, List.of(address(0) + "/64"), List.of());
+    resync();
+  }
+
+  String address(int host) {
+    return "2001:db8:%s::%x".formatted(name, host);
+  }
+
+  Duid relay() {
+    return Duid.parse("0003000102005e10000" + name);
+  }
+
+  void advance(long seconds) {
+    now += seconds;
+    latestSinceReport = Math.max(latestSinceReport, now);
+  }
+
+  /** Returns the live leases. One that a step back has revived counts once the step is reported. */
+  Map<Integer, Grant> leases() {
+    Map<Integer, Grant> live = new TreeMap<>(leases);
+    live.values().removeIf(lease -> lease.cltt() + lease.valid() <= latestSinceReport);
+    return live;
+  }
+
+  long remaining(Grant lease) {
+    return lease.cltt() + lease.valid() - now;
+  }
+
+  /** Grants an address to a new client, after its holder has released it. */
+  void grant(int host, int valid) {
+    Grant grant = new Grant(++clients, now, valid);
+    Grant former = leases.put(host, grant);
+    Item put = item(host, grant, Lease.Operation.PUT);
+    send(former == null ? List.of(put) : List.of(item(host, former, Lease.Operation.END), put));
+  }
+
+  void heartbeat() {
+    send(List.of(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build()));
+  }
+
+  private Item item(int host, Grant grant, Lease.Operation operation) {
+    Lease.Builder lease =
+        QueryStoreFixture.address(address(host), grant.valid(), grant.valid()).toBuilder();
+    return Item.newBuilder()
+        .setExchange(
+            QueryStoreFixture.exchange(grant.client(), name)
+                .setCltt(grant.cltt())
+                .setRelayed(true)
+                .addRelayIds(ByteString.copyFrom(relay().octets().toArray()))
+                .addLeases(lease.setGranted(grant.cltt()).setOperation(operation)))
+        .build();
+  }
+
+  private void send(List<Item> items) {
+    if (!trySend(items)) {
+      resync();
+    }
+  }
+
+  private boolean trySend(List<Item> items) {
+    Group.Builder group =
+        Group.newBuilder()
+            .setSource(name)
+            .setFeeder("feeder")
+            .setSession(session)
+            .setFirstSequence(sequence + 1)
+            .setSourceClockMillis(now * 1_000)
+            .addAllItems(items);
+    sequence += items.size();
+    latestSinceReport = now;
+    return !store
+        .apply(Command.newBuilder().setApply(Apply.newBuilder().addGroups(group)))
+        .getApply()
+        .getGroups(0)
+        .hasRefusal();
+  }
+
+  private void resync() {
+    OpenSession.Builder open =
+        OpenSession.newBuilder().setSource(name).setFeeder("feeder").setEpoch(++epoch);
+    session = store.apply(Command.newBuilder().setOpenSession(open)).getOpen().getSession();
+    sequence = 0;
+    List<Item> items = new ArrayList<>();
+    items.add(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
+    leases.forEach((host, grant) -> items.add(item(host, grant, Lease.Operation.PUT)));
+    items.add(Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build());
+    assertThat(trySend(items)).isTrue();
+  }
+}

@@ -1,0 +1,91 @@
+package bindery.store.model;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederClock;
+import bindery.log.v1.FeederClockOrBuilder;
+import bindery.log.v1.FeederOrBuilder;
+import bindery.model.DhcpTime;
+
+/**
+ * Estimates how far the clock of a feeder's server is ahead of cluster time, so that answers and
+ * history can give all times on one clock. The estimate follows a step at once, and a smaller
+ * change within a minute.
+ */
+public final class ServerClock {
+  private static final long WINDOW_MILLIS = 30_000;
+
+  // A smaller difference is usually only the delivery time.
+  private static final long OFFSET_MILLIS_MIN = 2_000;
+
+  private ServerClock() {}
+
+  /** Records the server's clock from a batch, in milliseconds since 1970. */
+  public static void observe(
+      Feeder.Builder feeder, long clockMillis, ClusterTime time, LevelRules rules) {
+    long sample = clockMillis - time.unixMillis();
+    boolean isNew = !feeder.hasClock();
+    FeederClock.Builder clock = feeder.getClockBuilder();
+    if (!rules.followsServerClock()) {
+      addSample(clock, sample, time, isNew || sample < clock.getCurrent() - 2 * WINDOW_MILLIS);
+      return;
+    }
+    long seconds = DhcpTime.ofUnixMillis(clockMillis);
+    if (seconds < 0 || seconds >= DhcpTime.INFINITY) {
+      feeder.clearClock(); // no stored lease can have such a time
+      return;
+    }
+    boolean isStep = Math.abs(sample - millisAhead(clock)) > ClusterTime.STEP_MILLIS;
+    if (isNew) {
+      clock.setUsual(sample);
+    }
+    if (isStep) {
+      clock.clearHasCltAhead().setSteppedMillis(time.unixMillis());
+    }
+    clock.clearUnconfirmedStep().setSampledMillis(time.unixMillis());
+    addSample(clock, sample, time, isNew || isStep);
+  }
+
+  /** Records the CLT of an exchange that is this far ahead of cluster time. */
+  public static void observeCltAhead(Feeder.Builder feeder, long seconds) {
+    long ahead = secondsAhead(feeder);
+    if (ahead > 0 && 2 * seconds > ahead) {
+      feeder.getClockBuilder().setHasCltAhead(true);
+    }
+  }
+
+  /**
+   * Records a step of cluster time, after which the offset is uncertain until the next sample.
+   *
+   * @param beginsJump whether the present offset is the usual one
+   */
+  public static void onClusterStep(
+      FeederClock.Builder clock, long stepMillis, ClusterTime after, boolean beginsJump) {
+    long now = after.unixMillis();
+    clock
+        .setUnconfirmedStep(clock.getUnconfirmedStep() + stepMillis)
+        .setUsual(beginsJump ? millisAhead(clock) : clock.getUsual())
+        .setSampledMillis(Math.min(clock.getSampledMillis(), now))
+        .setSteppedMillis(Math.min(clock.getSteppedMillis(), now))
+        .setWindowStartMillis(Math.min(clock.getWindowStartMillis(), now));
+  }
+
+  private static void addSample(
+      FeederClock.Builder clock, long sample, ClusterTime time, boolean isFirst) {
+    if (isFirst || time.millisSince(clock.getWindowStartMillis()) >= WINDOW_MILLIS) {
+      clock.setPrevious(isFirst ? sample : clock.getCurrent());
+      clock.setCurrent(sample).setWindowStartMillis(time.unixMillis());
+    } else {
+      clock.setCurrent(Math.max(clock.getCurrent(), sample));
+    }
+  }
+
+  private static long millisAhead(FeederClockOrBuilder clock) {
+    return Math.max(clock.getCurrent(), clock.getPrevious());
+  }
+
+  /** Returns the offset in seconds; negative if the server is behind. */
+  public static long secondsAhead(FeederOrBuilder feeder) {
+    long millis = millisAhead(feeder.getClockOrBuilder());
+    return Math.abs(millis) < OFFSET_MILLIS_MIN ? 0 : Math.floorDiv(millis + 500, 1_000);
+  }
+}
