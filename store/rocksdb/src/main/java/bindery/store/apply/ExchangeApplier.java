@@ -114,11 +114,12 @@ final class ExchangeApplier {
     }
     ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, rules.limits(), origin.source());
     LinkHint hint = exchange.hint(origin.source());
-    OptionalInt link = links.byHint(hint, exchange.relayData());
+
     ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
     if (exchange.leases().isEmpty()) {
-      return applyWithoutLeases(exchange, link, resolver, sizeCheck);
+      return applyWithoutLeases(exchange, hint, resolver, sizeCheck);
     }
+    OptionalInt link = links.byHint(hint, exchange.relayData());
     List<LeaseDecision> decisions = lookUpLeases(exchange, hint, link, sizeCheck);
     resolveConflicts(exchange, decisions, resolver);
     if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
@@ -132,11 +133,17 @@ final class ExchangeApplier {
 
   private ItemResult.@Nullable Builder applyWithoutLeases(
       DecodedExchange exchange,
-      OptionalInt link,
+      LinkHint hint,
       ConflictResolver resolver,
       ExchangeSizeCheck sizeCheck)
       throws RejectedItemException {
     Duid client = exchange.client();
+    OptionalInt link =
+        links.byHint(
+            hint,
+            exchange.relayData(),
+            id ->
+                client != null && !overlay.binding(new BindingKey(id, client)).leases().isEmpty());
     if (link.isPresent() && client != null) {
       BindingRecord binding =
           new BindingChooser(overlay)
@@ -401,6 +408,7 @@ final class ExchangeApplier {
     if (decision.createsBinding) {
       attributes.update(target);
     }
+    links.trackRelay(granted, target.link(), target.relayData(), overlay.relayLinks());
     return target;
   }
 

@@ -356,9 +356,10 @@ public final class LogEntryApplier {
       RowReader reader, LevelRules before, RowBatch batch, long level, ClusterTime time) {
     LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
     Topology topology = reader.database().topologyCache().get(reader);
-    if (!before.matchesInterfaceIds()
-        && after.matchesInterfaceIds()
-        && topology.hasInterfaceIds()) {
+    if ((!before.matchesInterfaceIds() && after.matchesInterfaceIds() && topology.hasInterfaceIds())
+        || (!before.followsServerSubnet()
+            && after.followsServerSubnet()
+            && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0))) {
       rehomeAllLinks(reader, after, batch, time);
     } else if (!before.prefersLinkAddress() && after.prefersLinkAddress()) {
       // Released programs run this first step without the rules of any later level.
