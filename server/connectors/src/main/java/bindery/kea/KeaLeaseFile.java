@@ -51,6 +51,10 @@ final class KeaLeaseFile implements Closeable {
   private @Nullable LeaseFileColumns columns; // null until the header is read
   private @Nullable FilePosition position; // null until all rows up to one are read
 
+  private @Nullable LastRowIndex lastRows; // null once the indexed rows are read
+  private long rowsBefore; // in earlier files
+  private long indexedLines;
+
   private KeaLeaseFile(Path path, IdentifiedFile opened, int sortBufferBytes) throws IOException {
     name = path.toString();
     channel = opened.channel();
@@ -165,6 +169,53 @@ final class KeaLeaseFile implements Closeable {
     return entry;
   }
 
+  /**
+   * Adds the unread rows to the index, so that a row with a later one is not returned as current.
+   *
+   * @param before the number of lines in earlier files
+   * @return that number including this file
+   */
+  long addTo(LastRowIndex index, long before) throws IOException, KeaFormatException {
+    if (!readHeader()) {
+      return before;
+    }
+    if (!isScanned) {
+      scanSortedRows();
+    }
+    long offset = lines.offset();
+    long line = lines.lineNumber();
+    if (before == 0 && sorted != null) {
+      seek(sorted.end().offset(), sorted.end().line()); // these supersede no row
+    }
+    long size = channel.size();
+    while (lines.offset() < size && nextLine()) {
+      String address = addressOf(lines.bytes());
+      if (!address.isEmpty()) {
+        index.add(address, before + lines.lineNumber());
+      }
+    }
+    lastRows = index;
+    rowsBefore = before;
+    indexedLines = lines.lineNumber();
+    seek(offset, line);
+    return before + indexedLines;
+  }
+
+  private String addressOf(byte[] row) {
+    try {
+      return requireColumns().splitRequired(row).text("address");
+    } catch (MalformedLeaseException e) {
+      return ""; // reported when the row is read
+    }
+  }
+
+  private boolean isCurrent(LeaseRowCells row, long line) throws MalformedLeaseException {
+    if (line > indexedLines) {
+      lastRows = null;
+    }
+    return lastRows == null || lastRows.isLast(row.text("address"), rowsBefore + line);
+  }
+
   // Rows appended after the file was opened are left out. Otherwise offset() could reach the size
   // at opening, which ends a resync, before all older rows have been returned.
   private void scanSortedRows() throws IOException {
@@ -195,7 +246,7 @@ final class KeaLeaseFile implements Closeable {
   /** Parses a row, together with the next one if both come from the same exchange. */
   private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows) throws IOException {
     SortedRows.Row following = rows.peekSameClient(row);
-    Exchange joined = following == null ? null : join(row.bytes, following.bytes);
+    Exchange joined = following == null ? null : join(row, following);
     if (joined == null) {
       return parseRow(row.bytes, LineRange.of(name, row.line));
     }
@@ -203,10 +254,16 @@ final class KeaLeaseFile implements Closeable {
     return new Update(new LineRange(name, row.line, row.line, 2), joined);
   }
 
-  private @Nullable Exchange join(byte[] first, byte[] second) {
+  private @Nullable Exchange join(SortedRows.Row first, SortedRows.Row second) {
     try {
-      return LeaseRowParser.of(requireColumns().split(first))
-          .toExchangeWith(LeaseRowParser.of(requireColumns().split(second)));
+      LeaseRowCells one = requireColumns().split(first.bytes);
+      LeaseRowCells other = requireColumns().split(second.bytes);
+      boolean isCurrent = isCurrent(one, first.line);
+      Exchange joined =
+          isCurrent == isCurrent(other, second.line)
+              ? LeaseRowParser.of(one).toExchangeWith(LeaseRowParser.of(other))
+              : null;
+      return joined == null ? null : joined.toBuilder().setCurrent(isCurrent).build();
     } catch (MalformedLeaseException e) {
       return null; // parsing the rows one by one reports the error with its line
     }
@@ -242,11 +299,14 @@ final class KeaLeaseFile implements Closeable {
 
   private FeedEntry parseRow(byte[] row, LineRange line) {
     try {
-      LeaseRowParser parser = LeaseRowParser.of(requireColumns().split(row));
+      LeaseRowCells cells = requireColumns().split(row);
+      LeaseRowParser parser = LeaseRowParser.of(cells);
       Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
       return ignoreReason.isPresent()
           ? new Ignored(line, ignoreReason.get().label())
-          : new Update(line, parser.toExchange());
+          : new Update(
+              line,
+              parser.toExchange().toBuilder().setCurrent(isCurrent(cells, line.first())).build());
     } catch (InvalidClientException e) {
       return new Skipped(line, String.valueOf(e.getMessage()));
     } catch (MalformedLeaseException e) {

@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  * ({@link SortedRows}).
  *
  * <p>No row is flagged as a copy. The file is a journal in which the last row of an address wins,
- * so rows are sent as ordered events. The cluster applies the same rule: within one feeder, the
- * later sequence wins at equal CLT. If another feeder has reported the lease since, that report has
- * a newer CLT or is an end, which no put at equal CLT undoes. Sending only the active leases, as
- * copies, would require the whole file in memory.
+ * so rows are sent as ordered events. That last row is flagged as current, so that the cluster
+ * applies it even with an older CLT. Sending only the active leases, as copies, would require the
+ * whole file in memory.
  *
  * <pre>{@code
  * File   := Header LF (Row LF)*           text after the last LF is incomplete and ignored
@@ -57,6 +56,7 @@ public final class KeaLeaseFileReader implements FeedInput {
       if (!anyHeader) {
         throw new KeaFormatException(base + ": no header line (expected address,duid,...)");
       }
+      LeaseFileSet.findLastRows(set);
       return new KeaLeaseFileReader(set, bytesTotal);
     } catch (IOException | KeaFormatException | RuntimeException e) {
       LeaseFileSet.close(set);

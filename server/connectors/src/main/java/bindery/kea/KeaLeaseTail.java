@@ -47,6 +47,7 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
   private long lastSeenNanos;
   private long lastPollNanos;
   private long rotations;
+  private boolean isIndexed;
 
   private KeaLeaseTail(
       Path base, Duration interval, LongSupplier nanoClock, Collection<KeaLeaseFile> files)
@@ -155,8 +156,13 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     }
   }
 
-  private static @Nullable FeedEntry readRow(KeaLeaseFile file) throws IOException, GapException {
+  private @Nullable FeedEntry readRow(KeaLeaseFile file) throws IOException, GapException {
     try {
+      if (!isIndexed) {
+        // Also after resuming: the cluster may have rows from beyond the saved position.
+        LeaseFileSet.findLastRows(files);
+        isIndexed = true;
+      }
       return file.next();
     } catch (KeaFormatException e) {
       throw new GapException(String.valueOf(e.getMessage()));

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a Kea lease file together with the files left by Kea's lease file cleanup (LFC). The order
@@ -18,6 +20,7 @@ import java.util.Optional;
  * so that the open files form a set that existed at one moment. Later renames do not affect them.
  */
 final class LeaseFileSet {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseFileSet.class);
   private static final int ATTEMPTS_MAX = 5;
 
   private LeaseFileSet() {}
@@ -68,6 +71,24 @@ final class LeaseFileSet {
         base
             + ": cannot open the lease files because Kea's lease file cleanup (LFC) kept renaming"
             + " them; try again");
+  }
+
+  /**
+   * Reads ahead to find the last row of each lease. Call this once, before the first row is read.
+   *
+   * @throws KeaFormatException if a file is not a DHCPv6 lease file
+   */
+  static void findLastRows(Iterable<KeaLeaseFile> files) throws IOException, KeaFormatException {
+    LastRowIndex index = new LastRowIndex();
+    long lines = 0;
+    for (KeaLeaseFile file : files) {
+      lines = file.addTo(index, lines);
+    }
+    if (index.hasOverflowed()) {
+      LOG.warn(
+          "event=lease_order_unknown more than three million leases have changed since Kea's last lease file cleanup,"
+              + " so a backdated lease may be ignored; lower Kea's lfc-interval, and resync after the next cleanup");
+    }
   }
 
   static void close(Iterable<KeaLeaseFile> files) throws IOException {

@@ -126,6 +126,7 @@ public final class ItemMapper {
             .setCopy(input.getCopy())
             .setRelaysUnknown(input.getRelaysUnknown())
             .setOneLeasePerAddress(input.getOneLeasePerAddress())
+            .setCurrent(input.getCurrent())
             .setSpace(input.getSpace())
             .setHardwareAddress(hardwareAddress(input.getHardwareAddress(), ignored));
     if (input.hasSubnetId()) {

@@ -50,6 +50,8 @@ final class KeaReconciler {
   private final StaleLeaseProbe staleProbe;
   private final RecentGrantTracker recentGrants;
   private long longestLifetimeSeconds;
+  // Whether the leases of one server are all that the source has.
+  private boolean isOnlyServer;
   // Counted by the feed's thread as the acknowledgements arrive.
   private final AtomicLong updatedLeases = new AtomicLong();
 
@@ -165,6 +167,7 @@ final class KeaReconciler {
     List<String> serverSummaries = new ArrayList<>();
     List<String> incompleteReasons = pollResult.incompleteReasons();
     longestLifetimeSeconds = 0;
+    isOnlyServer = pollResult.toRead().size() == 1 && incompleteReasons.isEmpty();
     updatedLeases.set(0);
     unreported.begin(keaClock.instant().getEpochSecond(), isAfterGap);
     rollbackDetector.begin();
@@ -199,6 +202,9 @@ final class KeaReconciler {
       feed.awaitSyncItems(generation);
       if (incompleteReasons.isEmpty() && staleProbe.hasSuspects()) {
         probeStaleLeases(pollResult.toRead(), generation, incompleteReasons);
+      }
+      if (incompleteReasons.isEmpty() && !isOnlyServer) {
+        feedBackdatedLeases(pollResult, generation, incompleteReasons);
       }
       boolean isIncomplete = !incompleteReasons.isEmpty() || failures.count() > 0;
       EndSync end = EndSync.newBuilder().setIncomplete(isIncomplete).build();
@@ -352,6 +358,23 @@ final class KeaReconciler {
     feed.awaitSyncItems(generation);
   }
 
+  // No single server of a pair has the current state. Without it, the sweep would remove the lease.
+  private void feedBackdatedLeases(
+      PollResult pollResult, long generation, List<String> incompleteReasons)
+      throws SyncAbortedException, InterruptedException {
+    try {
+      for (LeaseKey key : rollbackDetector.rolledBackLeases()) {
+        KeaLease newest = LeaseRechecker.fetchNewest(pollResult, key);
+        if (newest != null && isActive(newest)) {
+          Exchange.Builder copy = newest.toExchange().toBuilder().setCopy(true).setCurrent(true);
+          feed.putSyncItem(generation, Item.newBuilder().setExchange(copy).build(), result -> {});
+        }
+      }
+    } catch (IOException | MalformedLeaseException e) {
+      incompleteReasons.add(String.valueOf(e.getMessage()));
+    }
+  }
+
   private boolean collectNewestExchange(JsonNode lease) {
     try {
       KeaLease parsed = LeaseJsonParser.parse(lease);
@@ -424,7 +447,10 @@ final class KeaReconciler {
           recentGrants.recordRead(parsed.key(), parsed.cltt(), now)
               && unreported.hasUnreportedLeases();
       boolean isCopy = !isResentAsUpdate && !reorderDetector.isUnresolved(held);
-      Item item = Item.newBuilder().setExchange(held.toBuilder().setCopy(isCopy)).build();
+      Item item =
+          Item.newBuilder()
+              .setExchange(held.toBuilder().setCopy(isCopy).setCurrent(isCopy && isOnlyServer))
+              .build();
       if (item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX) {
         failures.add(
             address,

@@ -200,7 +200,7 @@ final class LeaseRechecker {
   }
 
   // Returns the newest version on any server, active or ended; null if no server has the lease.
-  private static @Nullable KeaLease fetchNewest(PollResult pollResult, LeaseKey key)
+  static @Nullable KeaLease fetchNewest(PollResult pollResult, LeaseKey key)
       throws IOException, MalformedLeaseException, InterruptedException {
     KeaLease newest = null;
     for (KeaHaClient kea : pollResult.toRead()) {

@@ -80,18 +80,6 @@ final class BindingChooser {
         : overlay.binding(primary);
   }
 
-  /** Returns the binding that an exchange without leases updates. */
-  BindingRecord chooseWithoutLease(BindingKey primary, DecodedExchange exchange) {
-    if (overlay.rules().storesLinePerLease() && exchange.relayed()) {
-      BindingRecord onLine =
-          overlay.binding(primary.forLine(ClientLine.of(exchange).pathHash(), false));
-      if (!onLine.leases().isEmpty()) {
-        return onLine;
-      }
-    }
-    return overlay.binding(primary);
-  }
-
   private BindingRecord choose(
       BindingKey key, ClientLine line, boolean isRegistered, @Nullable BindingRecord own) {
     if (isRegistered) {
@@ -120,13 +108,18 @@ final class BindingChooser {
     }
     BindingRecord primary = overlay.binding(binding.key().primary());
     if (primary.leases().isEmpty()) {
-      primary.copyAttributesFrom(binding);
-      primary.setLastChange(now);
-      for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
-        overlay.remove(binding, lease.key());
-        overlay.put(primary, lease, true);
-      }
-      binding.clearAttributes();
+      transfer(binding, primary, now);
     }
+  }
+
+  /** Moves all leases and the attributes to another binding of the same client and link. */
+  void transfer(BindingRecord from, BindingRecord to, long now) {
+    to.copyAttributesFrom(from);
+    to.setLastChange(now);
+    for (LeaseRecord lease : List.copyOf(from.leases().values())) {
+      overlay.remove(from, lease.key());
+      overlay.put(to, lease, true);
+    }
+    from.clearAttributes();
   }
 }

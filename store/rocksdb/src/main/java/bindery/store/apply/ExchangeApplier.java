@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,9 +90,10 @@ final class ExchangeApplier {
    *
    * @return null if it was accepted in full
    */
-  ItemResult.@Nullable Builder apply(ExchangePrefetcher prefetcher, int item, ItemOrigin origin) {
+  ItemResult.@Nullable Builder apply(
+      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, CurrentStateRule current) {
     try {
-      return apply(prefetcher.get(item, overlay), origin);
+      return apply(prefetcher.get(item, overlay), origin, current);
     } catch (RejectedItemException e) {
       return ItemResult.newBuilder()
           .setOutcome(ItemResult.Outcome.REJECTED)
@@ -100,7 +102,8 @@ final class ExchangeApplier {
     }
   }
 
-  private ItemResult.@Nullable Builder apply(DecodedExchange exchange, ItemOrigin origin)
+  private ItemResult.@Nullable Builder apply(
+      DecodedExchange exchange, ItemOrigin origin, CurrentStateRule current)
       throws RejectedItemException {
     if (!exchange.linkName().isEmpty() && links.topology().byName(exchange.linkName()).isEmpty()) {
       throw new RejectedItemException(
@@ -122,8 +125,15 @@ final class ExchangeApplier {
     OptionalInt link = links.byHint(hint, exchange.relayData());
     List<LeaseDecision> decisions = lookUpLeases(exchange, hint, link, sizeCheck);
     resolveConflicts(exchange, decisions, resolver);
+    Consumer<LeaseDecision> reconsider =
+        decision -> {
+          if (!decision.applies && exchange.isCurrent() && rules.followsServerOrder()) {
+            current.reconsider(decision, exchange);
+          }
+        };
+    decisions.forEach(reconsider);
     if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
-      ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck);
+      ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
     }
     chooseBindings(exchange, decisions, sizeCheck);
     sizeCheck.check(exchange, decisions);
@@ -146,13 +156,20 @@ final class ExchangeApplier {
                 client != null && !overlay.binding(new BindingKey(id, client)).leases().isEmpty());
     if (link.isPresent() && client != null) {
       BindingRecord binding =
-          new BindingChooser(overlay)
-              .chooseWithoutLease(new BindingKey(link.getAsInt(), client), exchange);
+          new BindingMover(overlay, exchange, now)
+              .chooseWithoutLease(new BindingKey(link.getAsInt(), client));
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
             new LeasePeriodTracker(overlay, resolver.origin().state(), exchange.cltt(), now);
-        new AttributeUpdater(overlay, exchange, periods, now).update(binding);
+        AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
+        if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
+          if (!new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck)) {
+            return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+          }
+        } else {
+          attributes.update(binding);
+        }
         overlay.history().finishChange();
         return null;
       }
@@ -312,11 +329,15 @@ final class ExchangeApplier {
     }
     for (BindingRecord binding : clientBindings) {
       if (resolver.attributesBeat(binding.cltt())) {
-        boolean staysOnLine =
-            attributes.isFromOtherLine(binding) && !isMovedBySeen(binding, exchange, decisions);
-        if (!staysOnLine && sizeCheck.attributesFit(exchange, binding)) {
+        boolean isUpdated = sizeCheck.attributesFit(exchange, binding);
+        if (isUpdated && attributes.isFromOtherLine(binding)) {
+          isUpdated =
+              isSeen(binding, decisions)
+                  && new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck);
+        } else if (isUpdated) {
           attributes.update(binding);
-        } else { // ending leases must succeed even if the attributes do not fit
+        }
+        if (!isUpdated) { // ending leases must succeed even if the attributes do not fit
           binding.setCltt(exchange.cltt());
           overlay.markChanged(binding);
         }
@@ -340,17 +361,13 @@ final class ExchangeApplier {
     }
   }
 
-  /** A SEEN moves a binding as an exchange without leases would. */
-  private boolean isMovedBySeen(
-      BindingRecord binding, DecodedExchange exchange, List<LeaseDecision> decisions) {
-    return binding.equals(
-            new BindingChooser(overlay).chooseWithoutLease(binding.key().primary(), exchange))
-        && decisions.stream()
-            .anyMatch(
-                decision ->
-                    decision.applies
-                        && decision.update.operation() == Operation.SEEN
-                        && binding.equals(decision.holder));
+  private static boolean isSeen(BindingRecord binding, List<LeaseDecision> decisions) {
+    return decisions.stream()
+        .anyMatch(
+            decision ->
+                decision.applies
+                    && decision.update.operation() == Operation.SEEN
+                    && binding.equals(decision.holder));
   }
 
   private static void addClientBinding(
@@ -385,7 +402,7 @@ final class ExchangeApplier {
     times.granted = lease.granted();
     times.preferredEnd = DhcpTime.end(from, lease.preferred());
     times.validEnd = DhcpTime.end(from, lease.valid());
-    times.cltt = exchange.cltt();
+    times.cltt = decision.rank(exchange);
     times.since = exchange.cltt();
     LeaseRecord granted =
         LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
@@ -405,7 +422,7 @@ final class ExchangeApplier {
     }
     target.setLastChange(now);
     attributes.setFirstLine(target, decision.line);
-    if (decision.createsBinding) {
+    if (decision.createsBinding || (decision.overrules && target.leases().size() == 1)) {
       attributes.update(target);
     }
     links.trackRelay(granted, target.link(), target.relayData(), overlay.relayLinks());
@@ -432,13 +449,13 @@ final class ExchangeApplier {
       LeaseKey key = replaced.lease().key();
       // The same exchange may have ended or renewed it.
       if (replaced.lease().equals(holder.leases().get(key))) {
-        periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()));
+        periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()), put);
         overlay.remove(holder, key);
         holder.setLastChange(now);
         overlay.putTombstone(
             key,
             new Tombstone(
-                holder.client(), exchange.cltt(), origin.feeder(), origin.sequence(), now));
+                holder.client(), put.rank(exchange), origin.feeder(), origin.sequence(), now));
       }
     }
   }
@@ -458,7 +475,7 @@ final class ExchangeApplier {
     FormerBinding former =
         decision.tombstone == null ? FormerBinding.NONE : decision.tombstone.former();
     if (decision.holder != null && decision.existing != null) {
-      periods.end(decision.holder, decision.existing, decision.update);
+      periods.end(decision.holder, decision.existing, decision);
       client = decision.holder.client();
       former = FormerBinding.of(decision.holder, rules);
       overlay.remove(decision.holder, key);
@@ -467,7 +484,13 @@ final class ExchangeApplier {
     overlay.putTombstone(
         key,
         new Tombstone(
-            client, exchange.cltt(), origin.feeder(), origin.sequence(), now, null, former));
+            client,
+            decision.rank(exchange),
+            origin.feeder(),
+            origin.sequence(),
+            now,
+            null,
+            former));
   }
 
   /** Records the source as a holder of the lease, even if its update is stale. */

@@ -157,6 +157,11 @@ final class ExchangeSizeCheck {
     return bytes <= limits.bindingBytes() || bytes <= binding.rowBytes();
   }
 
+  boolean mergeFits(DecodedExchange exchange, BindingRecord to, BindingRecord from) {
+    return to.leases().size() + from.leases().size() <= BindingRecord.LEASES_MAX
+        && projectedBytes(exchange, from, to.leaseBytes()) <= limits.bindingBytes();
+  }
+
   private void checkTotal(long bytes) throws RejectedItemException {
     if (bytes > limits.exchangeBytes()) {
       throw new RejectedItemException(

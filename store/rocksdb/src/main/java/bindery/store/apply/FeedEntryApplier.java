@@ -277,7 +277,12 @@ final class FeedEntryApplier {
           }
         }
         ItemResult.Builder result =
-            part.applier().apply(prefetcher, i, origin(source, feeder, sequence));
+            part.applier()
+                .apply(
+                    prefetcher,
+                    i,
+                    origin(source, feeder, sequence),
+                    new CurrentStateRule(source, feeder, time));
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
           markFedUnlessSyncing(source);
         }
@@ -289,6 +294,9 @@ final class FeedEntryApplier {
         source.setSyncGeneration(source.getSyncGeneration() + 1);
         part.overlay().counts().onResyncBegun(source.getId());
         feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
+        if (rules.followsServerOrder()) {
+          new CurrentStateRule(source, feeder, time).onResyncBegun(sequence);
+        }
         startMarkingIfNeeded(source);
         yield null;
       }

@@ -2,6 +2,7 @@ package bindery.store.apply;
 
 import bindery.store.history.ClientLine;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
@@ -29,10 +30,32 @@ final class LeaseDecision {
   List<Replaced> replaced = List.of();
 
   boolean applies;
+
+  /** True if the update applies only because it is the server's current state. */
+  boolean overrules;
+
   boolean createsBinding;
 
   LeaseDecision(DecodedLease update) {
     this.update = update;
+  }
+
+  /**
+   * Returns the CLT that ranks the stored result. An update that overrules ranks above what it
+   * replaces, so that a replay of the server's journal does not bring that back. A copy comes from
+   * no journal.
+   */
+  long rank(DecodedExchange exchange) {
+    if (!overrules || exchange.copy()) {
+      return exchange.cltt();
+    }
+    long rank = exchange.cltt();
+    for (Replaced other : replaced) {
+      rank = Math.max(rank, other.lease().cltt() + 1);
+    }
+    return Math.max(
+        rank,
+        existing != null ? existing.cltt() + 1 : tombstone != null ? tombstone.cltt() + 1 : 0);
   }
 
   record Replaced(BindingRecord holder, LeaseRecord lease) {}

@@ -54,6 +54,9 @@ final class LeasePeriodTracker {
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
     LeaseRecord existing = decision.existing;
     BindingRecord holder = decision.holder;
+    if (decision.overrules) {
+      return putBackdated(decision, target, lease);
+    }
     if (existing == null || holder == null) {
       return start(lease, effectiveTime);
     }
@@ -75,6 +78,43 @@ final class LeasePeriodTracker {
         lease, history.periodStart(holder.leases().getOrDefault(lease.key(), existing)));
   }
 
+  /** The CLT does not say when the server made this change, so the time before now is uncertain. */
+  private LeaseRecord putBackdated(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
+    LeaseRecord existing = decision.existing;
+    BindingRecord holder = decision.holder;
+    long unchangedUntil = decision.tombstone == null ? now : decision.tombstone.end();
+    if (existing != null && holder != null) {
+      boolean isInPlace = isSameLocation(holder, target, decision.line);
+      if (isInPlace && expiry(existing) > now && expiry(lease) > now) {
+        started.add(lease.key());
+        return history.startPeriod(lease, history.periodStart(existing));
+      }
+      Reason moved = holder.client().equals(target.client()) ? Reason.MOVED : Reason.REASSIGNED;
+      endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : moved);
+      unchangedUntil = expiry(existing);
+    }
+    long earliest = earliestChange(unchangedUntil);
+    if (earliest < now - 1) {
+      history.addLate(lease.key(), target.client(), false, earliest, earliest, now);
+    }
+    return start(lease, now);
+  }
+
+  private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
+    history.endPeriod(
+        holder,
+        existing,
+        earliestChange(toClusterTime(existing.cltt())),
+        now,
+        existing.cltt(),
+        reason);
+  }
+
+  // A change that only a resync finds was missed in spite of the feeder's confirmations.
+  private long earliestChange(long lastKnown) {
+    return feeder.isLive() ? Math.max(lastKnown, feeder.coveredUntil() - 1) : lastKnown;
+  }
+
   // A lease can change its binding without a move, for example when its peer-address changes.
   private static boolean isSameLocation(BindingRecord holder, BindingKey target, ClientLine line) {
     return holder.key().equals(target)
@@ -83,9 +123,13 @@ final class LeasePeriodTracker {
   }
 
   /** Ends the period of a prefix that the client's prefix of another length replaces. */
-  void replace(BindingRecord holder, LeaseRecord existing, Duid client) {
+  void replace(BindingRecord holder, LeaseRecord existing, Duid client, LeaseDecision put) {
     Reason reason = holder.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
-    history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+    if (put.overrules) {
+      endBackdated(holder, existing, reason);
+    } else {
+      history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+    }
   }
 
   private LeaseRecord start(LeaseRecord lease, long since) {
@@ -93,7 +137,8 @@ final class LeasePeriodTracker {
     return history.startPeriod(lease, since);
   }
 
-  void end(BindingRecord holder, LeaseRecord existing, DecodedLease end) {
+  void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
+    DecodedLease end = decision.update;
     Reason reason =
         switch (end.reason()) {
           case RELEASED -> Reason.RELEASED;
@@ -103,6 +148,8 @@ final class LeasePeriodTracker {
         };
     if (!overlay.rules().provesHistory()) {
       history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    } else if (decision.overrules && end.endedAt() == 0) {
+      endBackdated(holder, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // A feeder has resent the end of an earlier period, so that time says nothing about this one.
       history.endPeriod(holder, existing, toClusterTime(existing.cltt()), now, cltt, reason);

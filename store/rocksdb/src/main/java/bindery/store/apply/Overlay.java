@@ -11,6 +11,7 @@ import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.ChangeCollector;
 import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingCodec;
@@ -187,6 +188,20 @@ final class Overlay {
       updateSize(entry);
     }
     return entry.record;
+  }
+
+  /** Returns the keys of a client's bindings on one link, without its registered addresses. */
+  Set<BindingKey> linesOf(BindingKey primary) {
+    Set<BindingKey> keys = new TreeSet<>();
+    bindings.keySet().stream().filter(key -> key.primary().equals(primary)).forEach(keys::add);
+    try (RowIterator index =
+        reader.prefix(ColumnFamily.CLIENT, Keys.client(Keys.GLOBAL_SPACE, primary))) {
+      while (index.next()) {
+        keys.add(Keys.parseClient(index.key()).binding());
+      }
+    }
+    keys.removeIf(BindingKey::isRegistered);
+    return keys;
   }
 
   private byte @Nullable [] read(BindingKey key) {

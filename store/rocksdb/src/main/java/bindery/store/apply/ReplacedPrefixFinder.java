@@ -11,6 +11,7 @@ import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Finds the prefixes that a put replaces at a server with one lease for each address: those of the
@@ -26,7 +27,8 @@ final class ReplacedPrefixFinder {
       List<LeaseDecision> decisions,
       Overlay overlay,
       ConflictResolver resolver,
-      ExchangeSizeCheck sizeCheck)
+      ExchangeSizeCheck sizeCheck,
+      Consumer<LeaseDecision> onStale)
       throws RejectedItemException {
     for (LeaseDecision decision : decisions) {
       if (decision.applies
@@ -37,6 +39,9 @@ final class ReplacedPrefixFinder {
             otherLengths(decision.update.key(), resolver.origin().source(), overlay, sizeCheck);
         decision.applies = others.stream().allMatch(other -> resolver.putReplaces(other.lease()));
         decision.replaced = others;
+        if (!decision.applies) {
+          onStale.accept(decision);
+        }
       }
     }
   }

@@ -125,6 +125,7 @@ public final class UnchangedDetector {
             feeder.getId(),
             0,
             new FeederState(0, futureAfter, 0, 0, false));
+    CurrentStateRule current = CurrentStateRule.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {
       Overlay overlay = new Overlay(reader, rules, time);
@@ -139,9 +140,9 @@ public final class UnchangedDetector {
       do {
         if (isComparable(items.get(next))) {
           marked.clear();
-          long before = overlay.modifications() + samples;
-          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin);
-          if (before == overlay.modifications() + samples
+          long before = overlay.modifications() + samples + current.differences();
+          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
+          if (before == overlay.modifications() + samples + current.differences()
               && (outcome == null || outcome.getOutcome() == ItemResult.Outcome.STALE)) {
             result.set(next, unchanged(outcome == null ? List.of() : outcome.getStaleLeasesList()));
           }

@@ -124,6 +124,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
 
+  /**
+   * A server's current state replaces a stored lease with a newer CLT, and an expired lease keeps
+   * no binding from moving to its line.
+   */
+  public boolean followsServerOrder() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
   /** A lease is on the link that both its subnet id and its own address or prefix select. */
   public boolean followsServerSubnet() {
     return level >= LEVEL_OF_SERVER_ORDER;

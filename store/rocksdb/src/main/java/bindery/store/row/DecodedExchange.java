@@ -49,6 +49,7 @@ public record DecodedExchange(
     boolean copy,
     boolean relaysUnknown,
     boolean hasOneLeasePerAddress,
+    boolean isCurrent,
     List<DecodedLease> leases) {
 
   private static final int OPTION_DATA_MAX = 0xffff;
@@ -179,6 +180,7 @@ public record DecodedExchange(
         message.getCopy(),
         message.getRelaysUnknown() && !message.getRelayed(),
         message.getOneLeasePerAddress(),
+        message.getCurrent(),
         leases);
   }
 

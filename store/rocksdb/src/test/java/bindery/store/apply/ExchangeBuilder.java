@@ -74,6 +74,11 @@ public final class ExchangeBuilder {
     return this;
   }
 
+  public ExchangeBuilder current() {
+    exchange.setCurrent(true);
+    return this;
+  }
+
   /** Sets the flags that the Kea feeders set. */
   public ExchangeBuilder fromKea() {
     exchange.setRelaysUnknown(true).setOneLeasePerAddress(true);
