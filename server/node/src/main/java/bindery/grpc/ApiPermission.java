@@ -29,6 +29,7 @@ enum ApiPermission {
   private static final Map<String, ApiPermission> BY_METHOD =
       Map.ofEntries(
           Map.entry(FeedGrpc.getStreamMethod().getFullMethodName(), FEED),
+          Map.entry(FeedGrpc.getReportFindingsMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getPutLinkMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getChangeLinksMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getListLinksMethod().getFullMethodName(), VIEW_STATUS),

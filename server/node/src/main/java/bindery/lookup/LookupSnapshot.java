@@ -143,6 +143,8 @@ final class LookupSnapshot implements AutoCloseable {
                 + " has been silent since "
                 + Instant.ofEpochSecond(source.getLastItemMillis() / 1_000)
                 + ", so later grants and renewals are missing");
+      } else {
+        warnings.addAll(SourceCaveats.of(view, source));
       }
     }
     return warnings;

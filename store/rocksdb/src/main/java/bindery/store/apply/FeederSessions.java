@@ -6,6 +6,7 @@ import bindery.log.v1.Job;
 import bindery.log.v1.OpenResult;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Refusal;
+import bindery.log.v1.ReportFindings;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.store.history.CoverageTracker;
@@ -131,6 +132,9 @@ public final class FeederSessions {
       coverage.onOpen(source, feeder, request.getLongRunning(), isNewEpoch);
     }
     feeder.setSession(index);
+    if (request.getLongRunning() && rules.storesFindings() && feeder.getLiveSince() == 0) {
+      feeder.setLiveSince(time.unixMillis() / 1_000);
+    }
     if (request.getLongRunning() && rules.storesLongRunning()) {
       source.setLongRunning(true);
     }
@@ -178,6 +182,31 @@ public final class FeederSessions {
     if (rules.provesHistory()) {
       coverage.onFeederRemoved(source, feeder);
     }
+  }
+
+  /** Writes a feeder's new findings, or returns why it cannot. */
+  Optional<Refusal> replaceFindings(ReportFindings report, RowBatch batch) {
+    if (!rules.storesFindings()) {
+      return Optional.of(
+          Refusal.newBuilder()
+              .setCode(Refusal.Code.NOT_SUPPORTED)
+              .setMessage(
+                  "the cluster's level is too low for findings; run bindery upgrade finalize")
+              .build());
+    }
+    Source.Builder source = findSource(report.getSource());
+    Feeder.Builder feeder = source == null ? null : findFeeder(source, report.getFeeder());
+    if (source == null || feeder == null) {
+      return Optional.of(
+          Refusal.newBuilder()
+              .setCode(Refusal.Code.NOT_FOUND)
+              .setMessage("feeder " + report.getFeeder() + " has not opened a session yet")
+              .build());
+    }
+    coverage.beforeFindings(source, feeder, report.getFindingsList());
+    feeder.clearFindings().addAllFindings(report.getFindingsList());
+    writeTo(batch);
+    return Optional.empty();
   }
 
   void markSeen(Feeder.Builder feeder) {

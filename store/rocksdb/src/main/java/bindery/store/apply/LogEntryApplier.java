@@ -112,6 +112,10 @@ public final class LogEntryApplier {
           removeSource(reader, rules, batch, command.getRemoveSource(), time, result);
       case REMOVE_FEEDER ->
           removeFeeder(reader, rules, batch, command.getRemoveFeeder(), time, result);
+      case REPORT_FINDINGS ->
+          newSessions(reader, rules, time)
+              .replaceFindings(command.getReportFindings(), batch)
+              .ifPresent(result::setRefusal);
       case FORCE_RESYNC -> forceResync(reader, rules, batch, command.getForceResync(), time);
       case SKIPPED -> skip(reader, batch, position, result);
       case KIND_NOT_SET ->

@@ -3,6 +3,7 @@ package bindery.store.history;
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
+import bindery.log.v1.FeederFinding;
 import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.Source;
@@ -12,6 +13,7 @@ import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
 import bindery.store.model.LevelRules;
 import bindery.store.model.ServerClock;
+import java.util.List;
 
 /**
  * Advances the time up to which each live feeder has confirmed its server's changes, and stores
@@ -25,6 +27,9 @@ public final class CoverageTracker {
   private static final long CLOCK_BEHIND_SECONDS_MAX = 300;
   // The estimate of a server's clock is low by the delivery time.
   private static final long DELIVERY_SECONDS = 5;
+
+  // A feeder may confirm this much time before it notices that it misses updates.
+  private static final long FINDING_DELAY_SECONDS_MAX = 60;
 
   private final SourceGapLog gaps;
   private final long now;
@@ -102,7 +107,9 @@ public final class CoverageTracker {
     } else if (item.hasAlive() && !coverage.getExplicit()) {
       if (canConfirm && !feeder.getSyncOpen() && !coverage.getIncomplete()) {
         boolean isUnbroken =
-            !coverage.getInterrupted() && !gaps.isSilentSince(coverage.getAccountedUntil());
+            !coverage.getInterrupted()
+                && !missesUpdates(feeder.getFindingsList())
+                && !gaps.isSilentSince(coverage.getAccountedUntil());
         advance(source, coverage, isUnbroken ? 0 : now, now);
       }
     }
@@ -113,10 +120,23 @@ public final class CoverageTracker {
     long until = Math.min(now, report.getUntil() - ahead);
     long since = report.getSince() == 0 ? 0 : report.getSince() - ahead;
     if (ahead < -CLOCK_BEHIND_SECONDS_MAX
+        || missesUpdates(feeder.getFindingsList())
         || (since == 0 && feeder.getCoverage().getInterrupted())) {
       since = until;
     }
     advance(source, feeder.getCoverageBuilder(), since, until);
+  }
+
+  /** Notes new findings. While one says that updates are missed, confirmations cover no time. */
+  public void beforeFindings(
+      Source.Builder source, Feeder.Builder feeder, List<FeederFinding> next) {
+    if (missesUpdates(next) != missesUpdates(feeder.getFindingsList())) {
+      gaps.add(source, Reason.MISSED, now - FINDING_DELAY_SECONDS_MAX, now);
+    }
+  }
+
+  private static boolean missesUpdates(List<FeederFinding> findings) {
+    return findings.stream().anyMatch(FeederFinding::getMissesUpdates);
   }
 
   /** Covers the time from {@code since}, or from the last confirmation if that is 0. */

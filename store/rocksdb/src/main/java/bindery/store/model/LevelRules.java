@@ -111,6 +111,11 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_REPAIRS;
   }
 
+  /** The store records each feeder's findings about its server, and since when it is live. */
+  public boolean storesFindings() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
   /** The store counts the leases of each new source, so that a sweep can skip its scan. */
   public boolean countsLeases() {
     return level >= LEVEL_OF_COVERAGE;

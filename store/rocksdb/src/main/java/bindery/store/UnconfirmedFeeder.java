@@ -1,0 +1,52 @@
+package bindery.store;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederCoverage;
+import bindery.log.v1.Source;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Describes a live feeder that has not confirmed for a minute that it receives all updates.
+ *
+ * @param seconds the time since its last confirmation, or since its start if it has sent none
+ */
+public record UnconfirmedFeeder(String name, long seconds) {
+  private static final long SECONDS_MAX = 60;
+
+  /**
+   * Returns such feeders of a source. None can confirm during a resync or a sweep, so these are
+   * exempt.
+   */
+  public static List<UnconfirmedFeeder> findAll(StoreView view, Source source) {
+    long now = view.clusterTimeMillis() / 1_000;
+    List<UnconfirmedFeeder> found = new ArrayList<>();
+    for (Feeder feeder : source.getFeedersList()) {
+      long lastItem = feeder.getLastItemMillis() / 1_000;
+      long since = Math.max(feeder.getCoverage().getAccountedUntil(), feeder.getLiveSince());
+      long seconds = now - (since == 0 ? lastItem : since);
+      if (feeder.hasCoverage() && seconds > secondsMax(view, feeder.getCoverage())) {
+        boolean isResyncing =
+            now - lastItem <= SECONDS_MAX && (feeder.getSyncOpen() || isSweeping(view, source));
+        if (!isResyncing) {
+          found.add(new UnconfirmedFeeder(feeder.getName(), seconds));
+        }
+      }
+    }
+    return found;
+  }
+
+  // The API allows long intervals between heartbeats, and some feeders confirm only with those.
+  private static long secondsMax(StoreView view, FeederCoverage coverage) {
+    boolean usesHeartbeats =
+        coverage.getConfirmed() && !coverage.getExplicit() && !coverage.getInterrupted();
+    return usesHeartbeats
+        ? Math.max(SECONDS_MAX, view.effectiveSettings().getSourceSilentAfterSeconds())
+        : SECONDS_MAX;
+  }
+
+  private static boolean isSweeping(StoreView view, Source source) {
+    return view.jobs().stream()
+        .anyMatch(job -> job.getSweep().getSource().equals(source.getName()));
+  }
+}
