@@ -137,10 +137,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
               .build());
       response.onCompleted();
     } catch (StoreException e) {
-      LOG.error(
-          "event=store_fault cannot read the store during verification; stop the node,"
-              + " check the disk and rebuild the store (see store_fault in docs/logs.md)",
-          e);
+      LOG.error("event=store_fault cannot read the store during verification; check the disk", e);
       response.onError(
           Status.INTERNAL
               .withDescription("cannot read the store: " + e.getMessage())

@@ -114,9 +114,7 @@ final class ContentHashHandler implements AutoCloseable {
       return;
     } catch (RuntimeException e) {
       LOG.error(
-          "event=content_hash_failed revision={} cannot read the store for bindery hash,"
-              + " and the node exits if the store is corrupt; check the disk, then restart the"
-              + " node",
+          "event=content_hash_failed revision={} cannot read the store for bindery hash; check the disk",
           request.getRevision(),
           e);
       response.onError(

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness, its
- * scrub and the state of the feeders. It has its own thread, so that a slow disk does not delay the
+ * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness and
+ * the state of the feeders. It has its own thread, so that a slow disk does not delay the
  * heartbeats.
  *
  * <p>While the node is cut off from the cluster, it also makes long-running feeders fail over.
@@ -32,21 +32,17 @@ public final class NodeReporter implements AutoCloseable {
   private final Replica replica;
   private final Readiness readiness;
   private final SessionRegistry sessions;
-  private final StoreScrubber scrubber;
   private final FeederTracker feeders = new FeederTracker(System.nanoTime());
 
-  private NodeReporter(
-      Replica replica, Readiness readiness, SessionRegistry sessions, StoreScrubber scrubber) {
-    this.scrubber = scrubber;
+  private NodeReporter(Replica replica, Readiness readiness, SessionRegistry sessions) {
     this.replica = replica;
     this.readiness = readiness;
     this.sessions = sessions;
   }
 
   /** Starts reporting. Close the reporter before the replica. */
-  public static NodeReporter start(
-      Replica replica, Readiness readiness, SessionRegistry sessions, StoreScrubber scrubber) {
-    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, scrubber);
+  public static NodeReporter start(Replica replica, Readiness readiness, SessionRegistry sessions) {
+    NodeReporter reporter = new NodeReporter(replica, readiness, sessions);
     var unused =
         reporter.scheduler.scheduleWithFixedDelay(
             reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -55,7 +51,7 @@ public final class NodeReporter implements AutoCloseable {
 
   private void publish() {
     try {
-      NodeReport.Builder report = NodeReport.newBuilder().setScrub(scrubber.report());
+      NodeReport.Builder report = NodeReport.newBuilder();
       readiness.readinessChecks().stream()
           .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
           .forEach(check -> report.addFailedChecks(check.type().label()));

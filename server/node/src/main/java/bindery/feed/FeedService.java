@@ -68,7 +68,7 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
             FeedLimits.DEFAULT,
             metrics,
             sessions,
-            replica.store()::view);
+            replica::trustedView);
     metrics.registerPendingBytes(feed::pendingBytes);
     return feed;
   }

@@ -188,7 +188,7 @@ public final class LeasequeryServer implements AutoCloseable {
    * @param barrier called once for each valid query
    * @param views pins a store snapshot; the server closes all of them before {@link #close} returns
    * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
-   *     has ended with QueryTerminated, and the node should stop
+   *     has ended with QueryTerminated
    * @throws IOException if the Java runtime does not support TLS
    */
   public static LeasequeryServer start(

@@ -7,9 +7,9 @@ import bindery.admin.NodeInfo;
 import bindery.admin.NodeReporter;
 import bindery.admin.ReadinessMonitor;
 import bindery.admin.ReplicaMetrics;
+import bindery.admin.ScrubMetrics;
 import bindery.admin.SourceWarningLogger;
 import bindery.admin.StoreMetrics;
-import bindery.admin.StoreScrubber;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
 import bindery.console.AdminHttpServer;
@@ -38,6 +38,7 @@ import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.raft.Replica;
+import bindery.raft.StoreScrubber;
 import bindery.watch.WatchService;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -198,9 +199,10 @@ public final class Node implements AutoCloseable {
     health.monitor(replica);
     nodeTls.ifPresent(ownTls -> ownTls.setMembership(replica::isMember));
     StoreScrubber scrubber =
-        add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL), metrics));
+        add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL)));
+    ScrubMetrics.register(metrics, replica, scrubber);
     health.monitor(scrubber);
-    add(NodeReporter.start(replica, health, feederSessions, scrubber));
+    add(NodeReporter.start(replica, health, feederSessions));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
     add(SourceWarningLogger.start(replica));
@@ -215,7 +217,7 @@ public final class Node implements AutoCloseable {
                 ports,
                 options,
                 new ReplicaReadBarrier(replica),
-                replica.store()::view,
+                replica::trustedView,
                 replica.store(),
                 replica::reportCorruption));
     leasequeryServer = leasequery;
@@ -247,7 +249,7 @@ public final class Node implements AutoCloseable {
     LeaseLookup lookup = add(newLookup(replica, leasequery.stats()));
     startStatusPage(nodeInfo, replica, leasequery, lookup);
     AdminService admin = add(new AdminService(replica, nodeInfo));
-    WatchService watch = add(new WatchService(replica.store(), replica.store()::view));
+    WatchService watch = add(new WatchService(replica.store(), replica::trustedView));
     LookupService lookupService = new LookupService(lookup);
     ApiServer api =
         add(
@@ -266,7 +268,7 @@ public final class Node implements AutoCloseable {
     return new LeaseLookup(
         new LookupContext(
             config.identity().node(),
-            replica.store()::view,
+            replica::trustedView,
             new ReplicaReadBarrier(replica),
             () -> stats.answers.size() > 0 || replica.applyLag().entries() > 0,
             source -> FeederActivity.of(replica).isDisconnected(source),

@@ -6,9 +6,10 @@ import bindery.admin.HealthCheck;
 import bindery.admin.HealthCheck.CheckType;
 import bindery.admin.Readiness;
 import bindery.admin.ReplicaHealthChecks;
-import bindery.admin.StoreScrubber;
 import bindery.leasequery.LeasequeryServer;
+import bindery.peer.v1.StoreState;
 import bindery.raft.Replica;
+import bindery.raft.StoreScrubber;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
@@ -104,6 +105,10 @@ final class NodeHealth implements Readiness {
         && (needsQuorum || !leasequery.allowsStaleRead() || isOtherMemberReady(running))) {
       return unready;
     }
+    if (running.storeHealth().hasWrongContent()
+        || (running.storeHealth().state() != StoreState.INTACT && isIntactMemberReady(running))) {
+      return Optional.of("the store is damaged, and waits for a repair");
+    }
     try (StoreView view = running.store().view()) {
       if (view.isTimeContradicted()) {
         return Optional.of("cluster time has jumped ahead of the DHCPv6 servers' clocks");
@@ -118,6 +123,13 @@ final class NodeHealth implements Readiness {
   private static boolean isOtherMemberReady(Replica running) {
     return running.status().members().stream()
         .anyMatch(member -> !member.self() && ClusterHealth.isReady(member));
+  }
+
+  private static boolean isIntactMemberReady(Replica running) {
+    return running.status().members().stream()
+        .filter(ClusterHealth::isReady)
+        .flatMap(member -> member.report().stream())
+        .anyMatch(report -> report.getStore() == StoreState.INTACT);
   }
 
   private Optional<String> storeProblem() {

@@ -157,9 +157,7 @@ public final class ActiveAnswer implements AutoCloseable {
       }
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store; terminating an active leasequery; the"
-              + " node now exits; check the disk and rebuild the store (see store_fault in"
-              + " docs/logs.md)",
+          "event=store_fault cannot read the store; terminating an active leasequery; check the disk",
           e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       service.reportStoreFailure(e);

@@ -49,11 +49,14 @@ public final class ActiveAnswerService implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("active-leasequery-looks"));
 
   // Null while no answer is open.
-  @GuardedBy("this") private @Nullable ChangeDispatcher dispatcher;
+  @GuardedBy("this")
+  private @Nullable ChangeDispatcher dispatcher;
 
-  @GuardedBy("this") private @Nullable ScheduledFuture<?> checkTask;
+  @GuardedBy("this")
+  private @Nullable ScheduledFuture<?> checkTask;
 
-  @GuardedBy("this") private int openAnswers;
+  @GuardedBy("this")
+  private int openAnswers;
 
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
@@ -137,7 +140,8 @@ public final class ActiveAnswerService implements AutoCloseable {
     }
   }
 
-  @GuardedBy("checkLock") private void checkExpiriesAndClock() {
+  @GuardedBy("checkLock")
+  private void checkExpiriesAndClock() {
     ChangeDispatcher running;
     synchronized (this) {
       running = dispatcher;
@@ -156,10 +160,9 @@ public final class ActiveAnswerService implements AutoCloseable {
       }
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store to find expired leases for active"
-              + " leasequeries; the node now exits; check the disk and rebuild the store (see"
-              + " store_fault in docs/logs.md)",
+          "event=store_fault cannot read the store to find expired leases; terminating all active leasequeries; check the disk",
           e);
+      index.all().forEach(answer -> answer.terminate("the server cannot read its store"));
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
       LOG.error(

@@ -138,9 +138,7 @@ public final class Answer implements AutoCloseable {
       }
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store; terminating a leasequery answer; the"
-              + " node now exits, unless this was its warm-up query at startup; check the disk"
-              + " and rebuild the store (see store_fault in docs/logs.md)",
+          "event=store_fault cannot read the store; terminating a leasequery answer; check the disk",
           e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       onStoreFailure.accept(e);

@@ -186,18 +186,16 @@ public final class AnswerFactory {
 
   private Answer failed(
       LeaseQuery query, RuntimeException cause, Consumer<StoreException> onFailure) {
-    LOG.error(
-        "event=answer_fault cannot start the answer to a leasequery; the requestor gets an"
-            + " error status, and the node exits if its store is unreadable; report a bug",
-        cause);
     if (cause instanceof StoreException failure) {
+      LOG.error(
+          "event=store_fault cannot read the store; refusing a leasequery; check the disk", cause);
       onFailure.accept(failure);
+      return terminated(query, "the server cannot read its store");
     }
-    return terminated(
-        query,
-        cause instanceof StoreException
-            ? "the server cannot read its store"
-            : "internal server error");
+    LOG.error(
+        "event=answer_fault cannot start the answer to a leasequery; the requestor gets an error status; report a bug",
+        cause);
+    return terminated(query, "internal server error");
   }
 
   /**
@@ -264,9 +262,7 @@ public final class AnswerFactory {
           new AnswerClock(true, view.clusterTimeMillis(), local, nanoClock).baseTime());
     } catch (StoreException e) {
       LOG.error(
-          "event=store_fault cannot read the store; sending an error reply without"
-              + " base-time; the node now exits; check the disk and rebuild the store (see"
-              + " store_fault in docs/logs.md)",
+          "event=store_fault cannot read the store; sending an error reply without base-time; check the disk",
           e);
       onStoreFailure.accept(e);
       return OptionalLong.empty();

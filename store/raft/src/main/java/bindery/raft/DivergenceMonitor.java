@@ -4,6 +4,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.ForceResync;
 import bindery.peer.v1.Position;
 import bindery.peer.v1.Progress;
+import bindery.peer.v1.StoreState;
 import bindery.raft.model.PeriodicTask;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.RevertDetector;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds a member that has committed an entry that the cluster has lost, which takes a reverted or
- * lying disk. The leader then makes every feeder resync, and the member replaces its store and log.
+ * lying disk. The leader then makes every feeder resync, and the member replaces its store and log
+ * when {@link RepairPolicy} allows it.
  *
  * <p>Only entries within the leader's log can be compared. Confined to the housekeeping thread.
  */
@@ -45,7 +47,7 @@ final class DivergenceMonitor implements PeriodicTask {
       Progress theirs =
           parts.heartbeats.lastReply(member).map(PeerHeartbeats.Reply::progress).orElse(null);
       if (theirs != null) {
-        exitIfReported(member, theirs);
+        requestRepairIfReported(member, theirs);
         if (pending.isDone() && ratis.isLeaderReady() && !isReported(member, theirs)) {
           findLost(theirs).ifPresent(lost -> pending = report(member, theirs, lost));
         }
@@ -53,12 +55,16 @@ final class DivergenceMonitor implements PeriodicTask {
     }
   }
 
-  private void exitIfReported(String leader, Progress theirs) throws IOException {
+  private void requestRepairIfReported(String leader, Progress theirs) throws IOException {
     Long start = theirs.getDivergedMap().get(parts.options.identity().node());
-    if (start != null && start == RevertDetector.currentId(parts.reverts.report())) {
+    if (start != null
+        && start == RevertDetector.currentId(parts.reverts.report())
+        && parts.storeHealth.state() != StoreState.DIVERGED) {
       new StoreRepair(parts.directory).requestStoreAndLog(leader);
-      parts.fatal.report(
-          "this node has committed entries that the other members have lost; it takes their data when it starts again, and the feeders resync");
+      parts.storeHealth.report(
+          new StoreRepair.Fault(
+              StoreState.DIVERGED,
+              "this node has committed entries that the other members have lost"));
     }
   }
 

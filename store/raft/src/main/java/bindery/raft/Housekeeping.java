@@ -104,7 +104,13 @@ final class Housekeeping {
             heartbeats::sendUntilAdmitted,
             this::runEachSecond,
             this::bootstrapIfLeader,
-            new SnapshotTask(options, data, store, parts.checkpoints, parts.stateMachine, ratis),
+            new SnapshotTask(
+                options,
+                data,
+                store,
+                () -> parts.checkpoints.isInUse() || parts.storeHealth.isRepairing(),
+                parts.stateMachine,
+                ratis),
             jobs::tick);
   }
 

@@ -19,12 +19,14 @@ import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.ProposalDispatcher;
 import bindery.raft.storage.SnapshotFile;
+import bindery.raft.storage.StoreRepair;
 import bindery.raft.task.DiskProbe;
 import bindery.raft.task.FileDiskProbe;
 import bindery.store.BindingStore;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.v1.RequestorQuery;
 import java.io.IOException;
@@ -71,7 +73,7 @@ public final class Replica implements AutoCloseable {
    * missing or older than the start of an intact log, first fetches a checkpoint from a peer.
    *
    * @param onFatal called once, with the reason, when the replica cannot continue (a full disk, a
-   *     closed log, a corrupt row, an unrecognized data directory); the process should then exit
+   *     closed log, a repair, an unrecognized data directory); the process should then exit
    * @throws IOException if the port cannot be bound or the directory cannot be used (empty under a
    *     known member name, another cluster's, in use, corrupt); the message gives the remedy
    */
@@ -104,9 +106,18 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /** Returns the damage that a checkpoint or snapshot has found in the store, if any. */
-  public Optional<StoreException> knownDamage() {
-    return Optional.ofNullable(parts.damage);
+  public StoreHealth storeHealth() {
+    return parts.storeHealth;
+  }
+
+  /**
+   * Opens a snapshot from which to answer a client. The caller closes it.
+   *
+   * @throws StoreDamagedException if the store's content is known to be wrong
+   */
+  public StoreView trustedView() {
+    parts.storeHealth.checkContent();
+    return parts.store.view();
   }
 
   /** Returns when the store was last replaced because of damage, in seconds since 1970; or 0. */
@@ -114,9 +125,15 @@ public final class Replica implements AutoCloseable {
     return parts.lastRepairSeconds;
   }
 
-  /** Stops this node. If the store is damaged, the next start replaces it. */
+  /**
+   * Reports a failed read. Damage is repaired when that is safe; any other failure stops this node.
+   */
   public void reportCorruption(StoreException cause) {
-    parts.fatal.report("the store is corrupt or unreadable", cause);
+    if (cause instanceof StoreDamagedException damage) {
+      parts.storeHealth.report(StoreRepair.Fault.of(damage));
+    } else {
+      parts.fatal.report("cannot read the store", cause);
+    }
   }
 
   /**

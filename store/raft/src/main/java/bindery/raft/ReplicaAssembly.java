@@ -50,7 +50,7 @@ import bindery.raft.task.DiskMonitor;
 import bindery.raft.task.DiskProbe;
 import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
-import bindery.store.model.StoreException;
+import bindery.store.model.StoreDamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +62,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +96,7 @@ public final class ReplicaAssembly {
   public final PeerHeartbeats heartbeats;
   public final CheckpointFetcher checkpointFetcher;
   final BindingStore store;
+  final StoreHealth storeHealth;
   final long lastRepairSeconds;
   public final CheckpointProvider checkpoints;
   public final AppliedIndexWaiters waiters;
@@ -112,9 +112,6 @@ public final class ReplicaAssembly {
   final MemberChangeRouter changes;
   final LocalProgress progress;
   final LastQueriesExchange lastQueries;
-
-  /** The damage that a checkpoint has found in the store, if any. */
-  volatile @Nullable StoreException damage;
 
   private final PeerReconnector reconnector;
   private final ResourceCloser closer;
@@ -187,10 +184,15 @@ public final class ReplicaAssembly {
     admission = new MemberAdmission(directory, knownMembers, peers::isMember);
     connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
     reverts = new RevertDetector(node, new StartsFile(directory.path()));
+    storeHealth = new StoreHealth(new StoreRepair(directory), fatal);
     progress =
         new LocalProgress(
-            options.store().levelSupported(), disk::isUnhealthy, connectivity, reverts);
-    fatal.runOnDamage(this::requestRepair);
+            options.store().levelSupported(),
+            disk::isUnhealthy,
+            connectivity,
+            reverts,
+            storeHealth::toReport);
+    fatal.runOnDamage(storeHealth::onFatalDamage);
     clocks = new MemberClocks(clock, System::nanoTime, peers::otherVoters);
     reconnector = closer.add(new PeerReconnector(node));
     heartbeats =
@@ -215,9 +217,10 @@ public final class ReplicaAssembly {
     StartupRecovery recovery =
         StartupRecovery.open(directory, options.store(), retention, checkpointFetcher);
     store = closer.add(recovery.store());
+    storeHealth.load();
     lastRepairSeconds = new StoreRepair(directory).lastRepairSeconds();
     progress.setStore(recovery, checkpointFetcher);
-    checkpoints = new CheckpointProvider(this::appliedIndex, this::checkpoint, directory.tmp());
+    checkpoints = new CheckpointProvider(this::appliedIndex, this::lendCheckpoint, directory.tmp());
     closer.add(checkpoints::close);
     waiters = new AppliedIndexWaiters(store.applied().index());
     hashSnapshots =
@@ -268,26 +271,19 @@ public final class ReplicaAssembly {
 
   /** Creates a verified checkpoint, and remembers any damage that this finds. */
   AppliedIndex checkpoint(Path target) {
+    storeHealth.checkContent();
     try {
       return store.checkpoint(target);
-    } catch (StoreException e) {
-      if (StoreException.isDamage(e)) {
-        damage = e;
-      }
+    } catch (StoreDamagedException e) {
+      storeHealth.report(StoreRepair.Fault.of(e));
       throw e;
     }
   }
 
-  private void requestRepair() {
-    try {
-      if (!peers.others().isEmpty()) {
-        new StoreRepair(directory).requestStore();
-      }
-    } catch (IOException e) {
-      LOG.warn(
-          "event=repair_unrecorded cannot record that the store needs a repair: {}; check the disk",
-          e.toString());
-    }
+  // A row can be corrupt although the checksums of its file are right.
+  private AppliedIndex lendCheckpoint(Path target) {
+    storeHealth.checkIntact();
+    return checkpoint(target);
   }
 
   private ProposalDispatcher newProposals(Duration proposalTimeout) {

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.StoreState;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
 import bindery.store.model.RocksDbStats;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +34,7 @@ class SelfRepairTest {
   private static final int LOST_ENTRIES = 30;
 
   private final Path directory;
+  private final Map<String, StoreScrubber> scrubbers = new HashMap<>();
   private final TestCluster cluster;
 
   SelfRepairTest(@TempDir Path directory) throws Exception {
@@ -40,7 +46,24 @@ class SelfRepairTest {
 
   @AfterEach
   void close() {
+    scrubbers.values().forEach(StoreScrubber::close);
     cluster.close();
+  }
+
+  private void startScrubbers() {
+    cluster
+        .running()
+        .forEach(
+            (node, replica) -> {
+              replica.publishReport(NodeReport.newBuilder().setReady(true).build());
+              scrubbers.put(node, StoreScrubber.start(replica, Duration.ofDays(1)));
+            });
+  }
+
+  private void awaitExit(String node) {
+    await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey(node));
+    scrubbers.values().forEach(StoreScrubber::close);
+    cluster.stop(node);
   }
 
   private void commit(String link) throws Exception {
@@ -104,19 +127,79 @@ class SelfRepairTest {
     Replica damaged = cluster.get("n1");
     assertThatThrownBy(() -> damaged.writeSnapshot(position -> {}, OutputStream.nullOutputStream()))
         .isInstanceOf(StoreException.class);
-    assertThatThrownBy(() -> damaged.store().scrub(() -> false)).matches(StoreException::isDamage);
+    assertThatThrownBy(() -> damaged.store().scrub(() -> false))
+        .isInstanceOf(StoreDamagedException.class);
 
     cluster.stop("n3");
     DurableFiles.delete(cluster.dataDirectory("n3").resolve("store"));
     cluster.start("n3").store().scrub(() -> false);
     awaitLinks("n3", "before");
 
-    damaged.reportCorruption(damaged.knownDamage().orElseThrow());
-    cluster.stop("n1");
+    startScrubbers();
+    awaitExit("n1");
+    cluster.stopAll(); // the copy is already on its disk
     cluster.start("n1").store().scrub(() -> false);
+    assertThat(cluster.get("n1").storeHealth().problem()).isEmpty();
     awaitLinks("n1", "before");
     assertThat(cluster.dataDirectory("n1").resolve("damaged-store")).isNotEmptyDirectory();
     assertThat(cluster.get("n1").lastRepairSeconds()).isPositive();
+  }
+
+  @Test
+  void damageThatQueriesMeetOnAllMembers_stopsNone_andIsRemembered() throws Exception {
+    startScrubbers();
+    cluster
+        .running()
+        .values()
+        .forEach(replica -> replica.reportCorruption(new StoreDamagedException("corrupt row")));
+
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(
+            () ->
+                scrubbers.values().stream()
+                    .allMatch(
+                        scrubber -> scrubber.problem().orElse("").contains("restore a snapshot")));
+    commit("after");
+    assertThat(cluster.failures()).isEmpty();
+
+    scrubbers.values().forEach(StoreScrubber::close);
+    cluster.stop("n3");
+    assertThat(cluster.start("n3").storeHealth().problem().orElseThrow()).startsWith("corrupt row");
+  }
+
+  @Test
+  void repairRequestedOnAllMembers_startsWithTheOldStores_whichAScrubCanClear() throws Exception {
+    cluster.stopAll();
+    for (String node : List.of("n1", "n2", "n3")) {
+      Files.createFile(cluster.dataDirectory(node).resolve("damaged"));
+      assertThat(cluster.start(node).storeHealth().state()).isEqualTo(StoreState.DAMAGED);
+    }
+    commit("after");
+    awaitLinks("n3", "before", "after");
+
+    startScrubbers();
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(
+            () -> scrubbers.values().stream().allMatch(scrubber -> scrubber.problem().isEmpty()));
+    assertThat(cluster.failures()).isEmpty();
+  }
+
+  @Test
+  void outdatedMembersOption_repairUsesTheStoredMembers() throws Exception {
+    cluster.stop("n3");
+    Files.delete(files("n3", "CURRENT").get(0));
+
+    cluster
+        .with(
+            options ->
+                TestCluster.asSingleNodeCluster(
+                    options, TestCluster.NAME, cluster.dataDirectory("n3")))
+        .start("n3");
+
+    commit("after");
+    awaitLinks("n3", "before", "after");
   }
 
   @Test
@@ -218,8 +301,10 @@ class SelfRepairTest {
     cluster.makeLeader("n2");
 
     cluster.start("n1");
-    await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n1"));
-    cluster.stop("n1");
+    await().atMost(TestCluster.TIMEOUT).until(cluster.get("n1").storeHealth()::hasWrongContent);
+    assertThatThrownBy(cluster.get("n1")::trustedView).isInstanceOf(StoreDamagedException.class);
+    startScrubbers();
+    awaitExit("n1");
     cluster.start("n1");
 
     awaitLinks("n1", "before", "after");

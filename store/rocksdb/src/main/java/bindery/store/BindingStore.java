@@ -7,6 +7,7 @@ import bindery.store.apply.JobLimits;
 import bindery.store.apply.LogEntryApplier;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RocksDbHandle;
@@ -24,6 +25,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
@@ -69,13 +71,17 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private volatile boolean closed;
   private final LogEntryApplier applier;
 
-  @GuardedBy("writeLock") private RowBatch batch;
+  @GuardedBy("writeLock")
+  private RowBatch batch;
 
-  @GuardedBy("writeLock") private AppliedIndex written;
+  @GuardedBy("writeLock")
+  private AppliedIndex written;
 
-  @GuardedBy("writeLock") private @Nullable Throwable failure;
+  @GuardedBy("writeLock")
+  private @Nullable Throwable failure;
 
-  @GuardedBy("writeLock") private final List<ChangeListener> listeners = new ArrayList<>();
+  @GuardedBy("writeLock")
+  private final List<ChangeListener> listeners = new ArrayList<>();
 
   private BindingStore(
       Path directory,
@@ -107,6 +113,11 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   }
 
   public static BindingStore open(Path directory, StoreOptions options, LogEntryApplier applier) {
+    return open(directory, options, applier, false);
+  }
+
+  private static BindingStore open(
+      Path directory, StoreOptions options, LogEntryApplier applier, boolean isDamaged) {
     StoreDirectory storeDirectory = StoreDirectory.open(directory);
     Cache cache = RocksDbOptions.newCache(options.cacheBytes());
     RocksDbHandle database = null;
@@ -117,7 +128,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
         StoreDirectory.setCurrent(directory, databasePath);
       }
       storeDirectory.deleteDatabasesExcept(databasePath);
-      database = RocksDbHandle.open(databasePath, cache, options);
+      database = RocksDbHandle.open(databasePath, cache, options, isDamaged);
       return new BindingStore(directory, options, applier, storeDirectory, cache, database);
     } catch (RuntimeException e) {
       if (database != null) {
@@ -127,6 +138,12 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       storeDirectory.close();
       throw e;
     }
+  }
+
+  /** Opens a store with known damage. It is not compacted before the next {@link #scrub}. */
+  public static BindingStore openDamaged(Path directory, StoreOptions options) {
+    return open(
+        directory, options, new LogEntryApplier(JobLimits.STANDARD, EntryLimits.STANDARD), true);
   }
 
   /**
@@ -149,7 +166,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   }
 
   /**
-   * Verifies all checksums of this store. Thread-safe.
+   * Verifies all checksums of this store, and pauses the compaction of damaged column families.
+   * Thread-safe.
    *
    * @param isCancelled polled before each file, and may block to limit the rate
    * @throws StoreException if it is damaged
@@ -161,6 +179,11 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     } finally {
       database.release();
     }
+  }
+
+  /** Returns the latest damaged file that any read has met since the last call. Thread-safe. */
+  public Optional<StoreDamagedException> pollDamage() {
+    return current.pollDamage();
   }
 
   public int levelSupported() {
@@ -218,7 +241,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
+  @GuardedBy("writeLock")
+  private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
     if (!listeners.isEmpty()) {
       long time = result.getClusterTimeMillis();
       List<BindingChange> changes = database.changeCollector().drain(DhcpTime.ofUnixMillis(time));
@@ -258,7 +282,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void write(RocksDbHandle database, AppliedIndex position) {
+  @GuardedBy("writeLock")
+  private void write(RocksDbHandle database, AppliedIndex position) {
     batch.put(ColumnFamily.META, MetaKey.APPLIED.toBytes(), MetaRowCodec.encodeApplied(position));
     database.write(batch);
     written = position;
@@ -276,7 +301,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void checkWritable() {
+  @GuardedBy("writeLock")
+  private void checkWritable() {
     if (closed) {
       throw new IllegalStateException("the store in " + directory + " is closed");
     }
@@ -430,7 +456,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private RocksDbHandle openAndActivate(Path databasePath, Path from) {
     RocksDbHandle next = null;
     try {
-      next = RocksDbHandle.open(databasePath, cache, options);
+      next = RocksDbHandle.open(databasePath, cache, options, false);
       StoreDirectory.setCurrent(directory, databasePath);
       return next;
     } catch (RuntimeException e) {
@@ -485,7 +511,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void flushAndRelease() {
+  @GuardedBy("writeLock")
+  private void flushAndRelease() {
     try {
       if (failure == null) {
         flush();

@@ -95,7 +95,8 @@ public final class RecoverCommand implements Callable<Integer> {
     } catch (StoreException e) {
       // The error names a temporary copy that no longer exists.
       String copied = into.resolve("store").toString();
-      String error = e.messageWithoutRemedy().replace(copied, data.resolve("store").toString());
+      String error =
+          String.valueOf(e.getMessage()).replace(copied, data.resolve("store").toString());
       throw new CommandException(
           ExitCode.UNHEALTHY,
           error

@@ -56,9 +56,14 @@ final class CheckpointDownload {
    *     checkpoint's size is free
    */
   void downloadTo(Path directory) throws IOException {
+    downloadTo(directory, 0);
+  }
+
+  /** Like {@link #downloadTo(Path)}, but does not count {@code reservedBytes} as free. */
+  void downloadTo(Path directory, long reservedBytes) throws IOException {
     long size = checkpoint.getFilesList().stream().mapToLong(CheckpointFile::getSize).sum();
-    long free = Files.getFileStore(directory).getUsableSpace();
-    if (free / 12 < size / 10) {
+    long free = Math.max(0, Files.getFileStore(directory).getUsableSpace() - reservedBytes);
+    if (!CheckpointFetcher.fits(size, free)) {
       throw new IOException(
           "not enough disk space for a checkpoint of "
               + size

@@ -9,6 +9,8 @@ import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.Peers;
 import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.LastRaftConfiguration;
+import bindery.raft.storage.RaftLogFiles;
 import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.StoreException;
@@ -45,7 +47,7 @@ public final class CheckpointFetcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetcher.class);
   private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
-  private static final int ROUNDS_MAX = 40;
+  static final int ROUNDS_MAX = 40;
   // A leader that expects the installation requests it well within this time.
   private static final Duration INSTALL_DUE = Duration.ofSeconds(1);
   // A node whose checkpoint is still not installed after this time counts as stalled.
@@ -108,7 +110,7 @@ public final class CheckpointFetcher implements AutoCloseable {
       LOG.warn(
           "event=checkpoint_unreadable deleting a fetched checkpoint that cannot be read; it will"
               + " be fetched again if needed: {}",
-          e.messageWithoutRemedy());
+          e.getMessage());
       discard();
       return Optional.empty();
     }
@@ -148,11 +150,25 @@ public final class CheckpointFetcher implements AutoCloseable {
    * @throws IOException if no member provided one
    */
   AppliedIndex fetchAtStartup(long minIndex) throws IOException {
-    return fetchAtStartup("", minIndex);
+    return fetchAtStartup("", minIndex, ROUNDS_MAX);
   }
 
-  boolean hasOtherMembers() {
-    return !peers.others().isEmpty();
+  // The members option is outdated after a restore or a replacement.
+  private void useStoredMembers() {
+    try {
+      peers.update(
+          List.copyOf(
+              LastRaftConfiguration.read(directory.log(), RaftLogFiles.scan(directory.log()))
+                  .all()
+                  .values()));
+    } catch (IOException e) {
+      LOG.debug("using the configured members, because none are stored: {}", e.toString());
+    }
+  }
+
+  /** Returns whether a checkpoint of this size may be downloaded into that much free space. */
+  public static boolean fits(long bytes, long freeBytes) {
+    return freeBytes / 12 >= bytes / 10;
   }
 
   private List<String> sources(String preferred) {
@@ -164,7 +180,8 @@ public final class CheckpointFetcher implements AutoCloseable {
   }
 
   /** Like {@link #fetchAtStartup(long)}, and tries one member first. */
-  AppliedIndex fetchAtStartup(String preferred, long minIndex) throws IOException {
+  AppliedIndex fetchAtStartup(String preferred, long minIndex, int rounds) throws IOException {
+    useStoredMembers();
     if (peers.others().isEmpty()) {
       throw new IOException(
           "the store in "
@@ -177,7 +194,7 @@ public final class CheckpointFetcher implements AutoCloseable {
       try {
         return fetch(sources(preferred), minIndex);
       } catch (IOException e) {
-        if (round >= ROUNDS_MAX || closed) {
+        if (round >= rounds || closed) {
           throw e;
         }
         LOG.warn(
@@ -185,7 +202,7 @@ public final class CheckpointFetcher implements AutoCloseable {
                 + " node needs a checkpoint of another member's store to start, and exits after"
                 + " the last attempt; check the other members and the network",
             round,
-            ROUNDS_MAX,
+            rounds,
             e.getMessage(),
             delay.toMillis());
         LockSupport.parkNanos(delay.toNanos());
@@ -237,6 +254,30 @@ public final class CheckpointFetcher implements AutoCloseable {
   }
 
   private AppliedIndex fetch(List<String> sources, long minIndex) throws IOException {
+    Path copy = directory.tmp().resolve("fetched");
+    AppliedIndex position = fetchTo(copy, sources, minIndex, 0);
+    makeCandidate(copy, position);
+    return position;
+  }
+
+  /** Moves a verified checkpoint to where {@link #install} finds it. */
+  synchronized void makeCandidate(Path copy, AppliedIndex position) throws IOException {
+    discard();
+    // Mark first: a store that is ahead of the log must always be explained by the marker.
+    directory.updateMarker(marker -> marker.withCheckpoint(position.index()));
+    DurableFiles.move(copy, directory.candidate());
+  }
+
+  /**
+   * Fetches and verifies a checkpoint from the first source that provides one, and does not install
+   * it. Blocks.
+   *
+   * @param target is deleted first, and exists again only when it is complete
+   * @param reservedBytes the disk space that must stay free
+   */
+  public AppliedIndex fetchTo(Path target, List<String> sources, long minIndex, long reservedBytes)
+      throws IOException {
+    DurableFiles.delete(target);
     IOException failure = new IOException("there is no other member to fetch a checkpoint from");
     for (String source : sources) {
       Optional<PeerClient> client = peers.client(source);
@@ -244,12 +285,11 @@ public final class CheckpointFetcher implements AutoCloseable {
         continue;
       }
       try {
-        return fetch(source, client.get(), minIndex);
+        return download(target, source, client.get(), minIndex, reservedBytes);
       } catch (StoreException e) {
         // Not as the cause, because this node's store is not the damaged one.
         failure =
-            new IOException(
-                "the checkpoint from " + source + " is unusable: " + e.messageWithoutRemedy());
+            new IOException("the checkpoint from " + source + " is unusable: " + e.getMessage());
       } catch (StatusRuntimeException | IOException e) {
         failure =
             new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
@@ -258,7 +298,9 @@ public final class CheckpointFetcher implements AutoCloseable {
     throw failure;
   }
 
-  private AppliedIndex fetch(String source, PeerClient client, long minIndex) throws IOException {
+  private AppliedIndex download(
+      Path target, String source, PeerClient client, long minIndex, long reservedBytes)
+      throws IOException {
     long startNanos = System.nanoTime();
     Checkpoint checkpoint =
         client.openCheckpoint(
@@ -270,7 +312,8 @@ public final class CheckpointFetcher implements AutoCloseable {
         directory.tmp().resolve("fetch-" + Long.toHexString(checkpoint.getId()));
     try {
       DurableFiles.createDirectories(downloadDirectory);
-      new CheckpointDownload(client::fetch, checkpoint, () -> closed).downloadTo(downloadDirectory);
+      new CheckpointDownload(client::fetch, checkpoint, () -> closed)
+          .downloadTo(downloadDirectory, reservedBytes);
       BindingStore.verifyChecksums(downloadDirectory); // an older member does not
       AppliedIndex position = BindingStore.readAppliedIndex(downloadDirectory);
       if (position.index() != checkpoint.getIndex() || position.index() < minIndex) {
@@ -283,12 +326,7 @@ public final class CheckpointFetcher implements AutoCloseable {
                 + minIndex
                 + ")");
       }
-      synchronized (this) {
-        discard();
-        // Mark first: a store that is ahead of the log must always be explained by the marker.
-        directory.updateMarker(marker -> marker.withCheckpoint(position.index()));
-        DurableFiles.move(downloadDirectory, directory.candidate());
-      }
+      DurableFiles.move(downloadDirectory, target);
       LOG.info(
           "event=checkpoint-fetched fetched a checkpoint at entry {} from {} in {} ms",
           position.index(),

@@ -5,10 +5,8 @@ import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.DirectoryMarker;
 import bindery.raft.storage.LogRetention;
 import bindery.raft.storage.RaftLogFiles;
-import bindery.raft.storage.StoreRepair;
 import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
-import bindery.store.model.StoreException;
 import bindery.store.rocks.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *       the node refuses to start.
  * </ul>
  *
- * <p>A damaged store is first replaced by a checkpoint; see {@link StoreRepair}.
+ * <p>A damaged store is first replaced by a checkpoint, if possible; see {@link StartupRepair}.
  *
  * @param logContainsApplied whether the log still contains the last applied entry
  * @param committed the last entry that this node knows to be committed
@@ -60,66 +58,20 @@ public record StartupRecovery(
       LogRetention retention,
       CheckpointFetcher checkpointFetcher)
       throws IOException {
-    StoreRepair repair = new StoreRepair(directory);
-    if (repair.request().isEmpty()) {
-      try {
-        return openIntact(directory, options, retention, checkpointFetcher);
-      } catch (StoreException e) {
-        if (!StoreException.isDamage(e) || !checkpointFetcher.hasOtherMembers()) {
-          throw e;
-        }
-        LOG.error(
-            "event=store_damaged {}; fetching a verified copy from another member; check the disk",
-            e.messageWithoutRemedy());
-        repair.requestStore();
-      }
-    }
-    replaceStore(directory, repair, checkpointFetcher);
-    return openIntact(directory, options, retention, checkpointFetcher);
+    return new StartupRepair(directory, checkpointFetcher)
+        .open(isDamaged -> openStore(directory, options, retention, checkpointFetcher, isDamaged));
   }
 
-  // The damaged store may be the last copy, so it stays in place until a better one is on disk.
-  private static void replaceStore(
-      DataDirectory directory, StoreRepair repair, CheckpointFetcher checkpointFetcher)
-      throws IOException {
-    repair.checkNotRepeated();
-    String leader = repair.request().orElse("");
-    RaftLogFiles log = RaftLogFiles.scan(directory.log());
-    try {
-      var unused =
-          checkpointFetcher.fetchAtStartup(
-              leader, leader.isEmpty() ? neededIndex(directory, log) : 0);
-    } catch (IOException e) {
-      throw new IOException(
-          "the store in "
-              + directory.store()
-              + " is damaged, and cannot be repaired: "
-              + e.getMessage()
-              + "; start the other members, or delete "
-              + repair.requestFile()
-              + " to try this store again",
-          e);
-    }
-    repair.setStoreAside();
-    if (!leader.isEmpty()) {
-      CommitWatermarkFile.delete(directory.path());
-      log.drop();
-    }
-    repair.finish();
-    LOG.warn(
-        "event=store_repaired replaced the store with a verified copy from another member; check the disk, then delete {}",
-        repair.replacedStore());
-  }
-
-  private static long neededIndex(DataDirectory directory, RaftLogFiles log) {
+  static long neededIndex(DataDirectory directory, RaftLogFiles log) {
     return log.isEmpty() ? directory.marker().checkpoint() : log.first() - 1;
   }
 
-  private static StartupRecovery openIntact(
+  private static StartupRecovery openStore(
       DataDirectory directory,
       StoreOptions options,
       LogRetention retention,
-      CheckpointFetcher checkpointFetcher)
+      CheckpointFetcher checkpointFetcher,
+      boolean isDamaged)
       throws IOException {
     RaftLogFiles log = RaftLogFiles.scan(directory.log());
     try {
@@ -148,7 +100,10 @@ public record StartupRecovery(
           needed);
       var unused = checkpointFetcher.fetchAtStartup(needed);
     }
-    BindingStore store = BindingStore.open(directory.store(), options);
+    BindingStore store =
+        isDamaged
+            ? BindingStore.openDamaged(directory.store(), options)
+            : BindingStore.open(directory.store(), options);
     try {
       checkpointFetcher.install(store);
       long applied = store.applied().index();

@@ -28,6 +28,7 @@ public final class LocalProgress implements Supplier<Progress> {
   private final BooleanSupplier isUnfitToLead;
   private final PeerConnectivity connectivity;
   private final RevertDetector reverts;
+  private final Supplier<NodeReport> storeReport;
   private final Map<String, Long> diverged = new ConcurrentHashMap<>();
   private volatile AppliedIndex committedAtStart = AppliedIndex.NONE;
   private volatile @Nullable BindingStore store;
@@ -39,7 +40,9 @@ public final class LocalProgress implements Supplier<Progress> {
       int levelSupported,
       BooleanSupplier isUnfitToLead,
       PeerConnectivity connectivity,
-      RevertDetector reverts) {
+      RevertDetector reverts,
+      Supplier<NodeReport> storeReport) {
+    this.storeReport = storeReport;
     this.reverts = reverts;
     this.levelSupported = levelSupported;
     this.isUnfitToLead = isUnfitToLead;
@@ -66,7 +69,7 @@ public final class LocalProgress implements Supplier<Progress> {
   }
 
   public NodeReport report() {
-    return report;
+    return report.toBuilder().mergeFrom(storeReport.get()).build();
   }
 
   private static List<Long> skipped(BindingStore openStore) {
@@ -92,7 +95,7 @@ public final class LocalProgress implements Supplier<Progress> {
             .setLevelSupported(levelSupported)
             .setUnfitToLead(isUnfitToLead.getAsBoolean())
             .addAllConnectedVoters(connectivity.connectedVoters())
-            .setReport(report)
+            .setReport(report())
             .setStarts(reverts.report())
             .setCommittedAtStart(
                 Position.newBuilder()

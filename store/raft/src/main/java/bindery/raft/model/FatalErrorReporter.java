@@ -1,7 +1,7 @@
 package bindery.raft.model;
 
 import bindery.model.FileShortage;
-import bindery.store.model.StoreException;
+import bindery.store.model.StoreDamagedException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ public final class FatalErrorReporter {
   private final Consumer<String> onFatal;
   private final AtomicBoolean isDone = new AtomicBoolean();
   private volatile Runnable beforeReport = () -> {};
-  private volatile Runnable onDamage = () -> {};
+  private volatile Consumer<StoreDamagedException> onDamage = damage -> {};
 
   public FatalErrorReporter(Path dataDirectory, Consumer<String> onFatal) {
     this.dataDirectory = dataDirectory.toString();
@@ -32,7 +32,7 @@ public final class FatalErrorReporter {
   }
 
   /** Sets an action that runs before an error is reported whose cause is a damaged store. */
-  public void runOnDamage(Runnable action) {
+  public void runOnDamage(Consumer<StoreDamagedException> action) {
     onDamage = action;
   }
 
@@ -48,9 +48,7 @@ public final class FatalErrorReporter {
   public void report(String reason, Throwable cause) {
     if (isDone.compareAndSet(false, true)) {
       beforeReport.run();
-      if (StoreException.isDamage(cause)) {
-        onDamage.run();
-      }
+      StoreDamagedException.find(cause).ifPresent(onDamage);
       String text = reason + directorySuffix(reason + cause);
       LOG.error(
           "event=replica-failed {}; replication cannot continue, so this node exits", text, cause);
@@ -58,8 +56,12 @@ public final class FatalErrorReporter {
     }
   }
 
-  // A lack of file descriptors can surface in any component.
   private static String withRemedy(String text, Throwable cause) {
+    if (StoreDamagedException.find(cause).isPresent()) {
+      return text
+          + "; the node fetches a copy of another member's store when it starts again; if none is intact, restore a snapshot";
+    }
+    // A lack of file descriptors can surface in any component.
     return FileShortage.isCauseOf(cause) && !text.contains(FileShortage.REMEDY)
         ? text + "; " + FileShortage.REMEDY
         : text;
@@ -67,6 +69,11 @@ public final class FatalErrorReporter {
 
   private String directorySuffix(String text) {
     return text.contains(dataDirectory) ? "" : " (data directory " + dataDirectory + ")";
+  }
+
+  /** Returns true once the replica has failed or is closing. */
+  public boolean isStopping() {
+    return isDone.get();
   }
 
   /** Suppresses all further reports, because the replica is closing. */

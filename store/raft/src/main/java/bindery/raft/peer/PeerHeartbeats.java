@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -165,6 +166,10 @@ public final class PeerHeartbeats {
 
   // Yields the fatal error that the reply means for this node; empty if there is none, or no reply.
   private CompletableFuture<String> send(String member) {
+    return send(member, reply -> {});
+  }
+
+  private CompletableFuture<String> send(String member, Consumer<Reply> onAccepted) {
     Optional<PeerClient> client = peers.client(member);
     if (client.isEmpty()) {
       return CompletableFuture.completedFuture("");
@@ -178,7 +183,7 @@ public final class PeerHeartbeats {
     return client
         .get()
         .heartbeat(request, TIMEOUT)
-        .thenApply(reply -> onReply(member, reply, sentNanos, System.nanoTime()))
+        .thenApply(reply -> onReply(member, reply, sentNanos, System.nanoTime(), onAccepted))
         .exceptionally(
             failure -> {
               reconnector.onNoReply(member, sentNanos);
@@ -207,7 +212,12 @@ public final class PeerHeartbeats {
     }
   }
 
-  private String onReply(String member, HelloReply reply, long sentNanos, long receivedNanos) {
+  private String onReply(
+      String member,
+      HelloReply reply,
+      long sentNanos,
+      long receivedNanos,
+      Consumer<Reply> onAccepted) {
     Identity from = reply.getIdentity();
     String error = MemberAdmission.errorFor(reply.getVerdict(), member, directory.marker());
     try {
@@ -238,7 +248,9 @@ public final class PeerHeartbeats {
         notMemberSinceNanos.remove(member);
       }
       reverts.onHeartbeat(member, reply.getProgress().getStarts());
-      lastReplies.put(member, new Reply(receivedNanos, reply.getProgress()));
+      Reply accepted = new Reply(receivedNanos, reply.getProgress());
+      lastReplies.put(member, accepted);
+      onAccepted.accept(accepted);
       reconnector.onReply(member, receivedNanos);
       connectivity.replyReceived(member);
       if (reply.hasWallMillis()) {
@@ -317,24 +329,17 @@ public final class PeerHeartbeats {
   /**
    * Sends heartbeats to the given members now.
    *
-   * @return the replies that arrived within {@code timeout}; never fails
+   * @return the replies to these heartbeats that arrived within {@code timeout}; never fails
    */
   public CompletableFuture<Map<String, Reply>> poll(Collection<String> names, Duration timeout) {
-    long startNanos = System.nanoTime();
+    Map<String, Reply> replies = new ConcurrentHashMap<>();
     CompletableFuture<?>[] requests =
-        names.stream().map(this::send).toArray(CompletableFuture<?>[]::new);
+        names.stream()
+            .map(name -> send(name, reply -> replies.put(name, reply)))
+            .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(requests)
         .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(
-            done -> {
-              Map<String, Reply> replies = new HashMap<>();
-              for (String name : names) {
-                lastReply(name)
-                    .filter(last -> last.nanos() - startNanos >= 0)
-                    .ifPresent(last -> replies.put(name, last));
-              }
-              return replies;
-            });
+        .thenApply(done -> new HashMap<>(replies));
   }
 
   public boolean hasRepliedSince(String member, long nanos) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * DATA/skipped-entries  entries that an operator skipped ({@link SkippedEntries})
  * DATA/candidate/       a fetched checkpoint that awaits installation
  * DATA/starts           the members' latest starts ({@link StartsFile})
- * DATA/damaged*         the state of repairs, with DATA/repairs ({@link StoreRepair})
+ * DATA/damaged*         the state of repairs, with DATA/repair* ({@link StoreRepair})
  * DATA/reserve          reserved disk space ({@link DiskReserve})
  * DATA/tmp/             emptied at each start
  * </pre>

@@ -21,9 +21,9 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
  * @param previousVoters the previous voters of a joint configuration; otherwise empty
  * @param learners those of both configurations
  */
-record LastRaftConfiguration(
+public record LastRaftConfiguration(
     List<Member> voters, List<Member> previousVoters, List<Member> learners) {
-  LastRaftConfiguration {
+  public LastRaftConfiguration {
     voters = List.copyOf(voters);
     previousVoters = List.copyOf(previousVoters);
     learners = List.copyOf(learners);
@@ -34,7 +34,7 @@ record LastRaftConfiguration(
    *
    * @throws IOException if neither contains one
    */
-  static LastRaftConfiguration read(Path logDirectory, RaftLogFiles log) throws IOException {
+  public static LastRaftConfiguration read(Path logDirectory, RaftLogFiles log) throws IOException {
     LogEntryProto[] last = {readConfigurationFile(logDirectory)};
     var unused =
         log.read(
@@ -74,7 +74,7 @@ record LastRaftConfiguration(
         .toList();
   }
 
-  Map<String, Member> all() {
+  public Map<String, Member> all() {
     Map<String, Member> all = new LinkedHashMap<>();
     for (List<Member> group : List.of(voters, previousVoters, learners)) {
       group.forEach(member -> all.putIfAbsent(member.name(), member));

@@ -1,6 +1,8 @@
 package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
+import bindery.peer.v1.StoreState;
+import bindery.store.model.StoreDamagedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,12 +13,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Records across a restart that the store must be replaced, and how often that has happened.
+ * Records across a restart what is wrong with the store, and how often it was replaced.
  *
  * <pre>
- * DATA/damaged          exists until the repair; names the leader if the log is wrong too
+ * DATA/damaged-reason   the {@link Fault}, until the store is replaced or passes a scrub
+ * DATA/repair-copy/     a verified copy of another member's store, which is not in use yet
+ * DATA/damaged          requests a new store at the next start; names the leader if the log is wrong too
  * DATA/damaged-store/   the last store that was replaced
  * DATA/repairs          the time of each recent repair, in seconds since 1970, one on each line
  * </pre>
@@ -26,6 +31,19 @@ public final class StoreRepair {
   private static final Duration WINDOW = Duration.ofDays(30);
 
   private final DataDirectory directory;
+
+  /** Describes what is wrong with the store. */
+  public record Fault(StoreState state, String reason) {
+    public static final Fault NONE = new Fault(StoreState.INTACT, "");
+
+    public static Fault of(StoreDamagedException damage) {
+      return new Fault(StoreState.DAMAGED, String.valueOf(damage.getMessage()));
+    }
+
+    public boolean isWorseThan(Fault other) {
+      return state.getNumber() > other.state.getNumber();
+    }
+  }
 
   public StoreRepair(DataDirectory directory) {
     this.directory = directory;
@@ -37,6 +55,38 @@ public final class StoreRepair {
 
   public Path replacedStore() {
     return directory.path().resolve("damaged-store");
+  }
+
+  public Path copy() {
+    return directory.path().resolve("repair-copy");
+  }
+
+  private Path faultFile() {
+    return directory.path().resolve("damaged-reason");
+  }
+
+  /** Returns the recorded fault. A record that cannot be parsed counts as damage. */
+  public Fault fault() throws IOException {
+    if (!Files.exists(faultFile())) {
+      return Fault.NONE;
+    }
+    String text = new String(Files.readAllBytes(faultFile()), StandardCharsets.UTF_8);
+    return Stream.of(StoreState.DAMAGED, StoreState.DIFFERING, StoreState.DIVERGED)
+        .filter(state -> text.startsWith(state.name()))
+        .map(state -> new Fault(state, text.substring(state.name().length()).strip()))
+        .findFirst()
+        .orElse(new Fault(StoreState.DAMAGED, "corrupt file " + faultFile()));
+  }
+
+  /** Records a fault, unless the recorded one is at least as bad. */
+  public void recordFault(Fault fault) throws IOException {
+    if (fault.isWorseThan(fault())) {
+      DurableFiles.write(faultFile(), fault.state().name() + " " + fault.reason() + "\n");
+    }
+  }
+
+  public void clearFault() throws IOException {
+    Files.deleteIfExists(faultFile());
   }
 
   private Path repairsFile() {
@@ -64,13 +114,18 @@ public final class StoreRepair {
     }
   }
 
+  /** Returns true if the store was repaired so often that the disk must be at fault. */
+  public boolean isRepeated() throws IOException {
+    return recentRepairs().size() >= REPAIRS_MAX;
+  }
+
   /**
    * Checks that another repair is worthwhile.
    *
    * @throws IOException if the store was repaired too often
    */
   public void checkNotRepeated() throws IOException {
-    if (recentRepairs().size() >= REPAIRS_MAX) {
+    if (isRepeated()) {
       throw new IOException(
           "the store in "
               + directory.store()
@@ -110,6 +165,7 @@ public final class StoreRepair {
   public void finish() throws IOException {
     List<String> repairs = new ArrayList<>(recentRepairs());
     repairs.add(String.valueOf(Instant.now().getEpochSecond()));
+    clearFault();
     Files.delete(requestFile());
     DurableFiles.write(repairsFile(), String.join("\n", repairs) + "\n");
   }

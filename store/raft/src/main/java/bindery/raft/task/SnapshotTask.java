@@ -4,9 +4,9 @@ import bindery.raft.model.PeriodicTask;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.ratis.BindingStateMachine;
 import bindery.raft.ratis.RatisServer;
-import bindery.raft.storage.CheckpointProvider;
 import bindery.store.BindingStore;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ public final class SnapshotTask implements PeriodicTask {
   private final ReplicaOptions options;
   private final Path dataDirectory;
   private final BindingStore store;
-  private final CheckpointProvider checkpoints;
+  private final BooleanSupplier isTransferring;
   private final BindingStateMachine stateMachine;
   private final RatisServer ratis;
   private long lastSnapshotNanos = System.nanoTime();
@@ -34,13 +34,13 @@ public final class SnapshotTask implements PeriodicTask {
       ReplicaOptions options,
       Path dataDirectory,
       BindingStore store,
-      CheckpointProvider checkpoints,
+      BooleanSupplier isTransferring,
       BindingStateMachine stateMachine,
       RatisServer ratis) {
     this.options = options;
     this.dataDirectory = dataDirectory;
     this.store = store;
-    this.checkpoints = checkpoints;
+    this.isTransferring = isTransferring;
     this.stateMachine = stateMachine;
     this.ratis = ratis;
   }
@@ -76,7 +76,7 @@ public final class SnapshotTask implements PeriodicTask {
   // Purging during a checkpoint transfer could delete the entries that follow the checkpoint, and a
   // lagging member would fetch checkpoints forever.
   private boolean isLogNeeded() {
-    if (!checkpoints.isInUse()) {
+    if (!isTransferring.getAsBoolean()) {
       return false;
     }
     long limit =

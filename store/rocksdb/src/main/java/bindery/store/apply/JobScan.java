@@ -1,7 +1,7 @@
 package bindery.store.apply;
 
 import bindery.model.LeaseKey;
-import bindery.store.model.StoreException;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingCodec;
@@ -101,13 +101,12 @@ record JobScan(ByteString cursor, int visited, int changed) {
           BindingRecord holder = overlay.binding(owner);
           LeaseRecord stored = holder.leases().get(lease);
           if (stored == null) {
-            throw new StoreException(
+            throw new StoreDamagedException(
                 "corrupt lease index: "
                     + lease
                     + " is recorded as owned by "
                     + owner
-                    + ", but that binding does not contain it; "
-                    + StoreException.REMEDY);
+                    + ", but that binding does not contain it");
           }
           overlay.upgradeLeaseRow(row, holder, stored);
           return Cost.of(holder.leases().size(), visitor.visit(holder, stored));

@@ -9,6 +9,7 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
@@ -91,7 +92,6 @@ public record HistoryEntry(HistoryRecord record) {
   }
 
   private static StoreException corrupt(IllegalArgumentException cause) {
-    return new StoreException(
-        "corrupt history row: " + cause.getMessage() + "; " + StoreException.REMEDY, cause);
+    return new StoreDamagedException("corrupt history row: " + cause.getMessage(), cause);
   }
 }

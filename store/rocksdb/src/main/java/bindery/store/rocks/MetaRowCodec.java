@@ -8,6 +8,7 @@ import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.LevelRules;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.row.EntryProgress;
 import bindery.store.row.MetaKey;
@@ -177,14 +178,8 @@ public final class MetaRowCodec {
     try {
       return parser.parseFrom(row, in.position(), in.remaining());
     } catch (InvalidProtocolBufferException e) {
-      throw new StoreException(
-          "corrupt "
-              + rowName
-              + " of "
-              + Plural.of(row.length, "byte")
-              + "; "
-              + StoreException.REMEDY,
-          e);
+      throw new StoreDamagedException(
+          "corrupt " + rowName + " of " + Plural.of(row.length, "byte"), e);
     }
   }
 }

@@ -150,8 +150,7 @@ public final class RangeScan implements AutoCloseable {
       try {
         cursor.status();
       } catch (RocksDBException e) {
-        throw RocksDbHandle.toStoreException(
-            "cannot read from RocksDB column family " + family.label(), e);
+        throw pinned.database().readFailure(family, e);
       }
       return false;
     }

@@ -2,22 +2,30 @@ package bindery.store.rocks;
 
 import bindery.model.FileShortage;
 import bindery.store.model.RocksDbStats;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -32,6 +40,9 @@ import org.rocksdb.WriteOptions;
  * none is used after it is closed.
  */
 public final class RocksDbHandle {
+  private static final Pattern FAILED_READ =
+      Pattern.compile("While (pread|reading)|(random read|stat a file).*Input/output error");
+
   private final Path directory;
   private final RocksDbOptions options;
   private final RocksDB db;
@@ -44,6 +55,8 @@ public final class RocksDbHandle {
   private final RowBounds bounds = new RowBounds();
   private final ChangeCollector changeCollector = new ChangeCollector();
   private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
+  private final AtomicReference<@Nullable StoreDamagedException> damage = new AtomicReference<>();
+  private final Set<ColumnFamily> pausedFamilies = EnumSet.noneOf(ColumnFamily.class);
   private volatile Runnable onClosed = () -> {};
 
   /**
@@ -52,8 +65,18 @@ public final class RocksDbHandle {
    * @throws StoreException if another process has it open or a file is corrupt
    */
   public RocksDbHandle(Path directory, Cache cache, StoreOptions options) {
+    this(directory, cache, options, false);
+  }
+
+  private RocksDbHandle(Path directory, Cache cache, StoreOptions options, boolean isDamaged) {
     this.directory = directory;
     this.options = new RocksDbOptions(cache, options);
+    if (isDamaged) {
+      this.options
+          .families()
+          .forEach(family -> family.getOptions().setDisableAutoCompactions(true));
+      pausedFamilies.addAll(EnumSet.allOf(ColumnFamily.class));
+    }
     List<ColumnFamilyHandle> opened = new ArrayList<>();
     try {
       db =
@@ -72,10 +95,12 @@ public final class RocksDbHandle {
   /**
    * Opens a database for applying entries.
    *
+   * @param isDamaged pauses all compactions until a scrub has located the damage
    * @throws StoreException also if its level is unsupported
    */
-  public static RocksDbHandle open(Path directory, Cache cache, StoreOptions options) {
-    RocksDbHandle database = new RocksDbHandle(directory, cache, options);
+  public static RocksDbHandle open(
+      Path directory, Cache cache, StoreOptions options, boolean isDamaged) {
+    RocksDbHandle database = new RocksDbHandle(directory, cache, options, isDamaged);
     try {
       long level = MetaRowCodec.readNumber(database.reader(), MetaKey.LEVEL);
       options.checkLevel("the store in " + directory, level);
@@ -274,19 +299,59 @@ public final class RocksDbHandle {
     options.close();
   }
 
+  /** Converts the error of a read, and keeps it for {@link #pollDamage} if it shows damage. */
+  StoreException readFailure(ColumnFamily family, RocksDBException e) {
+    StoreException failure =
+        toStoreException("cannot read from RocksDB column family " + family.label(), e);
+    StoreDamagedException.find(failure).ifPresent(damage::set);
+    return failure;
+  }
+
+  /** Returns the latest damage that a read has met since the last call. */
+  public Optional<StoreDamagedException> pollDamage() {
+    return Optional.ofNullable(damage.getAndSet(null));
+  }
+
+  /** Pauses or resumes compactions. One that reads a damaged file makes all later writes fail. */
+  synchronized void setCompactionPaused(ColumnFamily family, boolean isPaused) {
+    if (isPaused ? pausedFamilies.add(family) : pausedFamilies.remove(family)) {
+      try {
+        db.setOptions(
+            handle(family),
+            MutableColumnFamilyOptions.builder().setDisableAutoCompactions(isPaused).build());
+      } catch (RocksDBException e) {
+        throw toStoreException("cannot change the options of the store in " + directory, e);
+      }
+    }
+  }
+
   public static StoreException toStoreException(String message, RocksDBException e) {
-    return new StoreException(message + ": " + e.getMessage() + advice(e), e);
+    String text = message + ": " + e.getMessage();
+    return damageKind(e)
+        .<StoreException>map(
+            kind -> new StoreDamagedException(text + "; a file of the store is " + kind, e))
+        .orElseGet(() -> new StoreException(text + advice(e), e));
+  }
+
+  // RocksDB has one status code for all system errors, and names the system call only in its text.
+  // A failed write has damaged nothing, and EINVAL means that direct I/O is not supported.
+  private static Optional<String> damageKind(RocksDBException e) {
+    Status status = e.getStatus();
+    String text = String.valueOf(e.getMessage());
+    if (status != null && status.getCode() == Status.Code.Corruption) {
+      return Optional.of("corrupt");
+    }
+    if (text.contains("No such file or directory")) {
+      return Optional.of("missing");
+    }
+    return FAILED_READ.matcher(text).find() && !text.contains("Invalid argument")
+        ? Optional.of("unreadable")
+        : Optional.empty();
   }
 
   private static String advice(RocksDBException e) {
     Status status = e.getStatus();
     String text = String.valueOf(e.getMessage());
-    if (status != null && status.getCode() == Status.Code.Corruption) {
-      return "; a file of the store is corrupt: " + StoreException.REMEDY;
-    }
-    if (text.contains("No such file or directory")) {
-      return "; a file of the store is missing: " + StoreException.REMEDY;
-    }
     if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
       return "; the disk is full: free some space, then restart the node";
     }

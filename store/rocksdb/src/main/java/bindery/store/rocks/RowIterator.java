@@ -66,8 +66,7 @@ public final class RowIterator implements AutoCloseable {
     try {
       iterator.status();
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException(
-          "cannot read from RocksDB column family " + family.label(), e);
+      throw database.readFailure(family, e);
     }
     return false;
   }

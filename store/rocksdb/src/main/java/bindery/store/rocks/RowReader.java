@@ -33,8 +33,7 @@ public final class RowReader {
     try {
       return database.db().get(database.handle(family), options, key);
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException(
-          "cannot read from RocksDB column family " + family.label(), e);
+      throw database.readFailure(family, e);
     }
   }
 
@@ -52,10 +51,17 @@ public final class RowReader {
     }
     List<ColumnFamilyHandle> handles = Collections.nCopies(keys.size(), database.handle(family));
     try {
-      return database.db().multiGetAsList(options, handles, keys);
+      List<byte @Nullable []> values = database.db().multiGetAsList(options, handles, keys);
+      // multiGet also returns null for a row that it cannot read. Only get reports the error.
+      for (int i = 0; i < keys.size(); i++) {
+        if (values.get(i) == null
+            && database.db().keyMayExist(handles.get(i), options, keys.get(i), null)) {
+          values.set(i, get(family, keys.get(i)));
+        }
+      }
+      return values;
     } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException(
-          "cannot read from RocksDB column family " + family.label(), e);
+      throw database.readFailure(family, e);
     }
   }
 

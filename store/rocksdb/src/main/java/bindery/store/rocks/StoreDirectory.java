@@ -1,6 +1,7 @@
 package bindery.store.rocks;
 
 import bindery.base.DurableFiles;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -98,13 +99,12 @@ public final class StoreDirectory implements AutoCloseable {
     try {
       String name = Files.readString(directory.resolve(POINTER), StandardCharsets.US_ASCII).strip();
       if (!DATABASE_NAME.matcher(name).matches()) {
-        throw new StoreException(
+        throw new StoreDamagedException(
             "corrupt file "
                 + directory.resolve(POINTER)
                 + ": it contains \""
                 + name
-                + "\" (expected rows-NNNNNNNNNN); "
-                + StoreException.REMEDY);
+                + "\" (expected rows-NNNNNNNNNN)");
       }
       return Optional.of(directory.resolve(name));
     } catch (NoSuchFileException e) {

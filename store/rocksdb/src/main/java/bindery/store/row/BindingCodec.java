@@ -10,6 +10,7 @@ import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LinkHint;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ public final class BindingCodec {
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(row, 0, row.length);
     if (!clientData.client().equals(key.client())) {
-      throw new StoreException(
+      throw new StoreDamagedException(
           "corrupt binding row: the key is for "
               + key
               + ", but the value is for client "
@@ -182,7 +183,7 @@ public final class BindingCodec {
       }
       readLeases(clientData, row, in, binding);
     } catch (IllegalArgumentException e) {
-      throw new StoreException("corrupt binding row of " + key + ": " + e.getMessage(), e);
+      throw new StoreDamagedException("corrupt binding row of " + key + ": " + e.getMessage(), e);
     }
     if (clientData.isDirect()) {
       binding.setRelayData(in.lengthPrefixed(ClientDataEncoder.RELAY_DATA_MAX));

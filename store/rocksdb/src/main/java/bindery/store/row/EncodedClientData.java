@@ -8,6 +8,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,15 +129,14 @@ public final class EncodedClientData {
 
   private StoreException corrupt(int available, String expected) {
     int format = available > 0 ? buffer[offset] & 0xff : 0;
-    return new StoreException(
+    return new StoreDamagedException(
         "corrupt client data in the store: "
             + Plural.of(available, "byte")
             + " in format "
             + format
             + " (expected "
             + expected
-            + "); "
-            + StoreException.REMEDY);
+            + ")");
   }
 
   int size() {

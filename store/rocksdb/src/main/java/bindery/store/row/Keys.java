@@ -6,6 +6,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -229,7 +230,7 @@ public final class Keys {
             new Ipv6Prefix(
                 Ipv6Address.of(key, offset + SPACE_SIZE + 2), key[offset + SPACE_SIZE + 1] & 0xff));
       } catch (IllegalArgumentException e) {
-        throw new StoreException("corrupt lease key " + HexFormat.of().formatHex(key), e);
+        throw new StoreDamagedException("corrupt lease key " + HexFormat.of().formatHex(key), e);
       }
     }
     throw corrupt("lease key", key, "space (2), kind (1), prefix length (1), prefix (16)");
@@ -260,14 +261,7 @@ public final class Keys {
   }
 
   public static StoreException corrupt(String what, byte[] key, String expected) {
-    return new StoreException(
-        "corrupt "
-            + what
-            + " "
-            + HexFormat.of().formatHex(key)
-            + " (expected "
-            + expected
-            + "); "
-            + StoreException.REMEDY);
+    return new StoreDamagedException(
+        "corrupt " + what + " " + HexFormat.of().formatHex(key) + " (expected " + expected + ")");
   }
 }

@@ -2,6 +2,7 @@ package bindery.store.row;
 
 import bindery.base.Plural;
 import bindery.model.Bytes;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
 
@@ -27,7 +28,7 @@ public final class RowDecoder {
   }
 
   StoreException corrupt(String found, String expected) {
-    return new StoreException(
+    return new StoreDamagedException(
         "corrupt "
             + rowName
             + " at byte "
@@ -38,8 +39,7 @@ public final class RowDecoder {
             + found
             + " (expected "
             + expected
-            + "); "
-            + StoreException.REMEDY);
+            + ")");
   }
 
   private int advance(long count) {

@@ -1,0 +1,294 @@
+package bindery.raft;
+
+import bindery.base.DaemonThreads;
+import bindery.model.Backoff;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.ScrubReport;
+import bindery.peer.v1.StoreState;
+import bindery.raft.model.PinnedRevision;
+import bindery.raft.model.ReplicaStatus;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.raft.storage.StoreRepair.Fault;
+import bindery.store.StoreView;
+import bindery.store.model.StoreDamagedException;
+import bindery.store.tool.StoreDigest;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds damage in the store before a query does. Each scrub verifies all checksums, and hashes the
+ * same revision as the other members. It runs on its own thread, for at most a tenth of the time.
+ *
+ * <p>The first node that is due pins a revision, and the others join when they see its report. A
+ * node with a faulty store starts a scrub at once, to learn which store it may copy. Between
+ * scrubs, the thread runs the {@link StoreRepairer}.
+ */
+public final class StoreScrubber implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreScrubber.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  // Restarts must not postpone the scrub forever, and right after an outage the node has other
+  // work.
+  private static final Duration FIRST_DELAY_MAX = Duration.ofHours(1);
+  private static final Duration BACKOFF_MIN = Duration.ofSeconds(10);
+  private static final int REST_FACTOR = 9;
+  private static final long STOP_TIMEOUT_MILLIS = 5_000;
+
+  private final Replica replica;
+  private final Duration interval;
+  private final Thread thread = new DaemonThreads("store-scrub").newThread(this::run);
+  private final StoreHealth health;
+  private final StoreRepairer repairer;
+  private volatile boolean isMismatched;
+  private volatile long scrubbedSeconds;
+  private volatile long comparedSeconds;
+  private volatile boolean isClosed;
+  // Used only by the thread.
+  private long dueNanos;
+  private long workStartNanos;
+  private long comparedToken;
+  private long retryNanos = System.nanoTime();
+  private Duration backoff = BACKOFF_MIN;
+  // The state that the latest scrub has seen or found.
+  private StoreState scrubbedState = StoreState.INTACT;
+  // Whether a scrub has confirmed the damage, or it is from before this start. Other damage may be
+  // in
+  // a row that no scrub decodes, so a scrub cannot disprove it.
+  private boolean canDisproveDamage;
+
+  private StoreScrubber(Replica replica, Duration interval) {
+    this.replica = replica;
+    this.interval = interval;
+    health = replica.storeHealth();
+    repairer = new StoreRepairer(replica.parts());
+    canDisproveDamage = health.state() == StoreState.DAMAGED;
+    dueNanos = System.nanoTime() + Math.min(interval.toNanos(), FIRST_DELAY_MAX.toNanos());
+  }
+
+  /** Starts scrubbing. Close the scrubber before the replica. */
+  public static StoreScrubber start(Replica replica, Duration interval) {
+    StoreScrubber scrubber = new StoreScrubber(replica, interval);
+    scrubber.thread.start();
+    return scrubber;
+  }
+
+  /** Returns when the store last passed a scrub, in seconds since 1970; or 0. */
+  public long scrubbedSeconds() {
+    return scrubbedSeconds;
+  }
+
+  /** Returns when the hash was last compared with another, in seconds since 1970; or 0. */
+  public long comparedSeconds() {
+    return comparedSeconds;
+  }
+
+  public boolean isMismatched() {
+    return isMismatched;
+  }
+
+  /** Returns a sentence about a fault that is not repaired yet, if there is one. */
+  public Optional<String> problem() {
+    Optional<String> own = health.problem();
+    return own.isEmpty() && isMismatched
+        ? Optional.of("the members' stores differed in the last scrub; run bindery hash")
+        : own;
+  }
+
+  private void run() {
+    while (!isClosed) {
+      try {
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        poll();
+      } catch (InterruptedException e) {
+        return;
+      } catch (ExecutionException | IOException | RuntimeException e) {
+        health.setAction(
+            RepairPolicy.Action.AWAIT_SCRUB); // an announcement would block other repairs
+        if (!isClosed && !replica.parts().fatal.isStopping()) {
+          LOG.error(
+              "event=scrub_failed {}; the scrub is repeated later; check the disk and the quorum",
+              e.toString());
+        }
+      }
+    }
+  }
+
+  private void poll() throws ExecutionException, InterruptedException, IOException {
+    replica.store().pollDamage().ifPresent(replica::reportCorruption);
+    compare(replica.status().members());
+    // First, so that a complete scrub is used before the next one begins.
+    if (health.state() != StoreState.DAMAGED || scrubbedState == StoreState.DAMAGED) {
+      repairer.step();
+    }
+    if (health.state() != StoreState.DIVERGED && !repairer.isAboutToRestart()) {
+      scrubIfDue(replica.status());
+    }
+  }
+
+  private void scrubIfDue(ReplicaStatus status)
+      throws ExecutionException, InterruptedException, IOException {
+    ScrubReport newest =
+        status.members().stream()
+            .map(StoreScrubber::scrubOf)
+            .max(Comparator.comparingLong(ScrubReport::getRevision))
+            .orElseThrow();
+    PinnedRevision offered = new PinnedRevision(newest.getToken(), newest.getRevision());
+    long now = System.nanoTime();
+    if (newest.getRevision() > health.scrub().getRevision()
+        && replica.pinnedView(offered).isPresent()) {
+      scrub(offered);
+    } else if (!status.leader().isEmpty()
+        && now - retryNanos >= 0
+        && (now - dueNanos >= 0 || isNeededForRepair(status))) {
+      postponeRetry();
+      backoff = Backoff.longer(backoff, FIRST_DELAY_MAX);
+      PinnedRevision pinned = replica.pinRevision().get();
+      replica.awaitApplied(pinned.revision(), Duration.ofMinutes(1)).get();
+      scrub(pinned);
+    }
+  }
+
+  // A member that was down has missed the last scrub. A new one must not overtake one that still
+  // runs.
+  private boolean isNeededForRepair(ReplicaStatus status) {
+    return health.state() != StoreState.INTACT
+        && (scrubbedState == StoreState.INTACT
+            || (health.action() == RepairPolicy.Action.AWAIT_SCRUB
+                && status.members().stream().noneMatch(StoreScrubber::isHashing)));
+  }
+
+  private static boolean isHashing(MemberStatus member) {
+    return member.lastSeenMillis() <= BACKOFF_MIN.toMillis()
+        && storeOf(member) == StoreState.INTACT
+        && scrubOf(member).getToken() != 0
+        && scrubOf(member).getHash().isEmpty();
+  }
+
+  private void postponeRetry() {
+    retryNanos = System.nanoTime() + Math.min(backoff.toNanos(), interval.toNanos());
+  }
+
+  private static StoreState storeOf(MemberStatus member) {
+    return member.report().map(NodeReport::getStore).orElse(StoreState.INTACT);
+  }
+
+  private static ScrubReport scrubOf(MemberStatus member) {
+    return member.report().map(NodeReport::getScrub).orElse(ScrubReport.getDefaultInstance());
+  }
+
+  private void scrub(PinnedRevision pinned) throws IOException {
+    StoreView view = replica.pinnedView(pinned).orElse(null);
+    if (view == null) {
+      return; // other members have pinned newer revisions, and the next poll joins them
+    }
+    ScrubReport.Builder report =
+        ScrubReport.newBuilder().setToken(pinned.token()).setRevision(pinned.revision());
+    health.setScrub(report.build());
+    long startNanos = System.nanoTime();
+    dueNanos = startNanos; // in case it fails
+    postponeRetry();
+    workStartNanos = startNanos;
+    boolean isHashed =
+        passes(
+            () ->
+                report.setHash(
+                    ByteString.copyFrom(
+                        StoreDigest.read(view, this::restAndCheckClosed).hash().toArray())));
+    boolean isVerified = passes(() -> replica.store().scrub(this::restAndCheckClosed));
+    long nanos = System.nanoTime() - startNanos;
+    if (isHashed && isVerified) {
+      if (canDisproveDamage) {
+        health.clear(StoreState.DAMAGED);
+        canDisproveDamage = false;
+      }
+      scrubbedSeconds = System.currentTimeMillis() / 1_000;
+      LOG.info(
+          "event=scrub_done revision={} seconds={} the store's checksums are right",
+          pinned.revision(),
+          TimeUnit.NANOSECONDS.toSeconds(nanos));
+    }
+    health.setScrub(report.build());
+    scrubbedState = health.state();
+    dueNanos = System.nanoTime() + interval.toNanos();
+    if (scrubbedState == StoreState.INTACT) {
+      backoff = BACKOFF_MIN;
+      retryNanos = System.nanoTime();
+    } else {
+      postponeRetry();
+    }
+  }
+
+  private boolean passes(Runnable check) {
+    try {
+      check.run();
+      return true;
+    } catch (StoreDamagedException e) {
+      health.report(Fault.of(e));
+      canDisproveDamage = true;
+      return false;
+    }
+  }
+
+  private boolean restAndCheckClosed() {
+    LockSupport.parkNanos(REST_FACTOR * (System.nanoTime() - workStartNanos));
+    workStartNanos = System.nanoTime();
+    return isClosed;
+  }
+
+  private void compare(List<MemberStatus> members) throws IOException {
+    ScrubReport own = health.scrub();
+    List<MemberStatus> voters =
+        members.stream().filter(member -> !member.member().isLearner()).toList();
+    List<MemberStatus> hashed =
+        voters.stream()
+            .filter(
+                voter ->
+                    scrubOf(voter).getToken() == own.getToken()
+                        && !scrubOf(voter).getHash().isEmpty())
+            .toList();
+    if (own.getHash().isEmpty() || hashed.stream().allMatch(MemberStatus::self)) {
+      return;
+    }
+    if (comparedToken != own.getToken()) {
+      comparedToken = own.getToken();
+      comparedSeconds = System.currentTimeMillis() / 1_000;
+    }
+    List<ByteString> hashes = hashed.stream().map(voter -> scrubOf(voter).getHash()).toList();
+    isMismatched = !hashes.stream().allMatch(own.getHash()::equals);
+    ByteString agreed =
+        hashes.stream()
+            .filter(hash -> Collections.frequency(hashes, hash) > voters.size() / 2)
+            .findAny()
+            .orElse(null);
+    if (own.getHash().equals(agreed)) {
+      health.clear(StoreState.DIFFERING);
+    } else if (agreed != null) {
+      health.report(
+          new Fault(
+              StoreState.DIFFERING,
+              "the store's content at revision "
+                  + own.getRevision()
+                  + " differs from that of the majority"));
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    thread.interrupt();
+    try {
+      thread.join(STOP_TIMEOUT_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
