@@ -13,6 +13,7 @@ import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
 import bindery.store.row.EncodedClientData;
+import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -208,6 +209,7 @@ final class ArchitectureTest {
                               StoreOptions.class,
                               BindingKey.class,
                               BindingChange.class,
+                              SourceClocks.class,
                               BindingState.class,
                               StoredLease.class,
                               EncodedClientData.class,

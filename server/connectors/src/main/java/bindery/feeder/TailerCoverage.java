@@ -64,6 +64,7 @@ final class TailerCoverage {
     if (Math.abs(atEndMillis - reportedMillis) < INTERVAL.toMillis()) {
       return Optional.empty();
     }
+    sinceSeconds = Math.min(sinceSeconds, atEndMillis / 1_000); // the clock may have been set back
     Optional<Item> item = support.item(sinceSeconds, (atEndMillis - pollMillis) / 1_000);
     reportedMillis = item.isPresent() ? atEndMillis : reportedMillis;
     return item;

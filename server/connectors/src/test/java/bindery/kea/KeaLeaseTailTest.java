@@ -91,6 +91,29 @@ final class KeaLeaseTailTest {
     assertThat(tail.unreadBytes()).isZero();
   }
 
+  private static List<Boolean> readCurrent(KeaLeaseTail tail) throws Exception {
+    List<Boolean> flags = new ArrayList<>();
+    while (tail.next() instanceof FeedEntry.Update update) {
+      flags.add(update.exchange().getCurrent());
+    }
+    return flags;
+  }
+
+  @Test
+  void next_leaseWithSeveralRows_flagsOnlyTheLastAsCurrent() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    kea.rotate();
+    kea.append(KeaLeaseFileSimulator.endRow(1, CLTT), KeaLeaseFileSimulator.grantRow(1, CLTT - 9));
+    KeaLeaseTail tail = openTail();
+    assertThat(readCurrent(tail)).containsExactly(false, true, false, true);
+    FilePosition saved = tail.position().orElseThrow();
+
+    kea.append(KeaLeaseFileSimulator.endRow(2, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+
+    assertThat(readCurrent(tail)).containsExactly(true, true);
+    assertThat(readCurrent(resume(saved))).containsExactly(false, true);
+  }
+
   @Test
   void next_partialRow_waitsForLineFeed() throws Exception {
     String row = KeaLeaseFileSimulator.grantRow(7, CLTT);

@@ -27,11 +27,14 @@ import java.util.function.Supplier;
  * Derives each entry's cluster time from its timestamp, so that wrong clocks destroy nothing.
  *
  * <p>Cluster time follows the members' clocks. It does not decide which leases are live: {@link
- * SourceClocks} does, and this class records each step for it. A step forward is a jump: an outage
- * or a wrong clock, which look the same. The purge ignores it for a day of running time. Times are
- * milliseconds since 1970.
+ * SourceClocks} does, and this class records each step for it. A large step forward is a jump: an
+ * outage or a wrong clock, which look the same. The purge ignores it for a day of running time.
+ * Times are milliseconds since 1970.
  */
 public final class ClockGuard {
+  /** The smallest jump. Part of the replicated rules. */
+  static final Duration JUMP_MIN = Duration.ofMinutes(5);
+
   private static final long HOLD_MILLIS = Duration.ofDays(1).toMillis();
 
   // Machines without a battery all boot with the same early time.
@@ -40,12 +43,6 @@ public final class ClockGuard {
   private final long jumpMillis;
   private final Level6ClockRule level6;
 
-  ClockGuard() {
-    jumpMillis = ClusterTime.STEP_MILLIS;
-    level6 = new Level6ClockRule(Level6ClockRule.JUMP_MIN);
-  }
-
-  /** Creates a guard that ignores smaller jumps at every level. */
   public ClockGuard(Duration jumpMin) {
     jumpMillis = jumpMin.toMillis();
     level6 = new Level6ClockRule(jumpMin);
@@ -97,7 +94,7 @@ public final class ClockGuard {
     }
     ClockJump jump = lastJump(reader);
     Supplier<Verdict> verdict = () -> sourceClocks(reader, rules).verdict();
-    if (stamp - before > jumpMillis || shouldRewind(jump, verdict, before, command)) {
+    if (stamp - before > ClusterTime.STEP_MILLIS || shouldRewind(jump, verdict, before, command)) {
       step(reader, rules, batch, index, before, new ClusterTime(stamp));
       writeBatch.run();
       return new ClusterTime(stamp);
@@ -132,7 +129,7 @@ public final class ClockGuard {
     return jump.getHoldMillis() > 0 && stamp >= jump.getFromMillis() - ClusterTime.STEP_MILLIS;
   }
 
-  private static void step(
+  private void step(
       RowReader reader,
       LevelRules rules,
       RowBatch batch,
@@ -150,9 +147,9 @@ public final class ClockGuard {
             feeder ->
                 ServerClock.onClusterStep(
                     feeder.getClockBuilder(), now - before, time, jump.getHoldMillis() == 0));
-    if (now > before) {
+    if (now - before > jumpMillis) {
       putJump(batch, extend(jump, before, now));
-    } else {
+    } else if (now < before) {
       boolean isUndo = undoes(jump, now);
       ClockRewind.apply(
           reader, batch, sources, time, isUndo ? Math.min(jump.getFromMillis(), now) : now);

@@ -25,7 +25,6 @@ import java.util.List;
  * current ones. Times are milliseconds since 1970.
  */
 final class Level6ClockRule {
-  static final Duration JUMP_MIN = Duration.ofMinutes(5);
 
   private static final long WAIT_MILLIS_MAX = Duration.ofHours(1).toMillis();
 

@@ -66,7 +66,7 @@ public final class LogEntryApplier {
    * @param entryLimits bounds one entry, from the cluster level that enforces these limits
    */
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
-    this(jobLimits, entryLimits, new ClockGuard());
+    this(jobLimits, entryLimits, new ClockGuard(ClockGuard.JUMP_MIN));
   }
 
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits, ClockGuard clock) {

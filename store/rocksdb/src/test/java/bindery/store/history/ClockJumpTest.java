@@ -116,6 +116,71 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
+  void level7_briefJump_destroysNothing_andIsUndone() {
+    ApplyFixture.Feed kea = startWithLease(7);
+    heartbeat(kea, 20, 20);
+    confirm(kea, 0, 20);
+
+    purgeAt(YEAR);
+    heartbeat(kea, YEAR + 2, 22);
+    assertThat(read(StoreView::hasTimeJumped)).isTrue();
+    assertThat(cluster.holder("3fff:0:100::1")).hasValue(X);
+    tick(30);
+    heartbeat(kea, 31, 31);
+    confirm(kea, 0, 50);
+
+    assertThat(clusterTime()).isEqualTo(50);
+    assertThat(read(StoreView::hasTimeJumped)).isFalse();
+    assertThat(read(StoreView::syncState)).isEqualTo(SyncState.FED);
+    assertThat(periods(15, 15)).containsExactly("X 10..7210 REASON_UNSPECIFIED");
+    assertThat(unknown(1, 49)).containsExactly("RESTORED 20..30");
+  }
+
+  @Test
+  void level7_outageWithASlowServer_isNoJump_andIsPurgedADayLater() {
+    ApplyFixture.Feed kea = startWithLease(7);
+    heartbeat(kea, 20, 20 - 360);
+
+    heartbeat(kea, 3 * DAY, 3 * DAY - 360);
+    assertThat(read(StoreView::hasTimeJumped)).isFalse();
+    purgeAt(3 * DAY + 1);
+    assertThat(cluster.binding(0, X)).isPresent();
+
+    for (long time = 3 * DAY; time <= 4 * DAY + 40; time += 40) {
+      heartbeat(kea, time, time - 360);
+    }
+    purgeAt(4 * DAY + 50);
+    assertThat(cluster.binding(0, X)).isEmpty();
+  }
+
+  @Test
+  void level7_allClocksSetBack_makesTheRepeatedTimeUnknown() {
+    ApplyFixture.Feed kea = startWithLease(7);
+    for (long time = 40; time <= 600; time += 40) {
+      heartbeat(kea, time, time);
+    }
+    confirm(kea, 0, 600);
+
+    for (long time = 300; time <= 700; time += 40) {
+      heartbeat(kea, time, time);
+    }
+    confirm(kea, 0, 700);
+
+    assertThat(unknown(301, 699)).containsExactly("SOURCE_GAP 301..600 kea");
+  }
+
+  @Test
+  void level7_serverAhead_endsThePeriodByItsClock() {
+    ApplyFixture.Feed kea = start(7);
+    heartbeat(kea, 10, 3_610);
+
+    send(kea, 10, at(3_610, X).put(P, 20, 20).item());
+    send(kea, 40, at(3_640, Y).put(P, 20, 20).item());
+
+    assertThat(periods(0, 40)).containsExactly("X 10..30 EXPIRED", "Y 40..60 REASON_UNSPECIFIED");
+  }
+
+  @Test
   void clocksBehind_leaveClusterTimeWhereItIs() {
     ApplyFixture.Feed kea = startWithLease(6);
 
