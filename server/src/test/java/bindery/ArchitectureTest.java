@@ -79,7 +79,7 @@ final class ArchitectureTest {
           // server/api-client and server/connectors
           uses("apiclient", "model base tls"),
           uses("feeder", "model base apiclient"),
-          uses("kea", "model base metric tls http apiclient feeder"),
+          uses("kea", "model base wire metric tls http apiclient feeder"),
           uses("dhcpd", "model base apiclient feeder"),
           // server/node
           uses("query", "model base store wire"),
@@ -97,7 +97,7 @@ final class ArchitectureTest {
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(
               "cli",
-              "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd node bench"));
+              "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd lookup node bench"));
 
   /** The sub-packages of each large package. Each may use only those before it. */
   private static final List<String> LAYERS =

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param cltt seconds since 1970
  * @param iaid 32 bits, signed or unsigned, because the SQL backends store it signed
  * @param duid in Kea's notation
- * @param hardwareAddress in Kea's notation; empty if absent, ignored if invalid
+ * @param hardwareAddress in Kea's notation; see {@link KeaHardwareAddress}
  * @param relays from the user context
  */
 public record KeaLease(
@@ -52,6 +52,7 @@ public record KeaLease(
   static final int STATE_HELD = 0;
   static final int STATE_DECLINED = 1;
   static final int STATE_EXPIRED = 2;
+  static final int STATE_RELEASED = 3;
   static final int STATE_REGISTERED = 4;
 
   // Kea's DUID for "no client": the first form up to 2.2.0, the second in newer versions.
@@ -103,7 +104,7 @@ public record KeaLease(
     boolean noClient = NO_CLIENT.contains(duid);
     if (state == STATE_DECLINED || (noClient && !isHeld())) {
       return exchangeWithoutClient()
-          .addLeases(leaseUpdate().setOperation(Operation.END).setEndReason(EndReason.DECLINED))
+          .addLeases(endUpdate(EndReason.DECLINED, state == STATE_DECLINED))
           .build();
     }
     // Kea 2.2 grants leases to a client whose DUID is 00:00:00, so a held lease keeps that client.
@@ -142,7 +143,7 @@ public record KeaLease(
     }
     return exchangeWithoutClient()
         .setClient(parseDuid())
-        .addLeases(leaseUpdate().setOperation(Operation.END).setEndReason(EndReason.REMOVED))
+        .addLeases(endUpdate(EndReason.REMOVED, false))
         .build();
   }
 
@@ -153,13 +154,14 @@ public record KeaLease(
   private Exchange.Builder exchangeWithClient() throws MalformedLeaseException {
     // Relays first: a damaged row must fail as malformed, not as an invalid client.
     List<RelayHop> hops = relays.read();
+    ByteString client = parseDuid();
     // Kea keeps its relay data after a direct exchange, and drops it when it reclaims a lease.
     return exchangeWithoutClient()
         .addAllRelays(hops)
         .setRelaysUnknown(hops.isEmpty())
         .setOneLeasePerAddress(true)
-        .setClient(parseDuid())
-        .setHardwareAddress(parseHardwareAddress());
+        .setClient(client)
+        .setHardwareAddress(KeaHardwareAddress.parse(hardwareAddress, client, hops));
   }
 
   private LeaseUpdate.Builder leaseUpdate() {
@@ -180,10 +182,18 @@ public record KeaLease(
         .setHostname(hostname);
   }
 
+  // Only Kea 3 with lease affinity marks a release. Otherwise it looks like a deletion, and is
+  // later reclaimed like an expiry.
   private LeaseUpdate.Builder endUpdate() {
+    return endUpdate(
+        state == STATE_EXPIRED ? EndReason.EXPIRED : EndReason.RELEASED, state == STATE_RELEASED);
+  }
+
+  private LeaseUpdate.Builder endUpdate(EndReason reason, boolean isCertain) {
     return leaseUpdate()
         .setOperation(Operation.END)
-        .setEndReason(state == STATE_EXPIRED ? EndReason.EXPIRED : EndReason.RELEASED);
+        .setEndReason(reason)
+        .setEndReasonAssumed(!isCertain);
   }
 
   private ByteString parseDuid() throws MalformedLeaseException {
@@ -198,18 +208,6 @@ public record KeaLease(
       return UnsafeByteOperations.unsafeWrap(bytes.toArray());
     } catch (IllegalArgumentException e) {
       throw new MalformedLeaseException("duid: " + e.getMessage(), e);
-    }
-  }
-
-  // An invalid hardware address is dropped and the lease is kept, as in Kea.
-  private ByteString parseHardwareAddress() {
-    try {
-      Bytes bytes = hardwareAddress.isEmpty() ? Bytes.EMPTY : Bytes.parseHex(hardwareAddress);
-      return bytes.size() <= UpdateLimits.HARDWARE_ADDRESS_BYTES_MAX
-          ? UnsafeByteOperations.unsafeWrap(bytes.toArray())
-          : ByteString.EMPTY;
-    } catch (IllegalArgumentException e) {
-      return ByteString.EMPTY;
     }
   }
 }

@@ -50,6 +50,7 @@ final class LeaseMapper {
           lease
               .setOperation(Lease.Operation.END)
               .setEndReason(endReason(update, key))
+              .setEndReasonAssumed(update.getEndReasonAssumed())
               .setEndedAt(
                   update.getEndedAt() == 0
                       ? 0

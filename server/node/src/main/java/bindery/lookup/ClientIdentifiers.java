@@ -10,6 +10,7 @@ import bindery.store.scan.BindingDetails;
 import bindery.v1.LeaseHolder;
 import bindery.wire.CableModem;
 import bindery.wire.DhcpOption;
+import bindery.wire.HardwareAddresses;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import java.util.ArrayList;
@@ -18,13 +19,6 @@ import java.util.Optional;
 
 /** Extracts the identifiers of a client and its access line from the stored DUID and relay data. */
 final class ClientIdentifiers {
-  // The link-layer address follows the type, the hardware type and, in a DUID-LLT, the time (RFC
-  // 8415 11.2 and 11.4). In option 79 it follows the hardware type (RFC 6939 4).
-  private static final int DUID_LLT = 1;
-  private static final int DUID_LL = 3;
-  private static final int DUID_LLT_ADDRESS_OFFSET = 8;
-  private static final int DUID_LL_ADDRESS_OFFSET = 4;
-  private static final int OPTION_ADDRESS_OFFSET = 2;
 
   private final Duid client;
   private final Bytes hardwareAddress;
@@ -64,20 +58,7 @@ final class ClientIdentifiers {
 
   /** Returns the known hardware addresses, the most reliable first. */
   private List<Bytes> hardwareAddresses() {
-    List<Bytes> addresses = new ArrayList<>();
-    addresses.add(hardwareAddress);
-    for (Bytes option : relayOptions(OptionCode.CLIENT_LINKLAYER_ADDRESS)) {
-      addresses.add(IdentifierText.from(option, OPTION_ADDRESS_OFFSET));
-    }
-    Bytes duid = client.octets();
-    int type = duid.at(0) << 8 | duid.at(1);
-    if (type == DUID_LL || type == DUID_LLT) {
-      addresses.add(
-          IdentifierText.from(
-              duid, type == DUID_LL ? DUID_LL_ADDRESS_OFFSET : DUID_LLT_ADDRESS_OFFSET));
-    }
-    addresses.removeIf(Bytes::isEmpty);
-    return addresses;
+    return HardwareAddresses.of(client.octets(), hops).ranked(hardwareAddress);
   }
 
   /** Returns true if this is the address of the client or of its cable modem. */

@@ -213,7 +213,7 @@ final class HistoryReport {
       case REHOMED -> HoldingPeriod.End.REHOMED;
       case SWEPT -> HoldingPeriod.End.SWEPT;
       case SOURCE_REMOVED -> HoldingPeriod.End.SOURCE_REMOVED;
-      case UNRECOGNIZED -> HoldingPeriod.End.END_UNSPECIFIED;
+      case ENDED, UPDATED, UNRECOGNIZED -> HoldingPeriod.End.END_UNSPECIFIED;
     };
   }
 

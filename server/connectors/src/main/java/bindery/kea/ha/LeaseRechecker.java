@@ -153,7 +153,7 @@ final class LeaseRechecker {
   // decline can end. The removal comes first, so that history does not show a decline otherwise.
   private void endForAnyClient(Exchange.Builder end) {
     if (!end.getClient().isEmpty()) {
-      end.getLeasesBuilder(0).setEndReason(EndReason.REMOVED);
+      end.getLeasesBuilder(0).setEndReason(EndReason.REMOVED).setEndReasonAssumed(true);
       submitEnd(end.build());
     }
     end.clearClient().getLeasesBuilder(0).setEndReason(EndReason.DECLINED);

@@ -1,6 +1,9 @@
 package bindery.store.apply;
 
+import bindery.log.v1.LeasePeriod.Reason;
+import bindery.model.Bytes;
 import bindery.store.history.AccessLine;
+import bindery.store.history.ClientDetails;
 import bindery.store.history.ClientLine;
 import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
@@ -53,9 +56,12 @@ final class AttributeUpdater {
   }
 
   void update(BindingRecord binding) {
+    Bytes hardwareAddress = ClientDetails.hardwareAddressAfter(binding, exchange, rules);
     if (isMove(binding)) {
       periods.move(binding);
-    } else if (isRepeated(binding)) {
+    } else if (periods.changesDetails(binding, binding)) {
+      periods.restart(binding, Reason.UPDATED);
+    } else if (isRepeated(binding) && binding.hardwareAddress().equals(hardwareAddress)) {
       return;
     }
     binding.setCltt(exchange.cltt());
@@ -67,9 +73,7 @@ final class AttributeUpdater {
     } else if (!exchange.relaysUnknown()) {
       binding.markDirect();
     }
-    if (!exchange.hardwareAddress().isEmpty()) {
-      binding.setHardwareAddress(exchange.hardwareAddress());
-    }
+    binding.setHardwareAddress(hardwareAddress);
     binding.setLastChange(now);
     overlay.markChanged(binding);
   }
@@ -90,9 +94,7 @@ final class AttributeUpdater {
     return rules.ignoresRepeatedUpdates()
         && binding.cltt() == exchange.cltt()
         && keepsRelayData(binding)
-        && binding.options().equals(exchange.options())
-        && (exchange.hardwareAddress().isEmpty()
-            || binding.hardwareAddress().equals(exchange.hardwareAddress()));
+        && binding.options().equals(exchange.options());
   }
 
   private boolean keepsRelayData(BindingRecord binding) {

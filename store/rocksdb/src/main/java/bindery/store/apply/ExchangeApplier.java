@@ -161,7 +161,7 @@ final class ExchangeApplier {
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
-            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange.cltt(), now);
+            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
         if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
           if (!new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck)) {
@@ -295,14 +295,13 @@ final class ExchangeApplier {
       ExchangeSizeCheck sizeCheck) {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
-    LeasePeriodTracker periods =
-        new LeasePeriodTracker(overlay, origin.state(), exchange.cltt(), now);
+    LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies) {
         stale.addStaleLeases(i);
-        periods.recordStale(decision, exchange);
+        periods.recordStale(decision);
         markHolder(decision, exchange.client(), origin);
         continue;
       }

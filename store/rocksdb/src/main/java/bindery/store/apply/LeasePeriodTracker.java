@@ -5,6 +5,7 @@ import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.history.ClientDetails;
 import bindery.store.history.ClientLine;
 import bindery.store.history.HistoryWriter;
 import bindery.store.model.FeederState;
@@ -24,17 +25,19 @@ import java.util.Set;
 final class LeasePeriodTracker {
   private final Overlay overlay;
   private final HistoryWriter history;
+  private final DecodedExchange exchange;
   private final long cltt;
   private final long now;
   private final FeederState feeder;
   private final long effectiveTime;
   private final Set<LeaseKey> started = new HashSet<>();
 
-  /** Both times are seconds since 2000: the exchange's CLT and cluster time. */
-  LeasePeriodTracker(Overlay overlay, FeederState feeder, long cltt, long now) {
+  /** Tracks an exchange at cluster time {@code now}, in seconds since 2000. */
+  LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
     this.overlay = overlay;
     history = overlay.history();
-    this.cltt = cltt;
+    this.exchange = exchange;
+    cltt = exchange.cltt();
     this.now = now;
     this.feeder = feeder;
     effectiveTime = toClusterTime(cltt);
@@ -61,7 +64,7 @@ final class LeasePeriodTracker {
       return start(lease, effectiveTime);
     }
     if (!isSameLocation(holder, target, decision.line) || expiry(existing) < effectiveTime) {
-      Reason reason = holder.client().equals(target.client()) ? Reason.MOVED : Reason.REASSIGNED;
+      Reason reason = reasonForLeaving(holder, target);
       history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
       return start(lease, effectiveTime);
     }
@@ -69,6 +72,12 @@ final class LeasePeriodTracker {
       // The put shortens the lifetime into the past, so a search by expiry would miss it.
       history.endPeriod(holder, existing, expiry(lease), cltt, Reason.EXPIRED);
       return start(lease, expiry(lease));
+    }
+    if (changesDetails(holder, existing, target, lease)) {
+      // An earlier lease of this exchange may have restarted the period.
+      LeaseRecord open = holder.leases().getOrDefault(lease.key(), existing);
+      history.endPeriod(holder, open, effectiveTime, existing.cltt(), Reason.UPDATED);
+      return start(lease, Math.max(effectiveTime, history.periodStart(open)));
     }
     if (!holder.key().equals(target)) {
       started.add(lease.key()); // its period already has the target's line
@@ -86,11 +95,14 @@ final class LeasePeriodTracker {
     if (existing != null && holder != null) {
       boolean isInPlace = isSameLocation(holder, target, decision.line);
       if (isInPlace && expiry(existing) > now && expiry(lease) > now) {
+        if (changesDetails(holder, existing, target, lease)) {
+          history.endPeriod(holder, existing, now, existing.cltt(), Reason.UPDATED);
+          return start(lease, now);
+        }
         started.add(lease.key());
         return history.startPeriod(lease, history.periodStart(existing));
       }
-      Reason moved = holder.client().equals(target.client()) ? Reason.MOVED : Reason.REASSIGNED;
-      endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : moved);
+      endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(holder, target));
       unchangedUntil = expiry(existing);
     }
     long earliest = earliestChange(unchangedUntil);
@@ -98,6 +110,30 @@ final class LeasePeriodTracker {
       history.addLate(lease.key(), target.client(), false, earliest, earliest, now);
     }
     return start(lease, now);
+  }
+
+  private Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
+    if (!holder.client().equals(target.client())) {
+      return Reason.REASSIGNED;
+    }
+    boolean isFirstLine = holder.link() == target.link() && !ClientLine.of(holder).isKnown();
+    return isFirstLine && overlay.rules().recordsDetailChanges() ? Reason.UPDATED : Reason.MOVED;
+  }
+
+  private boolean changesDetails(
+      BindingRecord holder, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
+    return overlay.rules().recordsDetailChanges()
+        && (!existing.hostname().equals(lease.hostname())
+            || changesDetails(holder, overlay.binding(target)));
+  }
+
+  /** Returns true if the target will have other {@link ClientDetails} than the holder has now. */
+  boolean changesDetails(BindingRecord holder, BindingRecord target) {
+    return overlay.rules().recordsDetailChanges()
+        && ClientDetails.differ(
+            holder,
+            ClientDetails.hardwareAddressAfter(target, exchange, overlay.rules()),
+            ClientDetails.relayDataAfter(holder, exchange));
   }
 
   private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
@@ -146,6 +182,11 @@ final class LeasePeriodTracker {
           case EXPIRED -> Reason.EXPIRED;
           case REMOVED, UNRECOGNIZED -> Reason.REMOVED;
         };
+    if (end.isReasonAssumed()
+        && overlay.rules().omitsAssumedReasons()
+        && (reason != Reason.EXPIRED || expiry(existing) > now)) {
+      reason = Reason.ENDED;
+    }
     if (!overlay.rules().provesHistory()) {
       history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
     } else if (decision.overrules && end.endedAt() == 0) {
@@ -171,7 +212,7 @@ final class LeasePeriodTracker {
    * Records a stale update that may contradict the history. Most only repeat another feeder's
    * update, which a lookup finds out.
    */
-  void recordStale(LeaseDecision decision, DecodedExchange exchange) {
+  void recordStale(LeaseDecision decision) {
     DecodedLease update = decision.update;
     if (!feeder.isLive() || exchange.copy() || update.operation() == Operation.SEEN) {
       return;
@@ -193,10 +234,15 @@ final class LeasePeriodTracker {
 
   /** Restarts the periods of a binding whose relay-IDs, remote-IDs or line are about to change. */
   void move(BindingRecord binding) {
+    restart(binding, reasonForLeaving(binding, binding.key()));
+  }
+
+  /** Restarts those periods of a binding that this exchange has not started. */
+  void restart(BindingRecord binding, Reason reason) {
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
       if (!started.contains(lease.key())) {
         history.endPeriod(
-            binding, lease, effectiveTime, Math.min(lease.cltt(), binding.cltt()), Reason.MOVED);
+            binding, lease, effectiveTime, Math.min(lease.cltt(), binding.cltt()), reason);
         overlay.put(
             binding, history.startPeriod(lease, Math.max(effectiveTime, lease.since())), false);
       }

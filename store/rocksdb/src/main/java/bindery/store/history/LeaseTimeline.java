@@ -79,6 +79,11 @@ public record LeaseTimeline(
       relayIds = List.copyOf(relayIds);
       remoteIds = List.copyOf(remoteIds);
     }
+
+    /** Returns true for a state that was completed within its second, such as by Kea's next row. */
+    boolean isTransient() {
+      return end == LeasePeriod.Reason.UPDATED && since == until;
+    }
   }
 
   /**

@@ -46,7 +46,11 @@ public final class TimelineReader {
   private static final int RECORDS_MAX = 200_000;
   private static final long BYTES_MAX = 64 << 20;
   private static final Set<LeasePeriod.Reason> REPORTED_ENDS =
-      Set.of(LeasePeriod.Reason.RELEASED, LeasePeriod.Reason.DECLINED, LeasePeriod.Reason.REMOVED);
+      Set.of(
+          LeasePeriod.Reason.RELEASED,
+          LeasePeriod.Reason.DECLINED,
+          LeasePeriod.Reason.REMOVED,
+          LeasePeriod.Reason.ENDED);
 
   private final RowReader reader;
   private final SourceClocks clocks;
@@ -80,7 +84,7 @@ public final class TimelineReader {
     for (LeaseKey lease : leases) {
       for (Period period : readPeriods(lease, earliestEnd, to)) {
         addDoubts(period);
-        if (period.since() <= to && period.until() >= first) {
+        if (period.since() <= to && period.until() >= first && !period.isTransient()) {
           periods.add(period);
         }
       }

@@ -142,6 +142,23 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
 
+  /**
+   * A change of the MAC address, host name or relay data that a lookup shows starts a new period.
+   */
+  public boolean recordsDetailChanges() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** History does not store an end reason that the feeder has only assumed. */
+  public boolean omitsAssumedReasons() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** An update removes a stored hardware address that may be that of the lease's former client. */
+  public boolean dropsInheritedHardwareAddress() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
   /** The interface-ids of links select a lease's link before the link-address does. */
   public boolean matchesInterfaceIds() {
     return level >= LEVEL_OF_LINES;
