@@ -218,8 +218,16 @@ groups:
         annotations:
           summary: "source {{ $labels.source }} has stopped sending updates"
           runbook: docs/monitor.md#binderysourcesilent
+      - alert: BinderySourceIncomplete
+        expr: max by (job, source, warning) (bindery_source_warning{warning=~"server-check|unconfirmed"}) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "answers may lack data of source {{ $labels.source }}; bindery status names the cause"
+          runbook: docs/monitor.md#binderysourceincomplete
       - alert: BinderySourceWarning
-        expr: max by (job, source, warning) (bindery_source_warning{warning!~"behind|disconnected|silent|sweep-held"}) == 1
+        expr: max by (job, source, warning) (bindery_source_warning{warning!~"behind|disconnected|server-check|silent|sweep-held|unconfirmed"}) == 1
         for: 30m
         labels:
           severity: warning

@@ -268,6 +268,20 @@ tests:
             exp_annotations:
               summary: "source kea1 is more than 10 s behind; its newest leases are missing"
               runbook: docs/monitor.md#binderysourcebehind
+  - name: BinderySourceIncomplete
+    interval: 1m
+    input_series:
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="server-check"}', values: '1x2' }
+      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="gap"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderySourceIncomplete }
+      - eval_time: 2m
+        alertname: BinderySourceIncomplete
+        exp_alerts:
+          - exp_labels: { job: bindery, source: kea1, warning: server-check, severity: warning }
+            exp_annotations:
+              summary: "answers may lack data of source kea1; bindery status names the cause"
+              runbook: docs/monitor.md#binderysourceincomplete
   - name: BinderySourceWarning
     interval: 1m
     input_series:

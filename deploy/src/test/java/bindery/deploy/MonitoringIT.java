@@ -327,7 +327,10 @@ final class MonitoringIT {
     assertThat(result.err())
         .contains("node n2: cannot commit to the Raft log: ")
         .contains("no connection");
-    tab.awaitText("#state", "Cluster unavailable", "Not ready");
+    tab.awaitText(
+        "#state", "Cluster unavailable", "Not ready", "Unknown", "systemctl status bindery");
+    tab.awaitText("#sources", "unknown");
+    assertThat(tab.text("#sources")).doesNotContain("ago");
     tab.awaitText("#members", "1 of 3 voters reachable, 2 required");
     tab.awaitText("#events", "event=not_ready");
   }

@@ -4,16 +4,19 @@ import bindery.apiclient.ServerList.Effect;
 import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
 import bindery.v1.FeedGrpc;
+import bindery.v1.Finding;
 import bindery.v1.RemoveFeederRequest;
 import bindery.v1.RemoveSourceRequest;
 import bindery.v1.RemoveSourceResponse;
+import bindery.v1.ReportFindingsRequest;
 import io.grpc.Channel;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Approves held sweeps and removes sources through the gRPC API. Each call blocks for at most the
- * deadline per server tried. Thread-safe.
+ * Approves held sweeps, removes sources and reports findings through the gRPC API. Each call blocks
+ * for at most the deadline per server tried. Thread-safe.
  */
 public final class SourceClient {
   private final ServerList servers;
@@ -62,5 +65,23 @@ public final class SourceClient {
     var unused =
         servers.call(
             Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeFeeder(request));
+  }
+
+  /**
+   * Replaces a feeder's findings about its DHCPv6 server.
+   *
+   * @throws ApiException {@code NOT_FOUND} if the feeder has not opened a session
+   */
+  public void reportFindings(String source, String feeder, List<Finding> findings)
+      throws ApiException, InterruptedException {
+    ReportFindingsRequest request =
+        ReportFindingsRequest.newBuilder()
+            .setSource(source)
+            .setFeeder(feeder)
+            .addAllFindings(findings)
+            .build();
+    var unused =
+        servers.call(
+            Effect.IDEMPOTENT_WRITE, deadline, channel -> stub(channel).reportFindings(request));
   }
 }

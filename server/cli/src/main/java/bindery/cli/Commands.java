@@ -133,7 +133,7 @@ public final class Commands {
             new CommandLine(new SourceGroup())
                 .addSubcommand(new SourceListCommand())
                 .addSubcommand(new SourceCommands.AcceptSweep())
-                .addSubcommand(new SourceCommands.Remove())
+                .addSubcommand(new SourceCommands.Remove(invocation))
                 .addSubcommand(new SourceCommands.RemoveFeeder()));
     commands.add(
         "member",

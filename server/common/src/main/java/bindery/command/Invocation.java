@@ -87,6 +87,11 @@ public record Invocation(
     }
   }
 
+  /** Returns whether all three standard streams are a terminal, so that a command may ask. */
+  public boolean isInteractive() {
+    return terminal && columns.isPresent() && isTerminal(descriptorTarget(0));
+  }
+
   public Path tempDirectory() {
     String configured = environment.getOrDefault("TMPDIR", "");
     return Path.of(configured.isEmpty() ? System.getProperty("java.io.tmpdir") : configured);

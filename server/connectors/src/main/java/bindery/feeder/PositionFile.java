@@ -16,7 +16,7 @@ import java.util.Optional;
  * the old or the new position. A damaged or foreign file is never overwritten, but renamed to
  * {@code FILE.aside}. Not thread-safe.
  */
-final class PositionFile {
+public final class PositionFile {
   private static final int BYTES_MAX = 64 << 10;
 
   private final Path file;
@@ -35,7 +35,7 @@ final class PositionFile {
    */
   Optional<SavedPosition> load() throws IOException, UnusablePositionException {
     try {
-      SavedPosition saved = SavedPosition.parse(readText());
+      SavedPosition saved = SavedPosition.parse(readText(file));
       if (!saved.owner().equals(owner)) {
         throw new UnusablePositionException(
             "the position file belongs to " + saved.owner() + " (expected " + owner + ")");
@@ -51,7 +51,16 @@ final class PositionFile {
     }
   }
 
-  private String readText() throws IOException, UnusablePositionException {
+  /** Returns the lease file that a position file belongs to; empty if it cannot be read. */
+  public static Optional<Path> leaseFileOf(Path file) {
+    try {
+      return Optional.of(Path.of(SavedPosition.parse(readText(file)).owner().file()));
+    } catch (IOException | UnusablePositionException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String readText(Path file) throws IOException, UnusablePositionException {
     if (Files.size(file) > BYTES_MAX) {
       throw new UnusablePositionException(
           "not a position file (expected at most " + BYTES_MAX + " bytes)");

@@ -66,11 +66,7 @@ public final class KeaConfigReader {
   static KeaConfigLinks read(byte[] bytes, String location, String source)
       throws KeaFormatException {
     JsonNode root = parse(bytes, location);
-    JsonNode dhcp6 = findDhcp6(root);
-    if (!dhcp6.isObject()) {
-      throw new KeaFormatException(
-          location + ": no top-level \"Dhcp6\" object (expected a kea-dhcp6 configuration)");
-    }
+    JsonNode dhcp6 = findDhcp6(root, location);
     KeaConfigReader reader = new KeaConfigReader(source);
     List<KeaLink> links = reader.parseLinks(dhcp6);
     return new KeaConfigLinks(
@@ -82,15 +78,19 @@ public final class KeaConfigReader {
 
   // A config-get response has {@code Dhcp6} one level deeper, or two if several servers were
   // queried.
-  private static JsonNode findDhcp6(JsonNode root) {
+  static JsonNode findDhcp6(JsonNode root, String location) throws KeaFormatException {
     JsonNode dhcp6 = root.path("Dhcp6");
     for (JsonNode response : root.isArray() ? root : List.of(root)) {
       dhcp6 = dhcp6.isMissingNode() ? response.path("arguments").path("Dhcp6") : dhcp6;
     }
+    if (!dhcp6.isObject()) {
+      throw new KeaFormatException(
+          location + ": no top-level \"Dhcp6\" object (expected a kea-dhcp6 configuration)");
+    }
     return dhcp6;
   }
 
-  private static JsonNode parse(byte[] bytes, String origin) throws KeaFormatException {
+  static JsonNode parse(byte[] bytes, String origin) throws KeaFormatException {
     // Invalid UTF-8 can only matter in a comment or a name.
     String decoded = new String(bytes, StandardCharsets.UTF_8);
     String text =

@@ -49,8 +49,21 @@ final class KeaControlSocket {
     return execute("config-get");
   }
 
-  private JsonNode execute(String name) throws IOException {
-    JsonNode response = send("{ \"command\": \"" + name + "\" }");
+  /** Returns the latest value of a statistic; 0 if Kea does not have it. */
+  long fetchStatistic(String name) throws IOException {
+    return execute("statistic-get", ", \"arguments\": { \"name\": \"" + name + "\" }")
+        .path("arguments")
+        .path(name)
+        .at("/0/0")
+        .asLong();
+  }
+
+  JsonNode execute(String name) throws IOException {
+    return execute(name, "");
+  }
+
+  private JsonNode execute(String name, String members) throws IOException {
+    JsonNode response = send("{ \"command\": \"" + name + "\"" + members + " }");
     JsonNode result = response.path("result");
     if (result.isInt() && result.intValue() == 0) {
       return response;

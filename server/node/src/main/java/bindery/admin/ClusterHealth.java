@@ -14,7 +14,7 @@ import java.util.Locale;
  * Describes the state of the whole cluster as one node sees it. Every member exchanges heartbeats
  * with every other, so followers and learners know as much as the leader.
  *
- * @param reason a sentence that names the affected members and the consequence
+ * @param reason a sentence that names the affected members, the consequence and what to check
  * @param failuresTolerated how many more voters can fail. A voter that is not ready counts as
  *     failed, because it may be unable to acknowledge log entries
  */
@@ -58,7 +58,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
               + " reachable ("
               + quorum
               + " needed)");
-      return new ClusterHealth(State.UNAVAILABLE, String.join("; ", parts), 0);
+      return new ClusterHealth(State.UNAVAILABLE, String.join("; ", parts) + advice(members), 0);
     }
 
     int ready = (int) voters.stream().filter(ClusterHealth::isReady).count();
@@ -70,7 +70,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
         tolerated == 0
             ? "one " + failure + " stops the cluster"
             : "the cluster tolerates " + Plural.of(tolerated, failure));
-    return new ClusterHealth(state, String.join("; ", parts), tolerated);
+    return new ClusterHealth(state, String.join("; ", parts) + advice(members), tolerated);
   }
 
   /**
@@ -86,6 +86,19 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
     return !member.self()
         && member.report().filter(NodeReport::getReady).isPresent()
         && member.lastSeenMillis() <= PeerConnectivity.HEARTBEAT_AGE_MAX.toMillis();
+  }
+
+  private static String advice(List<MemberStatus> members) {
+    List<String> down =
+        members.stream()
+            .filter(member -> !ReplicaHealthChecks.isRecentlySeen(member))
+            .map(member -> member.member().name())
+            .toList();
+    return down.isEmpty()
+        ? ""
+        : "; on "
+            + String.join(" and ", down)
+            + ", run systemctl status bindery and check the network";
   }
 
   private static String problem(MemberStatus member) {

@@ -33,7 +33,7 @@ public final class ReplicaHealthChecks {
 
   public static List<HealthCheck> advisoryChecks(
       ReplicaStatus status, StoreView view, FeederActivity activity) {
-    return List.of(disk(status), feed(view, activity), clock(status, view));
+    return List.of(disk(status), feed(status, view, activity), clock(status, view));
   }
 
   private static HealthCheck quorum(ReplicaStatus status) {
@@ -122,7 +122,12 @@ public final class ReplicaHealthChecks {
                 disk.syncMillis()));
   }
 
-  private static HealthCheck feed(StoreView view, FeederActivity activity) {
+  private static HealthCheck feed(ReplicaStatus status, StoreView view, FeederActivity activity) {
+    if (status.leader().isEmpty() && !view.sources().isEmpty()) {
+      return HealthCheck.warning(
+          CheckType.FEED,
+          "this node receives no updates without a leader, so the state of the sources is unknown");
+    }
     List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     if (warnings.isEmpty()) {
       int sources = view.sources().size();

@@ -1,10 +1,13 @@
 package bindery.admin;
 
 import bindery.base.Plural;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.store.StoreView;
+import bindery.store.UnconfirmedFeeder;
 import bindery.store.model.LeaseConflict;
 import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
@@ -47,6 +50,7 @@ final class SourceDiagnostics {
     SourceDiagnostics diagnostics = new SourceDiagnostics(view, activity);
     List<Source> sources = view.sources();
     sources.forEach(diagnostics::checkConnection);
+    sources.forEach(diagnostics::checkFeeders);
     sources.forEach(diagnostics::checkSource);
     diagnostics.checkConflicts(sources);
     diagnostics.checkHeldSweeps();
@@ -82,9 +86,7 @@ final class SourceDiagnostics {
           SourceWarning.Kind.DISCONNECTED,
           source.getName(),
           "is disconnected: none of its long-running feeders is connected to a node, so new leases"
-              + " are missing from answers. Start the feeder, or check its log and its network. If"
-              + " the DHCP server is retired, remove the source and its leases: bindery source"
-              + " remove "
+              + " are missing from answers. On the feeder's host, run systemctl status 'bindery-kea-*', and start the feeder or check its log and its network. Only if the DHCP server is retired, delete all its leases with bindery source remove "
               + source.getName());
     }
     long lagMillis = activity.lagMillis(source).orElse(0);
@@ -101,6 +103,45 @@ final class SourceDiagnostics {
               + " the feeder's host. A kea-ha feeder is also slow while it waits for each commit"
               + " (event=kea_commit_wait in its log)");
     }
+  }
+
+  private void checkFeeders(Source source) {
+    String name = source.getName();
+    for (Feeder feeder : source.getFeedersList()) {
+      for (FeederFinding finding : feeder.getFindingsList()) {
+        String subject = "check " + finding.getName() + " of feeder " + feeder.getName();
+        warnings.add(
+            new SourceWarning(
+                SourceWarning.Kind.SERVER_CHECK,
+                List.of(name),
+                subject,
+                "source " + name + " fails the " + subject + ": " + finding.getMessage()));
+      }
+    }
+    if (!activity.isDisconnected(source)) {
+      for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
+        warnings.add(
+            new SourceWarning(
+                SourceWarning.Kind.UNCONFIRMED,
+                List.of(name),
+                "feeder " + feeder.name(),
+                unconfirmedMessage(name, feeder)));
+      }
+    }
+  }
+
+  private static String unconfirmedMessage(String source, UnconfirmedFeeder feeder) {
+    return "source "
+        + source
+        + " may be missing leases, and its history is unknown: feeder "
+        + feeder.name()
+        + " has not confirmed for "
+        + feeder.seconds()
+        + "s that it receives all updates. On its host, run systemctl status 'bindery-kea-*' and read its log. If another feeder has replaced it, run bindery source remove-feeder "
+        + source
+        + " "
+        + feeder.name()
+        + ", which removes no lease";
   }
 
   private void checkSource(Source source) {
@@ -174,7 +215,7 @@ final class SourceDiagnostics {
         + ", but the lease is on link "
         + example.link()
         + " and is stored there. Import the DHCP server's configuration again (bindery link"
-        + " import-kea), or update the subnet ids of the links";
+        + " import-kea), or update the subnet ids of the links. If the links are up to date, the lease is from before the subnets were renumbered, or its relay has moved to another subnet";
   }
 
   private static String describe(Unlinked unlinked) {
@@ -245,7 +286,7 @@ final class SourceDiagnostics {
             + last.lease()
             + ", which one source assigned to a different client "
             + Plural.of(last.takeovers(), "time")
-            + " while it was still valid at the other (expected one client per lease). Give the"
+            + " while it was still valid at the other (expected one client per lease). A cluster has one address space, so VRFs with the same prefixes need a cluster each. Otherwise give the"
             + " DHCP servers pools that do not overlap, or stop the feeder of the unused server and"
             + " remove its source (bindery source remove)");
   }

@@ -6,10 +6,15 @@ import java.util.List;
  * Describes a non-fatal problem with a source that needs an operator's attention.
  *
  * @param sources the names of the affected sources; two for a conflict
+ * @param subject distinguishes several warnings of one kind and source; otherwise empty
  * @param text a sentence with the finding, the expectation and the remedy
  */
-record SourceWarning(Kind kind, List<String> sources, String text) {
+record SourceWarning(Kind kind, List<String> sources, String subject, String text) {
   enum Kind {
+    /** A feeder has found a problem with its server, such as a missing setting. */
+    SERVER_CHECK("server-check"),
+    /** A live feeder does not confirm that it receives all updates. */
+    UNCONFIRMED("unconfirmed"),
     /** Almost no lease includes relay data. */
     NO_RELAYS("no-relays"),
     /** Relay data rarely includes a relay-ID. */
@@ -49,6 +54,10 @@ record SourceWarning(Kind kind, List<String> sources, String text) {
 
   SourceWarning {
     sources = List.copyOf(sources);
+  }
+
+  SourceWarning(Kind kind, List<String> sources, String text) {
+    this(kind, sources, "", text);
   }
 
   boolean matches(Kind expectedKind, String source) {

@@ -35,9 +35,9 @@ public final class SourceWarningLogger implements AutoCloseable {
 
   SourceWarningLogger() {}
 
-  private record WarningKey(SourceWarning.Kind kind, List<String> sources) {
+  private record WarningKey(SourceWarning.Kind kind, List<String> sources, String subject) {
     static WarningKey of(SourceWarning warning) {
-      return new WarningKey(warning.kind(), warning.sources());
+      return new WarningKey(warning.kind(), warning.sources(), warning.subject());
     }
   }
 
@@ -95,10 +95,10 @@ public final class SourceWarningLogger implements AutoCloseable {
   private static LastLogged markCleared(WarningKey key, LastLogged last) {
     if (last.isActive()) {
       LOG.info(
-          "event=source_warning_over warning={} source={} this warning about the source has"
-              + " cleared",
+          "event=source_warning_over warning={} source={} this warning about the source has cleared{}",
           key.kind().label(),
-          String.join(",", key.sources()));
+          String.join(",", key.sources()),
+          key.subject().isEmpty() ? "" : ": " + key.subject());
     }
     return new LastLogged(last.nanos(), false);
   }

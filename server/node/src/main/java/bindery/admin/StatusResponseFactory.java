@@ -145,7 +145,9 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     activity.lagMillis(source).ifPresent(status::setLagMillis);
     warnings.stream()
         .filter(warning -> warning.sources().contains(source.getName()))
-        .forEach(warning -> status.addWarnings(warning.kind().label()));
+        .map(warning -> warning.kind().label())
+        .distinct()
+        .forEach(status::addWarnings);
     if (source.hasSkewMillis()) {
       status.setSkewMillis(source.getSkewMillis());
     }

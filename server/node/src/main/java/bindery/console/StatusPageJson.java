@@ -39,7 +39,7 @@ public final class StatusPageJson {
   private static final int ANSWERS_SHOWN_MAX = 100;
   private static final Duration CENSUS_WAIT = Duration.ofSeconds(2);
   private static final BindingCensus NOT_COUNTED =
-      new BindingCensus(0, 0, /* isPartial= */ true, Map.of(), Map.of(), Map.of());
+      new BindingCensus(0, 0, 0, 0, /* isPartial= */ true, Map.of(), Map.of(), Map.of());
 
   private final NodeInfo nodeInfo;
   private final Replica replica;

@@ -27,6 +27,8 @@ final class RelayReport {
     ListRelaysResponse.Builder response =
         ListRelaysResponse.newBuilder()
             .addAllRelays(relays)
+            .setBindings(count.census().live())
+            .setBindingsWithRelayData(count.census().withRelayData())
             .setSummary(
                 count.summary().toBuilder()
                     .setResults(relays.size())

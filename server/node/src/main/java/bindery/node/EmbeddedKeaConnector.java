@@ -3,6 +3,8 @@ package bindery.node;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiSecurity;
 import bindery.apiclient.ServerList;
+import bindery.kea.FindingReporter;
+import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.HaOptions;
 import bindery.model.HostPort;
@@ -32,13 +34,18 @@ final class EmbeddedKeaConnector implements AutoCloseable {
   private final ServerList servers;
   private final ServerList auxiliaryServers;
   private final HaConnector connector;
+  private final FindingReporter findings;
   private volatile String failure = "";
 
   private EmbeddedKeaConnector(
-      ServerList servers, ServerList auxiliaryServers, HaConnector connector) {
+      ServerList servers,
+      ServerList auxiliaryServers,
+      HaConnector connector,
+      FindingReporter findings) {
     this.servers = servers;
     this.auxiliaryServers = auxiliaryServers;
     this.connector = connector;
+    this.findings = findings;
   }
 
   /**
@@ -67,7 +74,11 @@ final class EmbeddedKeaConnector implements AutoCloseable {
       throw e;
     }
     metrics.register((MultiCollector) connector::metrics);
-    EmbeddedKeaConnector endpoint = new EmbeddedKeaConnector(servers, auxiliaryServers, connector);
+    FindingReporter findings =
+        HaCheckFactory.create(options, connector, auxiliaryServers, System.getenv());
+    findings.start();
+    EmbeddedKeaConnector endpoint =
+        new EmbeddedKeaConnector(servers, auxiliaryServers, connector, findings);
     // Not on the feed thread, because closing the connector waits for that thread.
     var unused =
         fatalError.thenAcceptAsync(
@@ -100,6 +111,7 @@ final class EmbeddedKeaConnector implements AutoCloseable {
         "event=kea_ha_off {}; the node keeps running but receives no lease updates on this"
             + " listener",
         failure);
+    findings.close();
     connector.close();
   }
 
@@ -118,6 +130,7 @@ final class EmbeddedKeaConnector implements AutoCloseable {
 
   @Override
   public void close() {
+    findings.close();
     connector.close();
     servers.close();
     auxiliaryServers.close();

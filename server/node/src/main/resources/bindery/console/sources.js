@@ -5,6 +5,10 @@ import { ago, duration, number, plural } from "./format.js";
 
 export const isSourceOk = (source) => source.fed && source.warnings.length === 0;
 
+// Without a quorum, the node's data about the sources stands still.
+export const areSourcesKnown = (status) =>
+  !status.checks.some((check) => ["quorum", "read-barrier"].includes(check.name) && check.verdict === "failed");
+
 // Returns the tone and the name of the most important state.
 function mainState(source) {
   if (source.disconnected) return ["bad", "disconnected"];
@@ -43,7 +47,13 @@ const COLUMNS = [
   { title: "Last seen", isNumeric: true, cell: (source) => ago(source.quiet_millis) },
 ];
 
+const UNKNOWN_COLUMNS = [
+  COLUMNS[0],
+  { title: "State", cell: () => [badge("warn", "unknown"), detail("This node's data is not current.")] },
+];
+
 export function showSources(status) {
+  const columns = areSourcesKnown(status) ? COLUMNS : UNKNOWN_COLUMNS;
   update(byId("sources").querySelector(".content"),
-    status.sources.length === 0 ? note("No source has sent updates yet.") : table(COLUMNS, status.sources));
+    status.sources.length === 0 ? note("No source has sent updates yet.") : table(columns, status.sources));
 }

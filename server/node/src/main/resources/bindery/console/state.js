@@ -2,7 +2,7 @@
 
 import { badge, byId, element, link, update } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
-import { isSourceOk } from "./sources.js";
+import { areSourcesKnown, isSourceOk } from "./sources.js";
 
 const STATES = {
   healthy: { tone: "good", verdict: "Cluster healthy" },
@@ -19,14 +19,18 @@ function showVerdict(tone, verdict, reason) {
   document.title = [verdict, lastStatus?.node, "Bindery"].filter(Boolean).join(" - ");
 }
 
-// A healthy cluster still misses new leases if a source is down or behind, so the banner must not be green.
+// A healthy cluster still misses new leases if a source is down, behind or misconfigured, so the banner must not be green.
 function headline(status) {
   const state = STATES[status.cluster_state];
   const down = status.sources.filter((source) => source.disconnected || source.silent).length;
-  const behind = status.sources.filter((source) => source.warnings.includes("behind")).length;
-  if (state !== STATES.healthy || down + behind === 0) return state;
-  const problem = down > 0 ? `no updates from ${plural(down, "source")}` : `late updates from ${plural(behind, "source")}`;
-  return { tone: "warn", verdict: `${state.verdict}, but ${problem}` };
+  const count = (...names) => status.sources.filter((source) => names.some((name) => source.warnings.includes(name))).length;
+  const problem = [
+    ["no updates from", down],
+    ["late updates from", count("behind")],
+    ["incomplete data from", count("server-check", "unconfirmed", "fight")],
+  ].find(([, sources]) => sources > 0);
+  if (state !== STATES.healthy || !problem) return state;
+  return { tone: "warn", verdict: `${state.verdict}, but ${problem[0]} ${plural(problem[1], "source")}` };
 }
 
 const total = (label, value, tone) =>
@@ -45,8 +49,9 @@ export function showState(status) {
     total("This node", status.ready ? "Ready" : "Not ready", status.ready ? "" : "bad"),
     total("Voters up", `${status.voters_heard} of ${status.voters}`,
       status.voters_heard < status.voters ? "bad" : ""),
-    total("Sources OK", `${sourcesOk} of ${status.sources.length}`,
-      sourcesOk < status.sources.length ? "warn" : ""),
+    areSourcesKnown(status)
+      ? total("Sources OK", `${sourcesOk} of ${status.sources.length}`, sourcesOk < status.sources.length ? "warn" : "")
+      : total("Sources", "Unknown", "warn"),
     total("Bindings (last count)", status.bindings_counted ? number(status.bindings) : "counting"));
 
   const problems = status.checks.filter((check) => check.verdict !== "ok");

@@ -26,20 +26,20 @@ final class ClusterHealthTest {
              | starting                        | UNAVAILABLE | 0 | there is no leader, with 1 of 1 voter reachable (1 needed); n1 is starting
           n2 | ready ready ready               | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
           n2 | ready old old                   | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
-          n2 | ready ready dead                | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster
-          n2 | ready ready unseen              | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster
+          n2 | ready ready dead                | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
+          n2 | ready ready unseen              | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
           n1 | ready ready lagging             | DEGRADED    | 0 | n3 is not ready (failed: apply-lag); 2 of 3 voters ready; one more failure stops the cluster
-          n1 | ready lagging dead              | DEGRADED    | 0 | n2 is not ready (failed: apply-lag); n3 is unreachable; 1 of 3 voters ready; one more failure stops the cluster
+          n1 | ready lagging dead              | DEGRADED    | 0 | n2 is not ready (failed: apply-lag); n3 is unreachable; 1 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
              | starting ready ready            | DEGRADED    | 0 | n1 is starting; 2 of 3 voters ready; one more failure stops the cluster
-             | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable
+             | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, run systemctl status bindery and check the network
              | ready late late                 | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed)
              | leaderless old old              | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum)
-          n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable
+          n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, run systemctl status bindery and check the network
           n1 | ready ready ready ready ready   | HEALTHY     | 2 | 5 of 5 voters ready; the cluster tolerates 2 failures
-          n1 | ready ready ready ready dead    | DEGRADED    | 1 | n5 is unreachable; 4 of 5 voters ready; the cluster tolerates 1 more failure
-          n1 | ready ready ready dead dead     | DEGRADED    | 0 | n4 is unreachable; n5 is unreachable; 3 of 5 voters ready; one more failure stops the cluster
-          n1 | ready ready ready learner-dead  | DEGRADED    | 1 | learner n4 is unreachable; 3 of 3 voters ready; the cluster tolerates 1 failure
-          n1 | ready ready dead learner-ready  | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster
+          n1 | ready ready ready ready dead    | DEGRADED    | 1 | n5 is unreachable; 4 of 5 voters ready; the cluster tolerates 1 more failure; on n5, run systemctl status bindery and check the network
+          n1 | ready ready ready dead dead     | DEGRADED    | 0 | n4 is unreachable; n5 is unreachable; 3 of 5 voters ready; one more failure stops the cluster; on n4 and n5, run systemctl status bindery and check the network
+          n1 | ready ready ready learner-dead  | DEGRADED    | 1 | learner n4 is unreachable; 3 of 3 voters ready; the cluster tolerates 1 failure; on n4, run systemctl status bindery and check the network
+          n1 | ready ready dead learner-ready  | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
           n2 | learner-ready ready ready ready | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
           """)
   void of_members_givesStateAndReason(

@@ -8,11 +8,15 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -34,10 +38,15 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
    */
   abstract long send(SourceClient client, String source) throws ApiException, InterruptedException;
 
+  /** Returns normally if the request may be sent. */
+  void confirm(ServerList servers, Duration timeout, String source, PrintWriter err)
+      throws CommandException, IOException, InterruptedException {}
+
   @Override
-  public final Integer call() throws CommandException, InterruptedException {
+  public final Integer call() throws CommandException, IOException, InterruptedException {
     long job;
     try (ServerList servers = api.servers()) {
+      confirm(servers, api.timeout(), name.text(), spec.commandLine().getErr());
       job = send(new SourceClient(servers, api.timeout()), name.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery source list");
@@ -72,11 +81,30 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
       name = "remove",
       description = {
         "Removes a source, its feeders and its leases. Leases that another source also holds are"
-            + " kept. Further updates from its running feeders are refused."
+            + " kept. Further updates from its running feeders are refused. On a terminal, it first counts the leases and asks."
       },
       footer = {"", "Example: bindery source remove old-kea"},
       mixinStandardHelpOptions = true)
   public static final class Remove extends SourceCommands {
+    private final Invocation invocation;
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "Does not ask for confirmation.")
+    private boolean isConfirmed;
+
+    public Remove(Invocation invocation) {
+      this.invocation = invocation;
+    }
+
+    @Override
+    void confirm(ServerList servers, Duration timeout, String source, PrintWriter err)
+        throws CommandException, IOException, InterruptedException {
+      if (!isConfirmed && invocation.isInteractive()) {
+        new RemovalPrompt(servers, timeout, source).ask(invocation.in(), err);
+      }
+    }
+
     @Override
     long send(SourceClient client, String source) throws ApiException, InterruptedException {
       return client.remove(source).getJob();

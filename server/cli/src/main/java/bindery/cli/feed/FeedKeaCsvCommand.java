@@ -1,14 +1,24 @@
 package bindery.cli.feed;
 
+import bindery.apiclient.ServerList;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.feeder.FeederId;
+import bindery.kea.FindingReporter;
+import bindery.kea.KeaChecker;
 import bindery.kea.KeaFormatException;
 import bindery.kea.KeaLeaseFileReader;
+import bindery.kea.KeaRequirement;
+import bindery.kea.KeaSettingsReader;
 import bindery.kea.KeaTailerFactory;
+import bindery.kea.LeaseFileChecks;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -16,6 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -45,6 +56,15 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
+  @Mixin private CheckArguments check = new CheckArguments();
+
+  @Option(
+      names = "--accept",
+      paramLabel = "CHECK",
+      split = ",",
+      description = "Checks of Kea that may fail without a warning, such as store-extended-info.")
+  private List<String> acceptedNames = new ArrayList<>();
+
   @Option(names = "--add", description = "Keeps the source's leases that are not in the file.")
   private boolean isAdding;
 
@@ -54,25 +74,23 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
       names = "--control-socket",
       paramLabel = "PATH",
       description =
-          "With --follow: Kea's control socket. While Kea responds, the feeder sends a heartbeat"
-              + " every third of source-silent-after. Without it, an outage of Kea is not detected"
-              + " and empty answers are still trusted. Also used to import links (config-get),"
-              + " unless --kea-config is given.")
+          "Kea's control socket, for checking the running server. With --follow, the feeder sends heartbeats while Kea responds. Without it, an outage of Kea is not detected and empty answers are still trusted. Also used to import links, unless --kea-config is given.")
   private @Nullable Path controlSocket;
 
   @Option(
       names = "--kea-config",
       paramLabel = "FILE",
       description =
-          "With --follow: Kea's configuration file. Its links are imported at startup and whenever"
-              + " it changes.")
+          "Kea's configuration file. With --follow, its settings are checked and its links are imported, at startup and whenever it changes.")
   private @Nullable Path keaConfig;
 
   @Parameters(
       index = "0",
+      arity = "0..1",
       paramLabel = "FILE",
-      description = "Lease file, such as kea-leases6.csv.")
-  private Path file = Path.of("");
+      description =
+          "Lease file, such as kea-leases6.csv. Default: the file in Kea's configuration (--kea-config or --control-socket).")
+  private Path givenFile = Path.of("");
 
   public FeedKeaCsvCommand(Invocation invocation) {
     this.invocation = invocation;
@@ -81,24 +99,36 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     CommandLine command = spec.commandLine();
-    boolean isFollowing = followArguments.isFollowing(command, "--control-socket", "--kea-config");
+    Set<KeaRequirement> accepted = CheckArguments.parseAccepted(command, acceptedNames);
+    KeaSettingsReader reader =
+        check.reader(
+            Optional.ofNullable(controlSocket),
+            Optional.ofNullable(keaConfig),
+            invocation.environment());
+    if (check.isChecking()) {
+      return CheckArguments.run(
+          command,
+          reader,
+          new LeaseFileChecks(leaseFile(reader, true), invocation.environment()),
+          accepted);
+    }
+    if (!isFileGiven() && keaConfig == null && controlSocket == null) {
+      throw new ParameterException(
+          command,
+          "Missing required parameter: 'FILE' (or --kea-config, to use the file that Kea's configuration names)");
+    }
+    boolean isFollowing =
+        isFileGiven()
+            ? followArguments.isFollowing(command, "--accept", "--control-socket", "--kea-config")
+            : followArguments.isFollowing(command, "--accept");
+    Path file = leaseFile(reader, isFollowing);
     FeederId feeder =
         arguments.feederId("kea", FollowArguments.defaultFeederName("kea-csv", isFollowing));
     if (isFollowing) {
-      return new FileTailRunner(
-              followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
-              (options, servers, auxiliaryServers, reporter) ->
-                  KeaTailerFactory.create(
-                      options,
-                      Optional.ofNullable(controlSocket),
-                      Optional.ofNullable(keaConfig),
-                      servers,
-                      auxiliaryServers,
-                      reporter),
-              arguments.api(),
-              command.getErr())
-          .run(invocation.environment())
-          .number();
+      return follow(
+          file,
+          feeder,
+          new KeaChecker(reader, new LeaseFileChecks(file, invocation.environment()), accepted));
     }
     try (KeaLeaseFileReader rows = KeaLeaseFileReader.open(file)) {
       return new FeedRunner(
@@ -107,6 +137,66 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
           .number();
     } catch (KeaFormatException e) {
       throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  // The service passes an empty argument unless KEA_LEASES is set.
+  private boolean isFileGiven() {
+    return !givenFile.toString().isEmpty();
+  }
+
+  /**
+   * Returns the file to feed.
+   *
+   * @param isChecked whether the checks will report a wrong file, so that a guess is better than an
+   *     exit
+   */
+  private Path leaseFile(KeaSettingsReader reader, boolean isChecked)
+      throws CommandException, InterruptedException {
+    try {
+      return isFileGiven() ? givenFile : LeaseFileChecks.locate(reader, invocation.environment());
+    } catch (IOException e) {
+      String problem = "cannot find Kea's lease file: " + e.getMessage();
+      if (!isChecked) {
+        throw new CommandException(ExitCode.ERROR, problem + " (give the file as an argument)", e);
+      }
+      Path guess =
+          followArguments
+              .lastLeaseFile()
+              .orElse(LeaseFileChecks.defaultFile(invocation.environment()));
+      warn(problem + "; assuming " + guess);
+      return guess;
+    }
+  }
+
+  private void warn(String text) {
+    spec.commandLine().getErr().println("Warning: " + text);
+    spec.commandLine().getErr().flush();
+  }
+
+  private int follow(Path file, FeederId feeder, KeaChecker checker) throws Exception {
+    CommandLine command = spec.commandLine();
+    FileTailRunner runner =
+        new FileTailRunner(
+            followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
+            (options, servers, auxiliaryServers, reporter) ->
+                KeaTailerFactory.create(
+                    options,
+                    Optional.ofNullable(controlSocket),
+                    Optional.ofNullable(keaConfig),
+                    servers,
+                    auxiliaryServers,
+                    reporter),
+            arguments.api(),
+            command.getErr());
+    if (keaConfig == null && controlSocket == null) {
+      warn("Kea's settings are not checked without --kea-config or --control-socket");
+    }
+    try (ServerList servers = arguments.api().servers();
+        FindingReporter findings =
+            new FindingReporter(checker, servers, feeder.source(), feeder.feeder())) {
+      findings.start();
+      return runner.run(invocation.environment()).number();
     }
   }
 }

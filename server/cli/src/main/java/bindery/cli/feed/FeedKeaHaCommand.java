@@ -8,9 +8,14 @@ import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
 import bindery.command.LongRunningCommand;
+import bindery.command.SystemdNotifier;
 import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeederId;
+import bindery.kea.FindingReporter;
+import bindery.kea.HaPeerChecks;
+import bindery.kea.KeaRequirement;
 import bindery.kea.ha.CommitWait;
+import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.HaSecurity;
@@ -28,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +46,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -51,7 +58,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs as a Kea HA backup server, and continuously feeds Kea's lease updates into the"
           + " cluster. Run it on Kea's host, and add it to Kea's configuration as a peer with"
-          + " role backup (see docs/kea.md). Runs until stopped.",
+          + " role backup (see docs/kea.md). Needs --kea, and runs until stopped.",
       "Each update is acknowledged to Kea once it is queued, or once it is committed (see"
           + " --wait-for-commit). Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
@@ -74,6 +81,8 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private FeedArguments arguments = new FeedArguments();
+
+  @Mixin private CheckArguments check = new CheckArguments();
 
   @Option(
       names = "--state",
@@ -118,7 +127,6 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
         OptionSpec.builder(option.flag())
             .type(option.type())
             .paramLabel(option.label())
-            .required(option == KeaHaOption.KEA)
             .description(
                 option.description(KeaHaOption::flag).replaceFirst("\\.?$", ".")
                     + (option.defaultValue().isEmpty() ? "" : " Default: ${DEFAULT-VALUE}."));
@@ -140,6 +148,12 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (check.isChecking()) {
+      return runCheck();
+    }
+    if (list(KeaHaOption.KEA).isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Missing required option: '--kea=URL'");
+    }
     HaOptions options = options();
     Optional<InetSocketAddress> httpAddress = Optional.ofNullable(http).map(this::httpAddress);
     if (!options.listen().getAddress().isLoopbackAddress()) {
@@ -157,6 +171,23 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
         err);
   }
 
+  private int runCheck() throws InterruptedException {
+    List<String> problems = new ArrayList<>();
+    HaPeerChecks checks =
+        new HaPeerChecks(listenAddress(true, problems).getPort(), keaUrls(problems), () -> 0);
+    if (!problems.isEmpty()) {
+      throw new InvalidOptionsException(spec.commandLine(), problems);
+    }
+    return CheckArguments.run(
+        spec.commandLine(),
+        check.reader(
+            find(KeaHaOption.CONTROL_SOCKET, Path.class),
+            find(KeaHaOption.CONFIGURATION, Path.class),
+            invocation.environment()),
+        checks,
+        accepted());
+  }
+
   private Integer runConnector(
       HaOptions options,
       Optional<InetSocketAddress> httpAddress,
@@ -172,8 +203,11 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
                 servers,
                 auxiliaryServers,
                 reason -> termination.complete(Optional.of(reason)));
+        FindingReporter findings =
+            HaCheckFactory.create(options, connector, auxiliaryServers, invocation.environment());
         SystemdWatchdog watchdog = new SystemdWatchdog(connector::isResponding)) {
       runningConnector = connector;
+      findings.start();
       watchdog.start(invocation.environment());
       Closeable pages = httpAddress.isEmpty() ? () -> {} : servePages(connector, httpAddress.get());
       err.println(
@@ -185,6 +219,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
               + options.source());
       err.flush();
       try (pages) {
+        SystemdNotifier.of(invocation.environment()).notifyReady();
         failure = termination.get();
       }
     }
@@ -236,14 +271,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
             find(KeaHaOption.KEA_AUTHORITY, Path.class));
     HaSecurity access = accessFiles.load(FeedKeaHaCommand::flagForKey, problems);
     InetSocketAddress address = listenAddress(accessFiles.isHttps(), problems);
-    List<URI> urls = new ArrayList<>();
-    for (String kea : get(KeaHaOption.KEA, String[].class)) {
-      try {
-        urls.add(HaOptions.parseUrl(kea));
-      } catch (IllegalArgumentException e) {
-        problems.add("--kea: " + e.getMessage());
-      }
-    }
+    List<URI> urls = keaUrls(problems);
     try {
       HaOptions options =
           new HaOptions(
@@ -264,7 +292,8 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
                       .resolve(id.feeder())
                   : stateDirectory,
               find(KeaHaOption.CONFIGURATION, Path.class),
-              find(KeaHaOption.CONTROL_SOCKET, Path.class));
+              find(KeaHaOption.CONTROL_SOCKET, Path.class),
+              accepted());
       if (problems.isEmpty()) {
         return options;
       }
@@ -272,6 +301,26 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
       problems.add(String.valueOf(e.getMessage()));
     }
     throw new InvalidOptionsException(spec.commandLine(), problems);
+  }
+
+  private List<String> list(KeaHaOption option) {
+    return find(option, String[].class).map(Arrays::asList).orElse(List.of());
+  }
+
+  private Set<KeaRequirement> accepted() {
+    return CheckArguments.parseAccepted(spec.commandLine(), list(KeaHaOption.ACCEPT));
+  }
+
+  private List<URI> keaUrls(List<String> problems) {
+    List<URI> urls = new ArrayList<>();
+    for (String kea : list(KeaHaOption.KEA)) {
+      try {
+        urls.add(HaOptions.parseUrl(kea));
+      } catch (IllegalArgumentException e) {
+        problems.add("--kea: " + e.getMessage());
+      }
+    }
+    return urls;
   }
 
   private static String flagForKey(String key) {

@@ -1,6 +1,7 @@
 package bindery.cli.feed;
 
 import bindery.feeder.FeederId;
+import bindery.feeder.PositionFile;
 import bindery.feeder.TailerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,11 @@ final class FollowArguments {
    */
   static String defaultFeederName(String command, boolean isFollowing) {
     return isFollowing ? command : command + "-once";
+  }
+
+  /** Returns the lease file of the saved position, if there is one. */
+  Optional<Path> lastLeaseFile() {
+    return Optional.ofNullable(positionFile).flatMap(PositionFile::leaseFileOf);
   }
 
   private static void rejectIfGiven(CommandLine command, String... options) {

@@ -1,6 +1,7 @@
 package bindery.cli.lookup;
 
 import bindery.apiclient.LookupClient;
+import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -57,6 +58,17 @@ final class RelayListCommand extends LookupCommand {
     }
     if (response.getLastQueriesCount() == 0 && response.getUnreachableNodesCount() == 0) {
       err().println("no leasequery has ended since the nodes started");
+    }
+    if (format == ReportFormat.table && response.getBindings() > 0) {
+      err()
+          .println(
+              "relay data is stored for "
+                  + response.getBindingsWithRelayData()
+                  + " of "
+                  + Plural.of(response.getBindings(), "binding")
+                  + (response.getBindingsWithRelayData() < response.getBindings()
+                      ? "; routers get no next hop for the others (Kea: store-extended-info, from each client's next renewal)"
+                      : ""));
     }
     printWarnings(response.getSummary());
     if (response.getSummary().getTruncated()) {

@@ -2,6 +2,7 @@ package bindery.cli.node;
 
 import bindery.base.DaemonThreads;
 import bindery.command.ReloadSignal;
+import bindery.command.SystemdNotifier;
 import bindery.node.ComponentOptions;
 import bindery.node.DirectMemoryCheck;
 import bindery.node.Logging;

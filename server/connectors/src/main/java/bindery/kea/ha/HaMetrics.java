@@ -4,6 +4,8 @@ import bindery.metric.CallbackMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,8 @@ import java.util.function.Supplier;
 
 /** Registers and updates the Prometheus metrics of the Kea HA connector. Thread-safe. */
 final class HaMetrics {
+  private static final String REQUESTS = "bindery_kea_requests";
+
   private static final String UPDATED = "updated";
   private static final String REMOVED = "removed";
 
@@ -34,8 +38,7 @@ final class HaMetrics {
 
   HaMetrics(PrometheusRegistry registry) {
     this.registry = registry;
-    requests =
-        counter("bindery_kea_requests", "Requests received from Kea, by command.", "command");
+    requests = counter(REQUESTS, "Requests received from Kea, by command.", "command");
     leases =
         counter(
             "bindery_kea_leases",
@@ -135,6 +138,16 @@ final class HaMetrics {
 
   void countRequest(String command) {
     requests.labelValues(command).inc();
+  }
+
+  /** Returns how many lease updates Kea had sent at a scrape. */
+  static long leaseUpdates(MetricSnapshots metrics) {
+    return metrics.stream()
+        .filter(metric -> metric.getMetadata().getName().equals(REQUESTS))
+        .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
+        .filter(point -> "lease6-bulk-apply".equals(point.getLabels().get("command")))
+        .mapToLong(point -> (long) point.getValue())
+        .sum();
   }
 
   void countLeases(String outcome, long count) {

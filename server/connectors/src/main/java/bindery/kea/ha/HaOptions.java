@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.base.Plural;
+import bindery.kea.KeaRequirement;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Holds the settings of the Kea HA connector.
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param configuration the Kea file to sync links from; if empty, the control socket is used, or
  *     else the HA listener
  * @param controlSocket Kea's control socket, for fetching its configuration
+ * @param accepted the requirements whose findings are not reported
  */
 public record HaOptions(
     String source,
@@ -36,7 +39,8 @@ public record HaOptions(
     int pageLeases,
     Path stateDirectory,
     Optional<Path> configuration,
-    Optional<Path> controlSocket) {
+    Optional<Path> controlSocket,
+    Set<KeaRequirement> accepted) {
   /** Leaves a margin below Kea's own timeout of 10 s. */
   public static final Duration ACK_WITHIN_MAX = Duration.ofSeconds(8);
 

@@ -34,7 +34,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "Kea configuration file to import links from. Links are imported before the first"
+      "Kea configuration file to check and to import links from. Links are imported before the first"
           + " reconciliation and whenever the file changes. If not set, the configuration is"
           + " fetched from Kea with config-get."),
 
@@ -44,9 +44,16 @@ public enum KeaHaOption {
       Path.class,
       "PATH",
       null,
-      "Kea control socket from which to fetch Kea's configuration. If not set, config-get is sent"
+      "Kea control socket from which to fetch Kea's configuration and its count of grants. If not set, config-get is sent"
           + " to the URL in {KEA}, where Kea may refuse it."),
 
+  ACCEPT(
+      "--accept",
+      "accept",
+      String[].class,
+      "CHECK",
+      null,
+      "Checks of Kea that may fail without a warning, such as store-extended-info."),
   WAIT_FOR_COMMIT(
       "--wait-for-commit",
       "wait-for-commit",

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,7 +109,8 @@ final class HaSecurityTest {
                     10,
                     directory,
                     Optional.empty(),
-                    Optional.empty()),
+                    Optional.empty(),
+                    Set.of()),
                 servers,
                 adminServers,
                 failure -> {})) {

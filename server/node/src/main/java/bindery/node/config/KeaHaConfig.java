@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.kea.KeaRequirement;
 import bindery.kea.ha.CommitWait;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.HaSecurity;
@@ -9,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Holds the configuration of the endpoint that acts as a backup server in Kea's high availability.
@@ -22,6 +25,7 @@ public record KeaHaConfig(
     String source,
     Optional<Path> config,
     Optional<Path> controlSocket,
+    Set<KeaRequirement> accepted,
     CommitWait commitWait,
     Duration ackWithin,
     Duration reconcileEvery,
@@ -41,6 +45,7 @@ public record KeaHaConfig(
                     values.get(KeaHaSettings.SOURCE),
                     Optional.ofNullable(values.find(KeaHaSettings.CONFIG)),
                     Optional.ofNullable(values.find(KeaHaSettings.CONTROL_SOCKET)),
+                    Objects.requireNonNullElse(values.find(KeaHaSettings.ACCEPT), Set.of()),
                     values.get(KeaHaSettings.WAIT_FOR_COMMIT),
                     values.get(KeaHaSettings.ACK_WITHIN),
                     values.get(KeaHaSettings.RECONCILE_EVERY),
@@ -127,6 +132,7 @@ public record KeaHaConfig(
         pageLeases,
         data.resolve("kea-ha"),
         config,
-        controlSocket);
+        controlSocket,
+        accepted);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.kea.KeaRequirement;
 import bindery.kea.ha.CommitWait;
 import bindery.kea.ha.HaOptions;
 import bindery.kea.ha.KeaHaOption;
@@ -8,7 +9,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Declares the options of the {@code kea-ha} section, in sample file order. Keys, defaults and help
@@ -59,6 +62,15 @@ final class KeaHaSettings {
 
   static final Setting<Path> CONTROL_SOCKET =
       setting(KeaHaOption.CONTROL_SOCKET, FILE, "/run/kea/kea6-ctrl-socket");
+
+  static final Setting<Set<KeaRequirement>> ACCEPT =
+      setting(
+          KeaHaOption.ACCEPT,
+          new SettingType<>(
+              "comma-separated names of checks",
+              SettingType.Shape.LIST,
+              KeaHaSettings::parseChecks),
+          "[ store-extended-info ]");
 
   static final Setting<CommitWait> WAIT_FOR_COMMIT =
       setting(KeaHaOption.WAIT_FOR_COMMIT, SettingType.choice(CommitWait.class));
@@ -117,6 +129,12 @@ final class KeaHaSettings {
     List<URI> urls = new ArrayList<>();
     ConfigProblems.readList(text, part -> urls.add(HaOptions.parseUrl(part.strip())));
     return List.copyOf(urls);
+  }
+
+  private static Set<KeaRequirement> parseChecks(String text) {
+    Set<KeaRequirement> checks = EnumSet.noneOf(KeaRequirement.class);
+    ConfigProblems.readList(text, part -> checks.add(KeaRequirement.parse(part)));
+    return checks;
   }
 
   private static String parseUser(String text) {

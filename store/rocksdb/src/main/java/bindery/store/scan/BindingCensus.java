@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Counts the bindings by link and by relay at one revision.
  *
  * @param bindings including those whose leases have all expired; likewise {@code byLink}
+ * @param live the bindings with a live lease
+ * @param withRelayData those of them that have relay data
  * @param isPartial true if counting reached the limit on rows, links or relays
  * @param byLink by link id; 0 for bindings without a link
  * @param byRelay the bindings with a live lease, by the relay-IDs of the newest relayed exchange
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public record BindingCensus(
     long revision,
     long bindings,
+    long live,
+    long withRelayData,
     boolean isPartial,
     Map<Integer, Long> byLink,
     Map<Duid, Long> byRelay,
@@ -66,6 +70,8 @@ public record BindingCensus(
     RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks, now);
     byte[] relayData = new byte[0xffff];
     long bindings = 0;
+    long live = 0;
+    long withRelayData = 0;
     long relayed = 0;
     boolean hasOverflow = false;
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
@@ -74,8 +80,10 @@ public record BindingCensus(
         BindingKey key = BindingKey.parse(scan.copyKey(), 0);
         hasOverflow |= !increment(byLink, key.link());
         if (read(scan, key, converter, row).isLive(now)) {
-          Ipv6Address linkAddress =
-              linkAddressWithoutRelayId(relayData, row.copyRelayData(relayData, 0));
+          int size = row.copyRelayData(relayData, 0);
+          live++;
+          withRelayData += size > 0 ? 1 : 0;
+          Ipv6Address linkAddress = linkAddressWithoutRelayId(relayData, size);
           hasOverflow |= linkAddress != null && !increment(byLinkAddress, linkAddress);
         }
       }
@@ -90,7 +98,8 @@ public record BindingCensus(
       }
     }
     boolean isPartial = hasOverflow || bindings >= rowsMax || relayed >= rowsMax;
-    return new BindingCensus(revision, bindings, isPartial, byLink, byRelay, byLinkAddress);
+    return new BindingCensus(
+        revision, bindings, live, withRelayData, isPartial, byLink, byRelay, byLinkAddress);
   }
 
   private static EncodedClientData read(

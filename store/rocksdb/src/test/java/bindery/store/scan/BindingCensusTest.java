@@ -39,7 +39,8 @@ final class BindingCensusTest {
     try (ApplyFixture store = new ApplyFixture(temp);
         StoreView view = store.view()) {
       assertThat(census(view, ALL))
-          .isEqualTo(new BindingCensus(view.revision(), 0, false, Map.of(), Map.of(), Map.of()));
+          .isEqualTo(
+              new BindingCensus(view.revision(), 0, 0, 0, false, Map.of(), Map.of(), Map.of()));
     }
   }
 

@@ -1,4 +1,4 @@
-package bindery.cli.node;
+package bindery.command;
 
 import java.io.IOException;
 import java.util.Map;
@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies systemd when the node is ready and when it is stopping ({@code Type=notify}). Runs
+ * Notifies systemd when a service is ready and when it is stopping ({@code Type=notify}). Runs
  * {@code systemd-notify}, because Java has no Unix datagram sockets.
  */
-final class SystemdNotifier {
+public final class SystemdNotifier {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
   private static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
   private static final long TIMEOUT_SECONDS = 10;
@@ -22,15 +22,15 @@ final class SystemdNotifier {
   }
 
   /** Returns a notifier that does nothing unless {@code NOTIFY_SOCKET} is set. */
-  static SystemdNotifier of(Map<String, String> environment) {
+  public static SystemdNotifier of(Map<String, String> environment) {
     return new SystemdNotifier(!environment.getOrDefault(SOCKET_VARIABLE, "").isEmpty());
   }
 
-  void notifyReady() {
+  public void notifyReady() {
     send("READY=1");
   }
 
-  void notifyStopping() {
+  public void notifyStopping() {
     send("STOPPING=1");
   }
 

@@ -1,0 +1,85 @@
+package bindery.cli.feed;
+
+import bindery.base.Plural;
+import bindery.command.ExitCode;
+import bindery.kea.FeederChecks;
+import bindery.kea.FileConfigProvider;
+import bindery.kea.KeaChecker;
+import bindery.kea.KeaRequirement;
+import bindery.kea.KeaSettingsReader;
+import bindery.v1.Finding;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Holds and runs the {@code --check} option of the Kea feeders. */
+final class CheckArguments {
+  private static final String DEFAULT_CONFIG = "/etc/kea/kea-dhcp6.conf";
+
+  @Option(
+      names = "--check",
+      description =
+          "Checks Kea's settings, prints what to change, and exits with 3 if a check fails. Needs no cluster. Reads "
+              + DEFAULT_CONFIG
+              + " unless --kea-config or --control-socket is given.")
+  private boolean isChecking;
+
+  boolean isChecking() {
+    return isChecking;
+  }
+
+  KeaSettingsReader reader(
+      Optional<Path> controlSocket, Optional<Path> config, Map<String, String> environment) {
+    Optional<Path> file =
+        isChecking && controlSocket.isEmpty()
+            ? Optional.of(config.orElse(Path.of(DEFAULT_CONFIG)))
+            : config;
+    return new KeaSettingsReader(controlSocket, file.map(FileConfigProvider::new), environment);
+  }
+
+  static Set<KeaRequirement> parseAccepted(CommandLine command, List<String> names) {
+    try {
+      return names.stream().map(KeaRequirement::parse).collect(Collectors.toSet());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(command, "--accept: " + e.getMessage(), e);
+    }
+  }
+
+  /** Checks Kea once, prints the findings, and returns the exit code. */
+  static int run(
+      CommandLine command,
+      KeaSettingsReader reader,
+      FeederChecks feeder,
+      Set<KeaRequirement> accepted)
+      throws InterruptedException {
+    List<Finding> findings = new KeaChecker(reader, feeder, accepted).check();
+    reader
+        .socketError()
+        .ifPresent(
+            error ->
+                command.getErr().println("Warning: cannot check the running server: " + error));
+    command.getErr().flush();
+    PrintWriter out = command.getOut();
+    for (Finding finding : findings) {
+      String[] sentences = finding.getMessage().split("\\. (?=[A-Z])", -1);
+      out.println(finding.getName() + ": " + sentences[0]);
+      Arrays.stream(sentences).skip(1).forEach(sentence -> out.println("    " + sentence));
+    }
+    out.println(
+        findings.isEmpty()
+            ? "Kea passes all checks" + (accepted.isEmpty() ? "" : " that are not accepted")
+            : "Kea fails "
+                + Plural.of(findings.size(), "check")
+                + "; to ignore one, add --accept NAME");
+    out.flush();
+    return (findings.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+}
