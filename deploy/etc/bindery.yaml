@@ -261,16 +261,20 @@ kea-ha:
   # name.
   #source: kea
 
-  # Kea configuration file to import links from. Links are imported before the first reconciliation
-  # and whenever the file changes. If not set, the configuration is fetched from Kea with
-  # config-get.
+  # Kea configuration file to check and to import links from. Links are imported before the first
+  # reconciliation and whenever the file changes. If not set, the configuration is fetched from Kea
+  # with config-get.
   # No default; an example:
   #config: /etc/kea/kea-dhcp6.conf
 
-  # Kea control socket from which to fetch Kea's configuration. If not set, config-get is sent to
-  # the URL in kea-ha.urls, where Kea may refuse it.
+  # Kea control socket from which to fetch Kea's configuration and its count of grants. If not set,
+  # config-get is sent to the URL in kea-ha.urls, where Kea may refuse it.
   # No default; an example:
   #control-socket: /run/kea/kea6-ctrl-socket
+
+  # Checks of Kea that may fail without a warning, such as store-extended-info.
+  # No default; an example:
+  #accept: [ store-extended-info ]
 
   # When the response to Kea waits until the cluster has committed the lease update: always, never,
   # or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be read. Waiting limits

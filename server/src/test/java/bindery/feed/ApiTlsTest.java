@@ -1,6 +1,7 @@
 package bindery.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiSecurity;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.apiclient.SourceClient;
 import bindery.cli.cert.TestCertificates;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
@@ -18,6 +20,7 @@ import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import bindery.v1.FeedGrpc;
+import bindery.v1.Finding;
 import bindery.v1.Link;
 import bindery.v1.ListLinksRequest;
 import io.grpc.ManagedChannel;
@@ -173,6 +176,21 @@ final class ApiTlsTest {
     assertThat(log.applied("kea2/f1")).hasSize(1);
     assertThat(log.applied("kea3/f1")).isEmpty();
     assertRefusalLogged("is not allowed to feed as source kea3", "from=127.0.0.1:");
+  }
+
+  @Test
+  void findings_ofAnotherSourceOrMalformed_areRefused() throws Exception {
+    withClient(
+        api.address(),
+        edge.client("kea-1", Role.FEEDER, "kea1"),
+        servers -> {
+          SourceClient client = new SourceClient(servers, Duration.ofSeconds(30));
+          Finding twoLines = Finding.newBuilder().setName("check").setMessage("a\nb").build();
+          assertThatThrownBy(() -> client.reportFindings("kea3", "f1", List.of()))
+              .hasMessageContaining("not allowed to report findings of source kea3");
+          assertThatThrownBy(() -> client.reportFindings("kea1", "f1", List.of(twoLines)))
+              .hasMessageContaining("no control character");
+        });
   }
 
   @Test

@@ -28,7 +28,7 @@ final class KeaDocRun {
 
   public static void main(String[] arguments) throws Exception {
     String document = Files.readString(Path.of(arguments[1]));
-    String config = KeaTestConfig.build(codeBlocks(document, "json").get(0));
+    String config = KeaTestConfig.build(codeBlocks(document, "json").get(1));
     List<String> commands =
         DocCommands.read(Path.of(arguments[1])).stream()
             .filter(step -> step.target().equals("dev"))

@@ -6,6 +6,7 @@ import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
+import bindery.store.DifferingLeases;
 import bindery.store.StoreView;
 import bindery.store.UnconfirmedFeeder;
 import bindery.store.model.LeaseConflict;
@@ -118,6 +119,9 @@ final class SourceDiagnostics {
                 "source " + name + " fails the " + subject + ": " + finding.getMessage()));
       }
     }
+    for (DifferingLeases leases : DifferingLeases.findAll(view, source)) {
+      add(SourceWarning.Kind.DIFFERS, name, differsMessage(leases));
+    }
     if (!activity.isDisconnected(source)) {
       for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
         warnings.add(
@@ -128,6 +132,16 @@ final class SourceDiagnostics {
                 unconfirmedMessage(name, feeder)));
       }
     }
+  }
+
+  private static String differsMessage(DifferingLeases leases) {
+    return "had "
+        + Plural.of(leases.count(), "lease")
+        + " that differed from its DHCP server at the last resync of feeder "
+        + leases.feeder()
+        + ", such as "
+        + leases.example()
+        + ". The cluster keeps a newer version, because another feeder or source also reports them. Compare bindery lease find with the servers. Remove a retired feeder or source, then resync";
   }
 
   private static String unconfirmedMessage(String source, UnconfirmedFeeder feeder) {
@@ -231,7 +245,7 @@ final class SourceDiagnostics {
     return String.format(
         Locale.ROOT,
         "has a clock that is %.1fs %s cluster time (expected less than %ds); check time"
-            + " synchronization (NTP) on the hosts of the DHCP server and its feeder",
+            + " synchronization (NTP) on the hosts of the DHCP server and its feeder, and on the nodes",
         Math.abs(skewMillis) / 1e3,
         skewMillis > 0 ? "ahead of" : "behind",
         CLOCK_SKEW_MILLIS_MAX / 1_000);

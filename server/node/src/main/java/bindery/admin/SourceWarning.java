@@ -15,6 +15,8 @@ record SourceWarning(Kind kind, List<String> sources, String subject, String tex
     SERVER_CHECK("server-check"),
     /** A live feeder does not confirm that it receives all updates. */
     UNCONFIRMED("unconfirmed"),
+    /** The cluster kept other versions of leases than a resync reported. */
+    DIFFERS("differs"),
     /** Almost no lease includes relay data. */
     NO_RELAYS("no-relays"),
     /** Relay data rarely includes a relay-ID. */

@@ -2,6 +2,7 @@ package bindery.lookup;
 
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Source;
+import bindery.store.DifferingLeases;
 import bindery.store.StoreView;
 import bindery.store.UnconfirmedFeeder;
 import bindery.store.model.LeaseConflict;
@@ -21,6 +22,9 @@ final class SourceCaveats {
         .forEach(finding -> reasons.add("fails the check " + finding.getName()));
     for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
       reasons.add("has no recent confirmation from its feeder " + feeder.name());
+    }
+    if (!DifferingLeases.findAll(view, source).isEmpty()) {
+      reasons.add("differed from its DHCP server at the last resync");
     }
     for (LeaseConflict conflict : view.conflicts()) {
       if (conflict.previousSource() == source.getId()) {

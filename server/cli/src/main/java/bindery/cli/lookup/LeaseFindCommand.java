@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Exit codes: 0 found, 4 nothing found, 6 leases may be missing: the limit was reached, or"
-          + " nothing was found while a source is silent or in its first resync.",
+          + " nothing was found while a source is silent, in its first resync, or has a warning about missing leases.",
       "",
       "Example: bindery lease find 02:00:5e:20:00:0b",
       "Example: bindery lease find --interface-id ge-0/0/7 -o json"

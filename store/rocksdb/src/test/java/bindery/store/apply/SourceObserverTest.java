@@ -234,6 +234,19 @@ final class SourceObserverTest {
   }
 
   @Test
+  void takeovers_threeLeasesOfOnePair_areAConflictForAnHour() {
+    LeaseConflictTracker takeovers = new LeaseConflictTracker();
+    takeovers.add(StoreSamples.address("2001:db8::1"), 1, 2, 0);
+    takeovers.add(StoreSamples.address("2001:db8::2"), 2, 1, 0);
+    takeovers.add(StoreSamples.address("2001:db8::3"), 1, 3, 0);
+    assertThat(takeovers.conflicts(0)).isEmpty();
+
+    takeovers.add(StoreSamples.address("2001:db8::4"), 1, 2, 10);
+    assertThat(takeovers.conflicts(3_600)).hasSize(3);
+    assertThat(takeovers.conflicts(3_601)).isEmpty();
+  }
+
+  @Test
   void takeovers_manyLeases_areBounded() {
     LeaseConflictTracker takeovers = new LeaseConflictTracker();
     for (int round = 0; round < 2; round++) {
