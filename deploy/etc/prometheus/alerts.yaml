@@ -145,7 +145,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the nodes' clocks have jumped ahead of the DHCPv6 servers'; queries are refused"
+          summary: "the nodes' clocks have jumped ahead of a DHCPv6 server's clock"
           runbook: docs/monitor.md#binderyclockjumped
       - alert: BinderyStoreDamaged
         expr: bindery_store_damaged == 1 or bindery_store_hash_mismatch == 1

@@ -196,7 +196,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: critical }
             exp_annotations:
-              summary: "the nodes' clocks have jumped ahead of the DHCPv6 servers'; queries are refused"
+              summary: "the nodes' clocks have jumped ahead of a DHCPv6 server's clock"
               runbook: docs/monitor.md#binderyclockjumped
   - name: BinderyStoreDamaged
     interval: 1m
