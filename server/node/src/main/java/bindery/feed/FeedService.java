@@ -27,6 +27,8 @@ import bindery.v1.RemoveFeederRequest;
 import bindery.v1.RemoveFeederResponse;
 import bindery.v1.RemoveSourceRequest;
 import bindery.v1.RemoveSourceResponse;
+import bindery.v1.ReportFindingsRequest;
+import bindery.v1.ReportFindingsResponse;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -171,6 +173,12 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
                     .setFeeder(request.getFeeder())),
         response,
         result -> RemoveFeederResponse.newBuilder().setRevision(result.getRevision()).build());
+  }
+
+  @Override
+  public void reportFindings(
+      ReportFindingsRequest request, StreamObserver<ReportFindingsResponse> response) {
+    FindingsHandler.handle(proposer, request, ApiCaller.current(), response);
   }
 
   @Override

@@ -8,6 +8,7 @@ import bindery.wire.ActiveQuery;
 import bindery.wire.ReplyEncoder;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -68,6 +69,7 @@ public final class ActiveAnswer implements AutoCloseable {
 
   private volatile @Nullable String endReason;
   private volatile boolean isHeartbeatDue;
+  private volatile List<Integer> relayLinks = List.of();
   private boolean isClosed;
 
   ActiveAnswer(
@@ -91,6 +93,7 @@ public final class ActiveAnswer implements AutoCloseable {
     OptionalLong startTime = query.startTime();
     try (StoreView view = service.view()) {
       plan = service.plan(query, scope, view);
+      relayLinks = relayLinks(view);
       linksChanged = view.linksChanged();
       revision = view.revision();
     }
@@ -112,6 +115,13 @@ public final class ActiveAnswer implements AutoCloseable {
     Optional<Set<LeaseKey>> lost = subscription.mayHaveLost(change);
     if (lost.isPresent()) {
       pending.add(change.key(), atRevision, lost.get(), change.cltt(), untilMillis);
+      wake.run();
+    }
+  }
+
+  /** Wakes the answer if its relay has got a client on a link to which it does not subscribe. */
+  void checkRelayLinks(StoreView view) {
+    if (!relayLinks.equals(relayLinks(view))) {
       wake.run();
     }
   }
@@ -218,7 +228,8 @@ public final class ActiveAnswer implements AutoCloseable {
   private void writeChanges(byte[] page) {
     StoreView view = service.view();
     try {
-      if (view.linksChanged() != linksChanged && !isPlanUnchanged(view)) {
+      if ((view.linksChanged() != linksChanged || !relayLinks.equals(relayLinks(view)))
+          && !isPlanUnchanged(view)) {
         end(page, ActiveAnswerService.linksChangedRefusal().status());
         return;
       }
@@ -266,7 +277,12 @@ public final class ActiveAnswer implements AutoCloseable {
     return current != null || report != null;
   }
 
+  private List<Integer> relayLinks(StoreView view) {
+    return view.relayLinks(AnswerFactory.linkAddress(query));
+  }
+
   private boolean isPlanUnchanged(StoreView view) {
+    relayLinks = relayLinks(view);
     linksChanged = view.linksChanged();
     return service.plan(query, scope, view) instanceof AnswerPlan.Scan scan
         && scan.selector().equals(subscription.selector());

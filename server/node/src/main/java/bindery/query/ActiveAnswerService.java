@@ -61,6 +61,7 @@ public final class ActiveAnswerService implements AutoCloseable {
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
   private long lastAdvanceNanos;
+  private volatile long lastClockStepMillis;
 
   /**
    * Creates the service.
@@ -115,6 +116,7 @@ public final class ActiveAnswerService implements AutoCloseable {
       // after subscribing, so that no later entry is missed
       try (StoreView view = views.get()) {
         expiryTracker.start(view);
+        lastClockStepMillis = view.clocks().lastStepMillis();
         running.start(view.clusterTimeMillis());
       } catch (RuntimeException e) {
         changes.removeListener(running);
@@ -150,7 +152,13 @@ public final class ActiveAnswerService implements AutoCloseable {
       return;
     }
     try (StoreView view = views.get()) {
+      if (view.clocks().lastStepMillis() != lastClockStepMillis) {
+        lastClockStepMillis = view.clocks().lastStepMillis();
+        index.all().forEach(answer -> answer.terminate("a clock has been set; query again"));
+        expiryTracker.start(view);
+      }
       expiryTracker.reportExpired(view, change -> running.dispatch(change, view.revision()));
+      index.all().forEach(answer -> answer.checkRelayLinks(view));
       long now = nanoClock.getAsLong();
       if (view.clusterTimeMillis() != lastClusterTimeMillis) {
         lastClusterTimeMillis = view.clusterTimeMillis();

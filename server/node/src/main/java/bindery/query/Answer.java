@@ -205,6 +205,10 @@ public final class Answer implements AutoCloseable {
 
   /** Writes the final message, if it fits on the page. */
   private void finish(byte[] page) {
+    if (cursor != null && cursor.hasUncertainExpiry()) {
+      refuse(page, AnswerPlan.Refuse.withheld(WithheldReason.CLOCK));
+      return;
+    }
     if (state == State.DATA) {
       if (page.length - filledBytes >= ReplyEncoder.STATUS_FRAME_SIZE_MAX) {
         filledBytes = encoder.writeDone(page, filledBytes);

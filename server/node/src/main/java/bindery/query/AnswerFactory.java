@@ -166,6 +166,9 @@ public final class AnswerFactory {
     boolean isOwnedByAnswer = false;
     try {
       view = views.get();
+      if (!query.baseTimeRequested()) {
+        view.setReadTime(point.clusterTimeMillis());
+      }
       AnswerClock clock =
           new AnswerClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
       AnswerPlan plan = planFunction.apply(view, clock);
