@@ -10,7 +10,7 @@ import bindery.store.model.LeaseTimes;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.model.RejectedItemException;
-import bindery.store.model.StoreException;
+import bindery.store.model.StoreDamagedException;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
@@ -215,13 +215,12 @@ final class ExchangeApplier {
       BindingRecord holder = overlay.binding(owner);
       LeaseRecord existing = holder.leases().get(key);
       if (existing == null) {
-        throw new StoreException(
+        throw new StoreDamagedException(
             "corrupt lease index: "
                 + key
                 + " is recorded as owned by "
                 + owner
-                + ", but that binding does not contain it; "
-                + StoreException.REMEDY);
+                + ", but that binding does not contain it");
       }
       decision.holder = holder;
       decision.existing = existing;

@@ -2,7 +2,6 @@ package bindery.store.model;
 
 /** Thrown when the store cannot be read or written, never because of bad input. */
 public sealed class StoreException extends RuntimeException permits StoreDamagedException {
-  public static final String REMEDY = "the store needs a repair";
   private static final long serialVersionUID = 1L;
 
   public StoreException(String message) {
