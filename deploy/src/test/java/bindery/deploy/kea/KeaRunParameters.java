@@ -21,7 +21,16 @@ final class KeaRunParameters {
 
   static final int TRUTH_SEEDS = Integer.getInteger("kea.seeds", 1);
 
+  static final int CONFIGURATIONS = Integer.getInteger("kea.configurations", 1);
+
   private KeaRunParameters() {}
+
+  /** Returns the arguments for {@link KeaConfigurationsRun}. */
+  static String[] configurationArguments(Path directory) {
+    return new String[] {
+      directory.toString(), String.valueOf(SEED), String.valueOf(CONFIGURATIONS)
+    };
+  }
 
   /** Returns the arguments for {@link KeaTruthRun}. */
   static String[] truthArguments(Path directory, String feeder) {

@@ -158,7 +158,7 @@ final class KeaTruthRun {
     awaitNextSecond();
   }
 
-  private static void awaitNextSecond() {
+  static void awaitNextSecond() {
     long second = System.currentTimeMillis() / 1_000;
     await()
         .pollInterval(Duration.ofMillis(20))

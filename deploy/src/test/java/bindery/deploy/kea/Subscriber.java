@@ -148,7 +148,8 @@ final class Subscriber {
         true);
   }
 
-  private RawDhcpMessage message(int type, List<Ia> ias) {
+  /** Starts a transaction, and returns its message without IAs. */
+  static RawDhcpMessage header(int type, String duid) {
     RawDhcpMessage message =
         RawDhcpMessage.of(type, ++transaction)
             .addOption(RawDhcpMessage.CLIENTID, HEX.parseHex(duid))
@@ -158,6 +159,11 @@ final class Subscriber {
     } else if (type != RawDhcpMessage.REBIND) {
       message.addOption(RawDhcpMessage.SERVERID, HEX.parseHex(SubscriberNetwork.SERVER_DUID));
     }
+    return message;
+  }
+
+  private RawDhcpMessage message(int type, List<Ia> ias) {
+    RawDhcpMessage message = header(type, duid);
     for (Ia ia : ias) {
       ByteArrayOutputStream data = new ByteArrayOutputStream();
       data.writeBytes(ByteBuffer.allocate(IA_HEADER_OCTETS).putInt(ia.id()).array());
@@ -171,15 +177,23 @@ final class Subscriber {
   }
 
   private List<RawDhcpOption> relayed(RawDhcpMessage message) throws IOException {
+    return relayed(message, line.hops());
+  }
+
+  /**
+   * Sends the latest {@link #header} and its options through relays, and returns the reply's
+   * options.
+   */
+  static List<RawDhcpOption> relayed(RawDhcpMessage message, List<SimulatedRelayHop> hops)
+      throws IOException {
     byte[] octets = message.octets();
-    List<SimulatedRelayHop> hops = line.hops();
     for (int count = 0; count < hops.size(); count++) {
       octets = RawDhcpMessage.relayForward(count, hops.get(count), octets);
     }
     return exchange(new InetSocketAddress(DhcpLoadGenerator.relayAddress(0), SERVER_PORT), octets);
   }
 
-  private List<RawDhcpOption> exchange(InetSocketAddress source, byte[] message)
+  private static List<RawDhcpOption> exchange(InetSocketAddress source, byte[] message)
       throws IOException {
     InetSocketAddress kea = new InetSocketAddress(KeaTestbed.KEA_ADDRESS, SERVER_PORT);
     try (DatagramSocket socket = new DatagramSocket(source)) {
@@ -200,7 +214,7 @@ final class Subscriber {
         }
       }
     }
-    throw new IOException("Kea did not reply to " + duid + ": " + HEX.formatHex(message));
+    throw new IOException("Kea did not reply to " + HEX.formatHex(message));
   }
 
   private void accept(List<RawDhcpOption> reply, long sent, boolean storesLine) {

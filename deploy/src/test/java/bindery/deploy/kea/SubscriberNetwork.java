@@ -55,7 +55,7 @@ final class SubscriberNetwork {
     }
   }
 
-  private static final String HA_HOOK =
+  static final String HA_HOOK =
       """
       , { "library": "%s/libdhcp_ha.so", "parameters": { "high-availability": [ {
         "this-server-name": "kea1", "mode": "passive-backup",

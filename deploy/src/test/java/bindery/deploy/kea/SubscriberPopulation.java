@@ -152,7 +152,7 @@ final class SubscriberPopulation {
         new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L));
   }
 
-  private static void require(JsonNode response) {
+  static void require(JsonNode response) {
     if (response.path("result").asInt(-1) != 0) {
       throw new IllegalStateException("Kea refused a command: " + response);
     }

@@ -1,0 +1,18 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests answers and routes against a real Kea with generated configurations, with both feeders. */
+final class KeaConfigurationsIT {
+  @Test
+  void answersAndRoutes_withGeneratedConfigurations_matchKea(@TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(
+        KeaConfigurationsRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES + 2L * KeaRunParameters.CONFIGURATIONS,
+        KeaRunParameters.configurationArguments(directory));
+  }
+}
