@@ -191,6 +191,14 @@ public final class QueryStoreFixture implements AutoCloseable {
     return this;
   }
 
+  /** Adds or replaces the link of one of the source's subnets. */
+  public QueryStoreFixture subnet(int id, String prefix) {
+    Link.Builder link = Link.newBuilder().setName("kea/" + id).addPrefixes(prefix(prefix));
+    link.addSubnetsBuilder().setSource("kea").setSubnetId(id);
+    apply(Command.newBuilder().setPutLink(PutLink.newBuilder().setLink(link)));
+    return this;
+  }
+
   private static Prefix prefix(String text) {
     Ipv6Prefix prefix = Ipv6Prefix.parse(text);
     return Prefix.newBuilder()
