@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
  * subnet, or if the relay was moved to another subnet.
  *
  * <p>Each such link-address has a row in {@code meta}, with pairs of a link and the latest end of a
- * lease there, in seconds since 2000. Re-homing rebuilds all rows. An instance holds the changes of
- * one {@link Overlay}.
+ * lease there, in seconds since 2000 on the server's clock. Re-homing rebuilds all rows. An
+ * instance holds the changes of one {@link Overlay}.
  */
 public final class RelayLinks {
   public static final byte KEY_TYPE = 7;

@@ -144,6 +144,11 @@ public final class SourceClocks {
     return hasOffset || (uncertainSeconds > 0 && row.nextEnd(now - uncertainSeconds) <= now);
   }
 
+  /** Returns the earliest time that any server's clock may show at this cluster time. */
+  public long earliestServerTime(long now) {
+    return now + offsets.values().stream().reduce(Offset.ZERO, Offset::slower).least();
+  }
+
   /** Returns true unless the stored lease has certainly expired by its server's clock. */
   public boolean mayBeLive(LeaseRecord stored, long now) {
     return stored.isLive(now + offsetOf(stored).least());
