@@ -177,7 +177,8 @@ final class FaultCluster implements AutoCloseable {
 
   /**
    * Waits until every node is a leader or follower and has applied all that was committed when it
-   * was polled. Replaces a node that keeps exiting because it lost data.
+   * was polled. Replaces a node that keeps exiting because it lost data, or that is no longer
+   * repaired.
    *
    * @return the remaining problem after 4 minutes; empty on success
    */
@@ -192,7 +193,8 @@ final class FaultCluster implements AutoCloseable {
       for (NodeProcess node : all()) {
         // Its files were damaged, or it reports that a full disk lost its term and vote.
         boolean isLost = !node.damage().isEmpty() || node.lastError().contains("member replace");
-        if (isLost && node.unexpectedExits() > EXITS_MAX) {
+        if (isLost
+            && (node.unexpectedExits() > EXITS_MAX || node.hasLogged("repaired too often"))) {
           report.increment(node.damage().isEmpty() ? "vote_lost" : "damage_found_later");
           report.log(node.name() + " found " + node.damage() + ": " + node.lastError());
           Optional<String> failed = replace(node.host());
@@ -224,6 +226,10 @@ final class FaultCluster implements AutoCloseable {
       Optional<StatusResponse> now = status(host(status.getNode()));
       if (now.isEmpty() || now.get().getRevision() < committed) {
         return status.getNode() + " has not reached index " + committed;
+      }
+      if (status.getWarningsList().stream()
+          .anyMatch(text -> text.contains("a file of the store is"))) {
+        return status.getNode() + " is not repaired: " + status.getWarningsList();
       }
       if (status.getRole() != Role.LEADER && status.getRole() != Role.FOLLOWER) {
         return status.getNode() + " is " + status.getRole();

@@ -137,7 +137,7 @@ final class FaultRun {
                   + ": "
                   + node.lastError());
         }
-        if (node.damage().startsWith("store/") && !node.lastError().contains("damaged again")) {
+        if (node.damage().startsWith("store/") && !node.hasLogged("damaged again")) {
           report.violation(node.name() + " did not repair its store: " + node.lastError());
         }
         replace(host);
@@ -189,7 +189,7 @@ final class FaultRun {
   private void compareStores() throws InterruptedException, IOException {
     String failure = "";
     for (int i = 0; i < HASH_ATTEMPTS; i++) {
-      awaitHealthy(); // a node that finds damage during the scan exits, and is repaired
+      awaitHealthy(); // a node that finds damage during the scan is repaired
       try {
         Map<Integer, HashResponse> hashes = cluster.hashes();
         Set<ByteString> values =

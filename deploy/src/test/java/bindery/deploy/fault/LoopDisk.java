@@ -1,10 +1,12 @@
 package bindery.deploy.fault;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
@@ -55,6 +57,36 @@ final class LoopDisk {
   void restorePower() {
     SystemCommands.run("umount " + mountPoint);
     mount();
+  }
+
+  /**
+   * Flips a bit in each block that starts with these bytes. The page cache keeps the old content.
+   */
+  void flipBitOnDevice(byte[] start) throws IOException {
+    try (RandomAccessFile device = new RandomAccessFile(image.toFile(), "rw")) {
+      byte[] found = new byte[start.length];
+      for (long offset = 0; offset < device.length(); offset += BLOCK_BYTES) {
+        device.seek(offset);
+        device.readFully(found);
+        if (Arrays.equals(found, start)) {
+          device.seek(offset);
+          device.write(start[0] ^ 1);
+        }
+      }
+    }
+  }
+
+  /** Shrinks the device under its file system, so that reads fail with EIO, as on bad sectors. */
+  void failReads() throws IOException {
+    SystemCommands.run("sync -f " + mountPoint);
+    SystemCommands.run("truncate -s " + BLOCK_BYTES + " " + image);
+    SystemCommands.run("losetup --set-capacity " + Files.getFileStore(mountPoint).name());
+  }
+
+  /** Allocates all free blocks but that many bytes. */
+  void leaveFree(long bytes) {
+    SystemCommands.run(
+        "fallocate -l " + (mountPoint.toFile().getUsableSpace() - bytes) + " " + ballast());
   }
 
   /** Returns the mount point. */
