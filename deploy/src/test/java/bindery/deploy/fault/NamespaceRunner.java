@@ -71,7 +71,12 @@ public final class NamespaceRunner {
             program.getName()));
     command.addAll(List.of(arguments));
     String text = program.getSimpleName() + " " + String.join(" ", arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    if (program == FaultRun.class) {
+      // The guarantees must hold with the launcher's own collector and compilers.
+      builder.environment().remove("BINDERY_JAVA_OPTS");
+    }
+    Process process = builder.start();
     FutureTask<String> output = new FutureTask<>(() -> echoOutput(process));
     new Thread(output, "output of " + program.getSimpleName()).start();
     boolean hasExited;
