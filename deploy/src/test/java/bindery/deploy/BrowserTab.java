@@ -205,8 +205,31 @@ final class BrowserTab implements AutoCloseable {
 
   /** Saves the whole page as a PNG file. */
   void screenshot(Path png) throws Exception {
-    JsonNode image =
-        call("Page.captureScreenshot", parameters().put("captureBeyondViewport", true));
+    capture(png, parameters());
+  }
+
+  /** Saves the page from its top to the end of an element as a PNG file. */
+  void screenshot(Path png, String selector) throws Exception {
+    String bottom = "document.querySelector('" + selector + "').getBoundingClientRect().bottom";
+    ObjectNode options = parameters();
+    options
+        .putObject("clip")
+        .put("x", 0)
+        .put("y", 0)
+        .put("scale", 1)
+        .put("width", Integer.parseInt(evaluate("innerWidth")))
+        .put("height", Integer.parseInt(evaluate("Math.ceil(scrollY + 8 + " + bottom + ")")));
+    capture(png, options);
+  }
+
+  void saveDownloadsIn(Path directory) throws Exception {
+    call(
+        "Browser.setDownloadBehavior",
+        parameters().put("behavior", "allow").put("downloadPath", directory.toString()));
+  }
+
+  private void capture(Path png, ObjectNode options) throws Exception {
+    JsonNode image = call("Page.captureScreenshot", options.put("captureBeyondViewport", true));
     Files.createDirectories(png.toAbsolutePath().getParent());
     Files.write(png, Base64.getDecoder().decode(image.get("data").asText()));
   }

@@ -206,7 +206,8 @@ final class MonitoringIT {
     search("   ");
     tab.awaitText("#search-status", "the value to search for is empty");
     search("no such thing");
-    tab.awaitText("#search-status", "No current lease for host name no such thing", "interface-id");
+    tab.awaitText(
+        "#search-status", "No current lease for no such thing (as host name", "interface-id");
     assertThat(tab.text("#search")).doesNotContain("2001:db8:a::1007");
     assertThat(tab.evaluate("location.search + localStorage.length + sessionStorage.length"))
         .isEqualTo("00");
@@ -292,6 +293,12 @@ final class MonitoringIT {
           .atMost(ReadinessPoller.READY_TIMEOUT)
           .untilAsserted(() -> assertThat(get(1, path).body()).contains(unlinked));
       assertThat(getThroughProxy(path).body()).contains("unknown links").doesNotContain(unlinked);
+    }
+    for (String path :
+        List.of(
+            "leases-spreadsheet?value=" + unlinked, "history-spreadsheet?address=" + unlinked)) {
+      assertThat(get(1, "/lookup/" + path).body()).contains("\"file\"");
+      assertThat(getThroughProxy("/lookup/" + path).statusCode()).isEqualTo(403);
     }
     for (String path :
         List.of("leases?value=" + unlinked, "history?address=" + unlinked, "relays")) {

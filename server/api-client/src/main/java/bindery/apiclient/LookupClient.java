@@ -124,11 +124,36 @@ public final class LookupClient {
 
   public LeaseHistoryResponse history(LeaseHistoryRequest request)
       throws ApiException, InterruptedException {
+    return history(request, progress -> {});
+  }
+
+  /** Returns the history. A node of an older version uses only the request's address. */
+  public LeaseHistoryResponse history(
+      LeaseHistoryRequest request, Consumer<ScanProgress> onProgress)
+      throws ApiException, InterruptedException {
     return call(
-        channel ->
-            LookupGrpc.newBlockingStub(channel)
+        channel -> {
+          try {
+            return stream(
+                channel,
+                LookupGrpc.getStreamLeaseHistoryMethod(),
+                request,
+                response -> {
+                  if (response.hasProgress()) {
+                    onProgress.accept(response.getProgress());
+                  }
+                  return response.hasSummary();
+                });
+          } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED
+                || request.getAddress().isEmpty()) {
+              throw e;
+            }
+            return LookupGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .getLeaseHistory(request));
+                .getLeaseHistory(request);
+          }
+        });
   }
 
   /** Returns the node's message if it could not parse a value of the request. */

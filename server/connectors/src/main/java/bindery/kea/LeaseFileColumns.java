@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Maps the column names in the header of a Kea lease file to their positions, and splits rows into
@@ -49,6 +51,8 @@ final class LeaseFileColumns {
    */
   private static final int EXTRA_COLUMNS_MAX = 4;
 
+  private static final Pattern OTHER_SEPARATOR = Pattern.compile("\\W*address\"?([;\t| ])\\W*duid");
+
   private final Map<String, Integer> indexes;
   private final int count;
   private final boolean hasKeaOrder;
@@ -74,6 +78,7 @@ final class LeaseFileColumns {
     List<String> missing = new ArrayList<>(REQUIRED_COLUMNS);
     missing.removeAll(names);
     if (!missing.isEmpty()) {
+      refuseOtherSeparator(location, header);
       throw new KeaFormatException(
           location
               + ": not the header of a Kea DHCPv6 lease file: missing "
@@ -95,6 +100,26 @@ final class LeaseFileColumns {
       indexes.put(KEA_COLUMNS.get(i), i);
     }
     return new LeaseFileColumns(indexes, names.size(), hasKeaOrder);
+  }
+
+  // A spreadsheet saves CSV with the separator of its locale.
+  private static void refuseOtherSeparator(String location, String header)
+      throws KeaFormatException {
+    Matcher start = OTHER_SEPARATOR.matcher(header);
+    if (start.lookingAt()) {
+      String separator =
+          switch (start.group(1)) {
+            case ";" -> "semicolons";
+            case "\t" -> "tabs";
+            case "|" -> "vertical bars";
+            default -> "spaces";
+          };
+      throw new KeaFormatException(
+          location
+              + ": the columns are separated by "
+              + separator
+              + " (expected commas); use the file that Kea wrote, because a spreadsheet also changes values");
+    }
   }
 
   /** Returns the position of a column, or a number beyond any row if the header lacks it. */

@@ -1,6 +1,7 @@
 package bindery.kea;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Malformed;
@@ -73,5 +74,16 @@ final class LeaseFileColumnsTest {
   @Test
   void header_afterBlankLine_isRead() throws Exception {
     assertThat(read("\n" + KeaCsvRows.HEADER, KeaCsvRows.address()).lines().first()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "address;duid;expire, semicolons",
+    "\"address\";\"duid\", semicolons",
+    "address\tduid, tabs"
+  })
+  void header_withAnotherSeparator_namesIt(String header, String name) {
+    assertThatThrownBy(() -> LeaseFileColumns.parseHeader("leases.csv:1", header))
+        .hasMessageContaining("separated by " + name + " (expected commas)");
   }
 }

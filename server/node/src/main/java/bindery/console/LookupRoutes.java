@@ -5,12 +5,14 @@ import bindery.http.PageRequest;
 import bindery.http.PageResponse;
 import bindery.http.StreamedPage;
 import bindery.lookup.LeaseLookup;
+import bindery.lookup.LeaseWorkbook;
 import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
 import bindery.tls.CertificatePrincipal;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,21 +21,25 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.NetUtil;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.io.IOException;
 
 /**
  * Serves the console's lookups under {@value #PREFIX}, to senders that {@link ConsoleAccess}
  * allows.
  *
  * <p>The query parameters are the fields of a request in lookup.proto. Each line of the response is
- * a response message in JSON, or {@code {"error": TEXT}}. Closing the connection cancels the
- * lookup. Thread-safe.
+ * a response message in JSON, or {@code {"error": TEXT}}. A spreadsheet is a last line {@code
+ * {"file": BASE64}}, so that it has the same errors. Closing the connection cancels the lookup.
+ * Thread-safe.
  */
 public final class LookupRoutes {
   public static final String PREFIX = "/lookup/";
 
   private final LeaseLookup lookup;
+
+  private interface Call {
+    void run(LookupCaller caller, ResponseLines out) throws IOException;
+  }
 
   public LookupRoutes(LeaseLookup lookup) {
     this.lookup = lookup;
@@ -48,20 +54,33 @@ public final class LookupRoutes {
           new LookupCaller("http", principal, peer, () -> false), request.path(), request.query());
       return PageResponse.text(PageResponse.FORBIDDEN, decision.denial().orElseThrow() + "\n");
     }
-    BiConsumer<LookupCaller, Consumer<Message>> call;
+    Call call;
     try {
       switch (request.path().substring(PREFIX.length())) {
         case "leases" -> {
           FindLeasesRequest find = parse(request, FindLeasesRequest.newBuilder()).build();
-          call = (caller, out) -> lookup.find(find, caller, out::accept);
+          call = (caller, out) -> lookup.find(find, caller, out::send);
+        }
+        case "leases-spreadsheet" -> {
+          FindLeasesRequest find = parse(request, FindLeasesRequest.newBuilder()).build();
+          call =
+              (caller, out) -> {
+                LeasesResponse.Builder found = LeasesResponse.newBuilder();
+                lookup.find(find, caller, found::mergeFrom);
+                out.sendFile(LeaseWorkbook.of(found.build()));
+              };
         }
         case "history" -> {
           LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
-          call = (caller, out) -> out.accept(lookup.history(history, caller));
+          call = (caller, out) -> lookup.history(history, caller, out::send);
+        }
+        case "history-spreadsheet" -> {
+          LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
+          call = (caller, out) -> out.sendFile(LeaseWorkbook.of(lookup.history(history, caller)));
         }
         case "relays" -> {
           ListRelaysRequest relays = parse(request, ListRelaysRequest.newBuilder()).build();
-          call = (caller, out) -> lookup.listRelays(relays, caller, out::accept);
+          call = (caller, out) -> lookup.listRelays(relays, caller, out::send);
         }
         default -> {
           return PageResponse.NOT_FOUND;
@@ -77,7 +96,8 @@ public final class LookupRoutes {
           // A certificate can be revoked during a scan.
           ResponseLines lines = new ResponseLines(output, () -> access.check(request));
           try {
-            call.accept(new LookupCaller("http", principal, peer, lines::isEnded), lines::send);
+            String via = request.path().endsWith("-spreadsheet") ? "http-spreadsheet" : "http";
+            call.run(new LookupCaller(via, principal, peer, lines::isEnded), lines);
           } catch (LookupException e) {
             lines.fail(String.valueOf(e.getMessage()));
           }
@@ -94,7 +114,16 @@ public final class LookupRoutes {
               if (values.size() > 1) {
                 throw new IllegalArgumentException(name + " is repeated (expected one value)");
               }
-              fields.put(name, values.get(0));
+              int dot = name.indexOf('.'); // a field of a nested message, such as search.any
+              ObjectNode parent = fields;
+              if (dot >= 0) {
+                String outer = name.substring(0, dot);
+                parent =
+                    fields.get(outer) instanceof ObjectNode nested
+                        ? nested
+                        : fields.putObject(outer);
+              }
+              parent.put(name.substring(dot + 1), values.get(0));
             });
     JsonFormat.parser().merge(fields.toString(), builder);
     return builder;

@@ -6,7 +6,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -30,16 +29,20 @@ final class ResponseLines {
   }
 
   void send(Message response) {
-    Optional<String> denial = access.get().denial();
-    if (denial.isPresent()) {
-      fail(denial.get());
-      return;
-    }
     try {
-      write(JSON.print(response));
+      writeIfAllowed(JSON.print(response));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a lookup response has no JSON form", e);
     }
+  }
+
+  /** Sends a file in Base64 as the last line. */
+  void sendFile(byte[] content) {
+    writeIfAllowed(JsonNodeFactory.instance.objectNode().put("file", content).toString());
+  }
+
+  private void writeIfAllowed(String line) {
+    access.get().denial().ifPresentOrElse(this::fail, () -> write(line));
   }
 
   /** Sends an error as the last line. */

@@ -42,6 +42,7 @@ enum ApiPermission {
           Map.entry(LookupGrpc.getExportLeasesMethod().getFullMethodName(), READ),
           Map.entry(LookupGrpc.getListRelaysMethod().getFullMethodName(), READ),
           Map.entry(LookupGrpc.getGetLeaseHistoryMethod().getFullMethodName(), READ),
+          Map.entry(LookupGrpc.getStreamLeaseHistoryMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getProveMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getBeginHashMethod().getFullMethodName(), READ),
           Map.entry(AdminGrpc.getHashMethod().getFullMethodName(), READ),

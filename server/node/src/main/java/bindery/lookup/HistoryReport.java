@@ -3,6 +3,8 @@ package bindery.lookup;
 import bindery.log.v1.LeasePeriod;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.store.StoreView;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
@@ -17,7 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Builds the response of GetLeaseHistory from the store's timeline. Times are seconds since 2000,
@@ -45,15 +49,73 @@ final class HistoryReport {
     this.snapshot = snapshot;
   }
 
+  /** Reads the timeline of a range. */
+  interface TimelineSource {
+    LeaseTimeline read(long from, long to);
+  }
+
+  LeaseHistoryResponse ofAddress(LeaseHistoryRequest request, Ipv6Prefix address) {
+    return build(request, (from, to) -> snapshot.view().timeline(address, from, to))
+        .setAddress(address.length() == 128 ? address.address().toString() : address.toString())
+        .build();
+  }
+
+  LeaseHistoryResponse ofSubscriber(
+      LeaseHistoryRequest request, LeaseSearch search, int limit, ScanPacer pacer) {
+    StoreView view = snapshot.view();
+    LeaseHistoryResponse.Builder response =
+        build(
+            request,
+            (from, to) -> {
+              pacer.expectRows(view.bindingsEstimate());
+              search.visit(view.search(pacer::onRow), (binding, lease) -> true);
+              return search.timeline(view, from, to, pacer).limitedTo(limit);
+            });
+    if (search.matched().isEmpty()) {
+      SearchKeyParser.refuseBadAddress(request.getSearch().getAny());
+    }
+    return response
+        .addAllInterpretations(search.interpretations())
+        .addAllMatched(search.matched())
+        .build();
+  }
+
   /**
-   * Answers the request.
+   * Returns the period that ended last, and those of its client that ended with it. Returns none if
+   * the timeline is truncated, because it may lack the last one.
+   */
+  List<HoldingPeriod> lastPeriods(LeaseTimeline timeline) {
+    Period last =
+        timeline.periods().stream()
+            .reduce((one, next) -> next.until() >= one.until() ? next : one)
+            .orElse(null);
+    if (last == null || timeline.isTruncated()) {
+      return List.of();
+    }
+    Map<LeaseKey, HoldingPeriod> ended = new TreeMap<>();
+    for (Period period : timeline.periods()) {
+      if (period.binding().client().equals(last.binding().client())
+          && period.until() >= last.until() - 1) {
+        HoldingPeriod.Builder formatted =
+            format(period, timeline, new Range(0, snapshot.now())).toBuilder();
+        // In an idle cluster, the store's time is behind that of the search.
+        if (formatted.getEnd() == HoldingPeriod.End.STILL_HELD) {
+          formatted.setEnd(HoldingPeriod.End.EXPIRED);
+        }
+        ended.put(period.lease(), formatted.build());
+      }
+    }
+    return List.copyOf(ended.values());
+  }
+
+  /**
+   * Answers the request, except for the fields that name its subject.
    *
    * @throws LookupException if it is invalid
    */
-  LeaseHistoryResponse build(LeaseHistoryRequest request) {
-    Ipv6Prefix target = SearchKeyParser.parseAddress(request.getAddress());
+  LeaseHistoryResponse.Builder build(LeaseHistoryRequest request, TimelineSource source) {
     Range range = parseRange(request);
-    LeaseTimeline timeline = snapshot.view().timeline(target, range.from(), range.to());
+    LeaseTimeline timeline = source.read(range.from(), range.to());
     if (request.getAt().isEmpty() && request.getTo().isEmpty()) {
       range = new Range(range.from(), Math.max(range.from(), lastConfirmed(timeline)));
     }
@@ -63,7 +125,6 @@ final class HistoryReport {
     }
     LeaseHistoryResponse.Builder response =
         LeaseHistoryResponse.newBuilder()
-            .setAddress(target.length() == 128 ? target.address().toString() : target.toString())
             .setFrom(DhcpTime.toUnixSeconds(range.from()))
             .setTo(DhcpTime.toUnixSeconds(range.to()));
     List<Range> covered = new ArrayList<>();
@@ -81,7 +142,7 @@ final class HistoryReport {
     if (!timeline.isTruncated()) {
       response.addAllVacant(uncovered(range, covered));
     }
-    return response.setSummary(summary(timeline)).build();
+    return response.setSummary(summary(timeline));
   }
 
   private Range parseRange(LeaseHistoryRequest request) {
@@ -213,7 +274,9 @@ final class HistoryReport {
       case REHOMED -> HoldingPeriod.End.REHOMED;
       case SWEPT -> HoldingPeriod.End.SWEPT;
       case SOURCE_REMOVED -> HoldingPeriod.End.SOURCE_REMOVED;
-      case ENDED, UPDATED, UNRECOGNIZED -> HoldingPeriod.End.END_UNSPECIFIED;
+      case ENDED -> HoldingPeriod.End.ENDED;
+      case UPDATED -> HoldingPeriod.End.UPDATED;
+      case UNRECOGNIZED -> HoldingPeriod.End.END_UNSPECIFIED;
     };
   }
 

@@ -7,10 +7,12 @@ import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import bindery.v1.FoundLease;
+import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeasesResponse;
 import bindery.v1.ScanProgress;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +106,11 @@ final class LeaseBatcher {
   void sendProgress(ScanProgress progress) {
     batch.setProgress(progress);
     flush();
+  }
+
+  /** Adds what a search reports only in its last response. */
+  void addOutcome(List<String> matched, List<HoldingPeriod> lastPeriods) {
+    batch.addAllMatched(matched).addAllLastPeriods(lastPeriods);
   }
 
   /** Sends the last response. */

@@ -1,13 +1,10 @@
 package bindery.lookup;
 
 import bindery.store.StoreView;
-import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingCensus;
-import bindery.store.scan.BindingDetails;
-import bindery.store.scan.BindingSearch;
-import bindery.store.scan.BytePattern;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
+import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
@@ -19,11 +16,14 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,75 +63,71 @@ public final class LeaseLookup implements AutoCloseable {
 
   /** Finds the leases that match any interpretation of the request's value, each once. */
   public void find(FindLeasesRequest request, LookupCaller caller, Consumer<LeasesResponse> out) {
-    long limit =
-        request.getLimit() == 0 ? LIMIT_DEFAULT : Integer.toUnsignedLong(request.getLimit());
-    LeaseBatcher leases = new LeaseBatcher(out, limit, request.getIncludeExpired());
+    LeaseBatcher leases = new LeaseBatcher(out, limit(request), request.getIncludeExpired());
+    List<HoldingPeriod> last = new ArrayList<>();
+    ScanPacer pacer = newPacer(SEARCH_TIMEOUT, caller.isCancelled(), leases::sendProgress);
     LookupAudit.run(
         caller,
         "find",
         LookupAudit.describe(request),
-        leases::count,
+        () -> leases.count() + last.size(),
         () -> {
-          if (limit > LIMIT_MAX) {
-            throw LookupException.invalid(
-                "the limit "
-                    + limit
-                    + " is too high (expected at most "
-                    + LIMIT_MAX
-                    + "); use bindery lease export for more");
-          }
-          List<SearchKey> keys = SearchKeyParser.parse(request);
-          ScanPacer pacer = newPacer(SEARCH_TIMEOUT, caller.isCancelled(), leases::sendProgress);
-          boolean needsScan = keys.stream().anyMatch(SearchKey.Scanned.class::isInstance);
-          LeasesResponse.Builder first = LeasesResponse.newBuilder();
-          keys.forEach(key -> first.addInterpretations(key.description()));
-          out.accept(first.build());
+          LeaseSearch search = parse(request);
+          out.accept(
+              LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
           read(
-              needsScan ? scans : null,
+              search.needsScan() ? scans : null,
               pacer,
               snapshot -> {
-                pacer.expectRows(needsScan ? snapshot.view().bindingsEstimate() : 0);
-                search(
+                pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
+                search.visit(
                     snapshot.view().search(pacer::onRow),
-                    keys,
                     (binding, lease) -> leases.add(snapshot, binding, lease));
+                if (leases.count() == 0 && request.getIncludeLast()) {
+                  last.addAll(lastPeriods(search, snapshot, pacer));
+                }
+                if (search.matched().isEmpty()) {
+                  SearchKeyParser.refuseBadAddress(request.getAny());
+                }
+                leases.addOutcome(search.matched(), last);
                 leases.finish(snapshot);
                 return leases;
               });
         });
   }
 
-  // A lease is reported for the first key that matches it, so no set of results is needed.
-  private static void search(
-      BindingSearch search, List<SearchKey> keys, BindingSearch.Visitor visitor) {
-    List<SearchKey> searched = new ArrayList<>();
-    BindingSearch.Visitor once =
-        (binding, lease) ->
-            anyMatches(searched, binding, lease.stored()) || visitor.visit(binding, lease);
-    List<SearchKey> scanned = new ArrayList<>();
-    List<BytePattern> patterns = new ArrayList<>();
-    for (SearchKey key : keys) {
-      if (key instanceof SearchKey.Indexed indexed) {
-        if (!indexed.search(search, once)) {
-          return;
-        }
-        searched.add(key);
-      } else if (key instanceof SearchKey.Scanned unindexed) {
-        scanned.add(key);
-        patterns.add(new BytePattern(unindexed.pattern()));
-      }
+  private static long limit(FindLeasesRequest request) {
+    return request.getLimit() == 0 ? LIMIT_DEFAULT : Integer.toUnsignedLong(request.getLimit());
+  }
+
+  private LeaseSearch parse(FindLeasesRequest request) {
+    if (limit(request) > LIMIT_MAX) {
+      throw LookupException.invalid(
+          "the limit "
+              + limit(request)
+              + " is too high (expected at most "
+              + LIMIT_MAX
+              + "); use bindery lease export for more");
     }
-    if (!scanned.isEmpty()) {
-      search.containing(
-          patterns,
-          (binding, lease) ->
-              !anyMatches(scanned, binding, lease.stored()) || once.visit(binding, lease));
+    LeaseSearch search = new LeaseSearch(SearchKeyParser.parse(request));
+    if (!request.hasAny() || !search.needsScan()) {
+      return search;
+    }
+    try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
+      return search.narrowed(snapshot.view().search(() -> {}));
     }
   }
 
-  private static boolean anyMatches(
-      List<SearchKey> keys, BindingDetails binding, StoredLease lease) {
-    return keys.stream().anyMatch(key -> key.matches(binding, lease));
+  private List<HoldingPeriod> lastPeriods(
+      LeaseSearch search, LookupSnapshot snapshot, ScanPacer pacer) {
+    // A search that scanned the bindings already holds a permit.
+    boolean needsPermit = !search.needsScan() && search.address().isEmpty();
+    return new HistoryReport(snapshot)
+        .lastPeriods(
+            withPermit(
+                needsPermit ? scans : null,
+                pacer,
+                () -> search.timeline(snapshot.view(), 0, snapshot.now(), pacer)));
   }
 
   /** Sends all leases of one snapshot, ordered by link and client. */
@@ -216,23 +212,49 @@ public final class LeaseLookup implements AutoCloseable {
         System.nanoTime() - start);
   }
 
-  /** Reports who held an address or prefix during a time range. */
+  /** Reports who held an address or prefix, or what a subscriber held, during a time range. */
   public LeaseHistoryResponse history(LeaseHistoryRequest request, LookupCaller caller) {
-    LeaseHistoryResponse.Builder response = LeaseHistoryResponse.newBuilder();
+    AtomicReference<LeaseHistoryResponse> last = new AtomicReference<>();
+    history(request, caller, last::set);
+    return Objects.requireNonNull(last.get());
+  }
+
+  /** Sends the progress, and then the history. */
+  public void history(
+      LeaseHistoryRequest request, LookupCaller caller, Consumer<LeaseHistoryResponse> out) {
+    AtomicLong results = new AtomicLong();
+    ScanPacer pacer =
+        newPacer(
+            SEARCH_TIMEOUT,
+            caller.isCancelled(),
+            progress ->
+                out.accept(LeaseHistoryResponse.newBuilder().setProgress(progress).build()));
     LookupAudit.run(
         caller,
         "history",
         LookupAudit.describe(request),
-        response::getPeriodsCount,
+        results::get,
         () -> {
-          response.mergeFrom(confirmedHistory(request, caller));
+          LeaseSearch search =
+              request.hasSearch()
+                  ? parse(request.getSearch())
+                  : new LeaseSearch(
+                      List.of(
+                          new SearchKey.ByPrefix(
+                              SearchKeyParser.parseAddress(request.getAddress()))));
+          LeaseHistoryResponse history = confirmedHistory(request, search, pacer);
+          results.set(history.getPeriodsCount());
+          out.accept(history);
         });
-    return response.build();
   }
 
   // Feeders confirm every few seconds, so a short wait turns "unknown" into an answer.
-  private LeaseHistoryResponse confirmedHistory(LeaseHistoryRequest request, LookupCaller caller) {
-    LeaseHistoryResponse history = readHistory(request);
+  private LeaseHistoryResponse confirmedHistory(
+      LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
+    LeaseHistoryResponse history = readHistory(request, search, pacer);
+    if (isConfirmed(history) || context.confirmationWait().isZero()) {
+      return history;
+    }
     // "now" must not move on while the lookup waits.
     LeaseHistoryRequest fixed =
         request.getAt().isEmpty()
@@ -242,36 +264,71 @@ public final class LeaseLookup implements AutoCloseable {
                 .build()
             : request.toBuilder().setAt("@" + history.getTo()).build();
     long deadline = System.nanoTime() + context.confirmationWait().toNanos();
-    while (history.getUnknownList().stream()
-            .anyMatch(part -> part.getReason() == UnknownInterval.Reason.NOT_CONFIRMED)
-        && System.nanoTime() - deadline < 0
-        && !isClosed
-        && !caller.isCancelled().getAsBoolean()) {
+    boolean needsScan = search.address().isEmpty();
+    while (!isConfirmed(history) && System.nanoTime() - deadline < 0) {
+      pacer.reportProgress();
       try {
         Thread.sleep(CONFIRMATION_POLL_MILLIS);
       } catch (InterruptedException e) {
         throw LookupException.interrupted();
       }
-      history = readHistory(fixed);
+      history = needsScan ? readCoverage(fixed, search) : readHistory(fixed, search, pacer);
     }
-    return history;
+    return needsScan ? readHistory(fixed, search, pacer) : history;
   }
 
-  private LeaseHistoryResponse readHistory(LeaseHistoryRequest request) {
+  private static boolean isConfirmed(LeaseHistoryResponse history) {
+    return history.getUnknownList().stream()
+        .noneMatch(part -> part.getReason() == UnknownInterval.Reason.NOT_CONFIRMED);
+  }
+
+  private LeaseHistoryResponse readCoverage(LeaseHistoryRequest request, LeaseSearch search) {
     try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
-      return new HistoryReport(snapshot).build(request);
+      return new HistoryReport(snapshot)
+          .build(request, (from, to) -> search.coverage(snapshot.view(), from, to))
+          .build();
     }
+  }
+
+  private LeaseHistoryResponse readHistory(
+      LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
+    return withPermit(
+        search.address().isPresent() ? null : scans,
+        pacer,
+        () -> {
+          try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
+            HistoryReport report = new HistoryReport(snapshot);
+            return search
+                .address()
+                .map(address -> report.ofAddress(request, address))
+                .orElseGet(
+                    () ->
+                        report.ofSubscriber(
+                            request, search, (int) limit(request.getSearch()), pacer));
+          }
+        });
   }
 
   /** Runs the reader on a new snapshot, while it holds one of the permits if there are any. */
   @CanIgnoreReturnValue
   private <T> T read(
       @Nullable Semaphore permits, ScanPacer pacer, Function<LookupSnapshot, T> reader) {
+    return withPermit(
+        permits,
+        pacer,
+        () -> {
+          try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
+            return reader.apply(snapshot);
+          }
+        });
+  }
+
+  private static <T> T withPermit(@Nullable Semaphore permits, ScanPacer pacer, Supplier<T> task) {
     if (permits != null) {
       pacer.acquire(permits, QUEUE_TIMEOUT);
     }
-    try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
-      return reader.apply(snapshot);
+    try {
+      return task.get();
     } finally {
       if (permits != null) {
         permits.release();

@@ -92,7 +92,9 @@ public final class LookupAudit {
   }
 
   static String describe(LeaseHistoryRequest request) {
-    return IdentifierText.strip(request.getAddress())
+    return (request.hasSearch()
+            ? describe(request.getSearch()).replaceFirst("^any ", "")
+            : IdentifierText.strip(request.getAddress()))
         + describeTime("at", request.getAt())
         + describeTime("from", request.getFrom())
         + describeTime("to", request.getTo());

@@ -105,6 +105,12 @@ public final class LookupService
     start(observer, (caller, out) -> out.accept(lookup.history(request, caller)));
   }
 
+  @Override
+  public void streamLeaseHistory(
+      LeaseHistoryRequest request, StreamObserver<LeaseHistoryResponse> observer) {
+    start(observer, (caller, out) -> lookup.history(request, caller, out));
+  }
+
   private <T> void start(StreamObserver<T> observer, BiConsumer<LookupCaller, Consumer<T>> call) {
     BlockingResponseStream<T> stream =
         new BlockingResponseStream<>(

@@ -102,6 +102,16 @@ final class ScanPacer {
     rowsTotal = estimate;
   }
 
+  /** Shows the caller that the lookup is alive, or throws if it must stop. */
+  void reportProgress() {
+    checkCancelled.run();
+    onProgress.accept(
+        ScanProgress.newBuilder()
+            .setRowsScanned(rows)
+            .setRowsTotal(Math.max(rows, rowsTotal))
+            .build());
+  }
+
   void onRow() {
     if (++rows % ROWS_PER_CLOCK_READ != 0) {
       return;
@@ -122,11 +132,7 @@ final class ScanPacer {
     }
     if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
       lastProgressNanos = now;
-      onProgress.accept(
-          ScanProgress.newBuilder()
-              .setRowsScanned(rows)
-              .setRowsTotal(Math.max(rows, rowsTotal))
-              .build());
+      reportProgress();
     }
     if (isBusy.getAsBoolean()) {
       // The cap applies when the slice was spent waiting for the disk or the client.

@@ -10,6 +10,7 @@ import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSearch.Visitor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /** Represents one interpretation of a searched value, and specifies how to find its leases. */
@@ -19,6 +20,9 @@ sealed interface SearchKey {
 
   boolean matches(BindingDetails binding, StoredLease lease);
 
+  /** Every matching binding row and history record contains one of these, ignoring ASCII case. */
+  List<Bytes> patterns();
+
   /** A key whose leases are found through an index. */
   sealed interface Indexed extends SearchKey {
     /** Visits each matching lease once; returns false if the visitor stopped the search. */
@@ -26,10 +30,7 @@ sealed interface SearchKey {
   }
 
   /** A key that needs a scan of all bindings. */
-  sealed interface Scanned extends SearchKey {
-    /** Returns bytes that the row of every matching binding contains, ignoring ASCII case. */
-    Bytes pattern();
-  }
+  sealed interface Scanned extends SearchKey {}
 
   /** Matches the leases that contain a prefix or are part of it. An address has length 128. */
   record ByPrefix(Ipv6Prefix prefix) implements Indexed {
@@ -46,6 +47,11 @@ sealed interface SearchKey {
     @Override
     public boolean search(BindingSearch search, Visitor visitor) {
       return search.overlapping(prefix, visitor);
+    }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(Bytes.of(prefix.address().toArray(), 0, 1));
     }
   }
 
@@ -64,6 +70,11 @@ sealed interface SearchKey {
     public boolean search(BindingSearch search, Visitor visitor) {
       return search.byClient(client, visitor);
     }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(client.octets());
+    }
   }
 
   record ByRemoteId(RemoteId id) implements Indexed {
@@ -81,6 +92,11 @@ sealed interface SearchKey {
     public boolean search(BindingSearch search, Visitor visitor) {
       return search.byRemoteId(id, visitor);
     }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(id.octets());
+    }
   }
 
   /** Matches a remote-ID with any enterprise number. */
@@ -93,6 +109,11 @@ sealed interface SearchKey {
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
       return firstMatch(binding).isPresent();
+    }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(id);
     }
 
     private Optional<RemoteId> firstMatch(BindingDetails binding) {
@@ -131,8 +152,13 @@ sealed interface SearchKey {
     }
 
     @Override
-    public Bytes pattern() {
-      return address;
+    public List<Bytes> patterns() {
+      if (address.size() != MAC_SIZE) {
+        return List.of(address);
+      }
+      byte[] mac = address.toArray();
+      byte[] inLinkLocal = {mac[1], mac[2], (byte) 0xff, (byte) 0xfe, mac[3], mac[4], mac[5]};
+      return List.of(address, Bytes.wrap(inLinkLocal));
     }
   }
 
@@ -150,10 +176,10 @@ sealed interface SearchKey {
 
     // With the option header, even a one-octet ID selects few rows.
     @Override
-    public Bytes pattern() {
+    public List<Bytes> patterns() {
       ByteBuffer option = ByteBuffer.allocate(2 * Short.BYTES + data.size());
       option.putShort((short) code).putShort((short) data.size()).put(data.toArray());
-      return Bytes.wrap(option.array());
+      return List.of(Bytes.wrap(option.array()));
     }
   }
 
@@ -185,8 +211,8 @@ sealed interface SearchKey {
     }
 
     @Override
-    public Bytes pattern() {
-      return Bytes.wrap(name.getBytes(StandardCharsets.UTF_8));
+    public List<Bytes> patterns() {
+      return List.of(Bytes.wrap(name.getBytes(StandardCharsets.UTF_8)));
     }
   }
 }

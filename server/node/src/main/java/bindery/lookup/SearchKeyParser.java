@@ -37,6 +37,8 @@ final class SearchKeyParser {
   private static final Pattern BRACKETED = Pattern.compile("\\[(.*)](:\\d+)?");
   private static final Pattern ADDRESS = Pattern.compile("([^%/]+)(?:%[^/]+)?(?:/(\\d{1,3}))?");
 
+  private static final Pattern ADDRESS_LIKE =
+      Pattern.compile("::|^\\[?[23f]\\p{XDigit}{3}:\\p{XDigit}{1,4}:");
   private static final Pattern WIDE_GROUP = Pattern.compile("\\p{XDigit}{3}");
   private static final Pattern ENTERPRISE = Pattern.compile("(0|[1-9]\\d{0,9}|\\*):(.+)");
 
@@ -78,6 +80,15 @@ final class SearchKeyParser {
                     "not an IPv6 address or prefix: \""
                         + IdentifierText.shorten(text)
                         + "\" (expected for example 2001:db8::1 or 2001:db8:100::/56)"));
+  }
+
+  /** Throws if a text that matched nothing is an IPv4 address or a mistyped IPv6 address. */
+  static void refuseBadAddress(String typed) {
+    String text = IdentifierText.strip(typed);
+    refuseIpv4(text);
+    if (ADDRESS_LIKE.matcher(text).find() && addressesAndClients(text).isEmpty()) {
+      var unused = parseAddress(text);
+    }
   }
 
   private static String clean(String typed, String name) {

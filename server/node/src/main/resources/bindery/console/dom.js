@@ -26,6 +26,12 @@ export const identifier = (text) => element("bdi", "id", text);
 
 export const detail = (...children) => element("span", "detail", ...children);
 
+export function smallButton(text, onClick) {
+  const button = element("button", "small", text);
+  button.addEventListener("click", onClick);
+  return button;
+}
+
 export function link(url, text) {
   const anchor = element("a", "", text);
   anchor.href = url;

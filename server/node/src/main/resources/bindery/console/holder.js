@@ -1,6 +1,30 @@
 // Defines the table cells that describe a lease, its client and its location.
 
 import { detail, element, identifier } from "./dom.js";
+import { dateTime } from "./format.js";
+
+const ENDINGS = {
+  STILL_HELD: "still held",
+  RELEASED: "released",
+  DECLINED: "declined",
+  EXPIRED: "expired",
+  REMOVED: "deleted by the server",
+  REASSIGNED: "assigned to another client",
+  MOVED: "the client moved",
+  UPDATED: "MAC, host name or relay data changed",
+  REHOMED: "moved by a link change",
+  SWEPT: "missing from a resync",
+  SOURCE_REMOVED: "its source was removed",
+};
+
+export const ASSUMED_LINE = "The server reported no line. The last known one is shown.";
+
+// Says when and why a period ended.
+export function endCell(period) {
+  const ending = ENDINGS[period.end] ?? "ended";
+  if (period.end === "STILL_HELD") return ending;
+  return [element("time", "", dateTime(period.until)), detail(period.may_end_earlier ? `or earlier, ${ending}` : ending)];
+}
 
 // A line break inside a prefix length would be misleading, so wide screens keep a lease on one line.
 export const leaseName = (text) => element("span", "id lease", text);

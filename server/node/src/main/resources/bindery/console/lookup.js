@@ -10,7 +10,7 @@ async function* lines(response) {
   }
 }
 
-// Returns the last message, which has the summary, and passes every message to onMessage. Aborting
+// Returns the last message, which has the summary or file, and passes every message to onMessage. Aborting
 // the signal closes the connection, which stops the node's scan.
 export async function lookup(endpoint, parameters, signal, onMessage = () => {}) {
   const url = `lookup/${endpoint}?${new URLSearchParams(parameters)}`;
@@ -24,6 +24,6 @@ export async function lookup(endpoint, parameters, signal, onMessage = () => {})
     if (message.error) throw new Error(message.error);
     onMessage(message);
   }
-  if (!message?.summary) throw new Error("the node's response is incomplete");
+  if (!message?.summary && !message?.file) throw new Error("the node's response is incomplete");
   return message;
 }

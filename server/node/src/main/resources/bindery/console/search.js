@@ -1,11 +1,16 @@
 // Runs the search form, and shows its progress and results.
 
-import { badge, byId, detail, element, errorNotice, link, note, notice, table, update, warningNotice } from "./dom.js";
+import { badge, byId, detail, element, errorNotice, link, note, notice, smallButton, table, update, warningNotice } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
-import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
+import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { readUrl, writeUrl } from "./search-url.js";
+import { saveButton } from "./spreadsheet.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
+
+// An IPv6 address and a time, or a line of a web server's log, which has the time in brackets.
+const ADDRESS_AND_TIME = /^(\[?[\da-f]{4}:[\da-f]*:\S*)\s+(?:[^[]*\[([^\]]+)\].*|(?:at\s+)?(.+))$/i;
+const KIND = /^(MAC |hardware |host )?\S+/;
 
 const form = byId("search-form");
 const valueInput = byId("search-value");
@@ -17,13 +22,12 @@ let running = new AbortController();
 let searched = "";
 let hasReadUrl = false;
 
-function historyButton(lease) {
-  const button = element("button", "small", "History");
-  button.ariaLabel = `History of ${lease.lease}`;
-  button.addEventListener("click", () => {
-    openTimeline({ find: searched, history: lease.lease });
+function historyButton(text, subject) {
+  const button = smallButton(text, () => {
+    openTimeline({ find: searched, history: subject });
     byId("timeline-title").focus();
   });
+  button.ariaLabel = `${text} of ${subject}`;
   return button;
 }
 
@@ -31,15 +35,23 @@ function validity(lease) {
   const end = lease.valid_end === undefined ? "infinite" : element("time", "", dateTime(lease.valid_end));
   return [
     end,
-    lease.expired ? detail(badge("warn", "expired")) : "",
     lease.registered ? detail("Registered by the client") : "",
     detail("Seen ", element("time", "", dateTime(lease.cltt))),
     detail(`by ${lease.sources.join(", ")}`),
   ];
 }
 
+const leaseCell = ({ lease }) => [leaseName(lease), detail(historyButton("History", lease))];
+
+const LAST_COLUMNS = [
+  { title: "Last lease", cell: leaseCell },
+  { title: "Client", cell: (period) => [...clientCell(period), period.line_assumed ? detail(ASSUMED_LINE) : ""] },
+  ...LOCATION_COLUMNS,
+  { title: "Ended (UTC)", cell: endCell },
+];
+
 const COLUMNS = [
-  { title: "Lease", cell: (lease) => [leaseName(lease.lease), detail(historyButton(lease))] },
+  { title: "Lease", cell: leaseCell },
   { title: "Client", cell: clientCell },
   ...LOCATION_COLUMNS,
   { title: "Valid until (UTC)", cell: validity },
@@ -50,7 +62,7 @@ function showProgress(scan) {
   let text = scan?.queued ? "Waiting for other searches to finish" : "Searching";
   if (scan?.rows_total > 0 && !scan.queued) {
     bar.value = scan.rows_scanned / scan.rows_total;
-    text = `Scanned ${number(scan.rows_scanned)} of about ${plural(scan.rows_total, "binding")}`;
+    text = `Scanned ${number(scan.rows_scanned)} of about ${plural(scan.rows_total, "record")}`;
   } else {
     bar.removeAttribute("value");
   }
@@ -58,14 +70,22 @@ function showProgress(scan) {
   progress.hidden = false;
 }
 
-function showSummary(summary, count, interpretations) {
+// Names what matched, or else the value and the kinds of identifier that were tried.
+function describe(interpretations, matched) {
+  if (matched.length > 0) return matched.join(" or ");
+  if (interpretations.length === 1) return interpretations[0];
+  return `${searched} (as ${[...new Set(interpretations.map((text) => text.match(KIND)[0]))].join(", ")})`;
+}
+
+function showSummary({ summary, matched, last_periods: last }, count, interpretations) {
+  const sentence = last.length > 0 ? (...parts) => notice("accent", ...parts, " The last known one is below.") : note;
   // After a warning, an empty result does not prove that there is no such lease.
   const isUncertain = count === 0 && summary.warnings.length > 0;
   let found = count === 0 ? "No current lease" : plural(count, "lease");
   if (isUncertain) found = "No lease found";
   if (summary.truncated) found = `The first ${found}`;
   statusArea.replaceChildren(
-    note(`${found} for `, element("bdi", "", interpretations.join(" or ")), ".",
+    sentence(`${found} for `, element("bdi", "", describe(interpretations, matched)), ".",
       isUncertain ? " The data may be incomplete." : "",
       summary.truncated ? " Use bindery lease find to list more." : ""),
     ...summary.warnings.map(warningNotice));
@@ -94,21 +114,33 @@ async function search(fields) {
   clear();
   searched = value;
   writeUrl(fields);
+  const [, address, loggedTime, typedTime] = value.match(ADDRESS_AND_TIME) ?? [];
+  if (address) {
+    // Today's holder is not shown, because it could be mistaken for the answer.
+    openTimeline({ find: value, history: address, from: fields.from || loggedTime || typedTime, to: fields.to ?? "" });
+    return;
+  }
   const request = new AbortController();
   running = request;
   const leases = [];
   const interpretations = [];
   showProgress();
   try {
-    const parameters = { any: value, include_expired: true };
-    const { summary } = await lookup("leases", parameters, request.signal, (message) => {
+    const parameters = { any: value, include_last: true };
+    const outcome = await lookup("leases", parameters, request.signal, (message) => {
       interpretations.push(...message.interpretations);
       if (message.progress) showProgress(message.progress);
       if (message.leases.length === 0) return;
       leases.push(...message.leases);
       results.replaceChildren(table(COLUMNS, leases));
     });
-    showSummary(summary, leases.length, interpretations);
+    showSummary(outcome, leases.length, interpretations);
+    if (outcome.last_periods.length > 0) results.replaceChildren(table(LAST_COLUMNS, outcome.last_periods));
+    if (results.hasChildNodes()) {
+      statusArea.append(element("p", "actions",
+        interpretations.length > 1 ? historyButton("Subscriber history", value) : "",
+        saveButton("leases", parameters, request.signal)));
+    }
     const subject = fields.history || timelineSubject(value, leases, interpretations);
     if (subject) openTimeline({ ...fields, history: subject });
   } catch (error) {

@@ -4,7 +4,6 @@ import { element } from "./dom.js";
 import { dateTime } from "./format.js";
 
 const CLIENT_COLORS = 4;
-const LABELS = { unknown: "unknown", vacant: "nobody" };
 
 // The range includes both `from` and `to`, in seconds.
 export function timelineChart(intervals, from, to) {
@@ -12,7 +11,7 @@ export function timelineChart(intervals, from, to) {
   const percent = (seconds) => 100 * Math.min(1, Math.max(0, (seconds - from) / (to + 1 - from)));
 
   function bar(interval) {
-    const label = interval.holder?.client ?? LABELS[interval.kind];
+    const label = interval.holder?.client ?? interval.label;
     const color = interval.holder ? ` client-${clients.indexOf(label) % CLIENT_COLORS}` : "";
     const node = element("div", `bar ${interval.kind}${color}`, element("span", "", label));
     node.title = `${label}, from ${dateTime(interval.from)} UTC`;

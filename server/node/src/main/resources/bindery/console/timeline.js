@@ -1,30 +1,19 @@
-// Shows who held an address or prefix over time, and for which times that is unknown.
+// Shows who held an address or prefix, or what a subscriber held, and for which times that is unknown.
 
 import { badge, byId, detail, element, errorNotice, identifier, note, notice, table, warningNotice } from "./dom.js";
 import { dateTime } from "./format.js";
-import { clientCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
+import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup } from "./lookup.js";
 import { writeUrl } from "./search-url.js";
+import { saveButton } from "./spreadsheet.js";
 import { timelineChart } from "./timeline-chart.js";
 
-const ENDINGS = {
-  STILL_HELD: "still held",
-  RELEASED: "released",
-  DECLINED: "declined",
-  EXPIRED: "expired",
-  REMOVED: "deleted by the server",
-  REASSIGNED: "assigned to another client",
-  MOVED: "the client moved",
-  REHOMED: "moved by a link change",
-  SWEPT: "missing from a resync",
-  SOURCE_REMOVED: "its source was removed",
-};
 const TIME_WITHOUT_ZONE = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?$/;
 
 const section = byId("timeline");
 const statusArea = byId("timeline-status");
 
-let address = "";
+let subject = "";
 let searched = "";
 let running = new AbortController();
 
@@ -33,8 +22,8 @@ const time = (seconds) => element("time", "", dateTime(seconds));
 // Merges the three lists of the response. Each interval has a kind, and `from` and `until` in
 // seconds, both inclusive.
 function intervals(history) {
-  const range = (kind) => (interval) =>
-    ({ ...interval, kind, from: Number(interval.from), until: Number(interval.until) });
+  const range = (kind, label) => (interval) =>
+    ({ ...interval, kind, label, from: Number(interval.from), until: Number(interval.until) });
   return [
     ...history.periods.map((period) => ({
       ...period,
@@ -42,8 +31,8 @@ function intervals(history) {
       from: Number(period.since),
       until: Number(period.end === "STILL_HELD" ? history.summary.time : period.until),
     })),
-    ...history.unknown.map(range("unknown")),
-    ...history.vacant.map(range("vacant")),
+    ...history.unknown.map(range("unknown", "unknown")),
+    ...history.vacant.map(range("vacant", history.address ? "nobody" : "no lease")),
   ].sort((a, b) => a.from - b.from);
 }
 
@@ -71,24 +60,19 @@ function rows(all) {
 }
 
 function state(interval) {
-  if (interval.kind === "vacant") return badge("neutral", "nobody");
+  if (interval.kind === "vacant") return badge("neutral", interval.label);
   if (interval.kind === "unknown") return badge("warn", "unknown");
   return [interval.uncertain ? badge("warn", "unknown") : badge("accent", "held"), detail(leaseName(interval.lease))];
 }
 
-function until(interval) {
-  if (interval.kind !== "held") return time(interval.until);
-  const ending = ENDINGS[interval.end] ?? "ended";
-  if (interval.end === "STILL_HELD") return ending;
-  return [time(interval.until), detail(interval.may_end_earlier ? `or earlier, ${ending}` : ending)];
-}
+const until = (interval) => (interval.kind === "held" ? endCell(interval) : time(interval.until));
 
 function holder(row) {
   if (row.kind !== "held") return [...(row.reasons ?? [])].map((reason) => detail(reason));
   return [
     row.uncertain ? detail("Last known holder:") : "",
     clientCell(row),
-    row.line_assumed ? detail("The server reported no line. The last known one is shown.") : "",
+    row.line_assumed ? detail(ASSUMED_LINE) : "",
     row.notes.map((part) => detail("Unknown from ", time(part.from), " to ", time(part.until), `: ${part.description}`)),
   ].flat();
 }
@@ -110,13 +94,16 @@ function columns(history) {
 function answer(history) {
   const when = `At ${dateTime(history.from)} UTC, `;
   const certain = history.periods.filter((period) => !period.uncertain);
-  const holders = new Set((certain.length > 0 ? certain : history.periods).map((period) => period.holder.client));
-  const clients = identifier([...holders].join(" and "));
-  if (certain.length > 0) return notice("accent", when, "it was held by ", clients, ".");
-  if (history.vacant.length > 0) return notice("", when, "nobody held it.");
+  const name = (period) => (history.address ? period.holder.client : period.lease);
+  const names = identifier([...new Set((certain.length > 0 ? certain : history.periods).map(name))].join(" and "));
+  const [held, vacant, noun] = history.address
+    ? ["it was held by ", "nobody held it.", "holder"]
+    : ["it had ", "it had no lease.", "lease"];
+  if (certain.length > 0) return notice("accent", when, held, names, ".");
+  if (history.vacant.length > 0) return notice("", when, vacant);
   const reasons = history.unknown.map((interval) => interval.description).join("; ");
-  return notice("warn", when, `the holder is unknown: ${reasons}.`,
-    ...(history.periods.length > 0 ? [" The last known holder is ", clients, "."] : []));
+  return notice("warn", when, `the ${noun} is unknown: ${reasons}.`,
+    ...(history.periods.length > 0 ? [` The last known ${noun} is `, names, "."] : []));
 }
 
 function clear() {
@@ -124,28 +111,31 @@ function clear() {
   [statusArea, byId("timeline-chart"), byId("timeline-table")].forEach((part) => part.replaceChildren());
 }
 
-function readTime(id) {
-  const text = byId(id).value.trim();
-  return TIME_WITHOUT_ZONE.test(text) ? `${text}Z` : text;
-}
+const isoTime = (seconds) => `${dateTime(seconds).replace(" ", "T")}Z`;
 
 async function load() {
   clear();
   running = new AbortController();
   const { signal } = running;
-  const from = readTime("timeline-from");
-  const to = readTime("timeline-to");
-  writeUrl({ find: searched, history: address, from, to });
+  const from = byId("timeline-from").value.trim();
+  const to = byId("timeline-to").value.trim();
+  writeUrl({ find: searched, history: subject, from, to });
   const isSingleTime = from !== "" && to === "";
+  const request = (times) => ({ "search.any": subject, ...(isSingleTime ? { at: times.from } : times) });
+  statusArea.replaceChildren(note("Reading the history"));
   try {
-    const history = await lookup("history", isSingleTime ? { address, at: from } : { address, from, to }, signal);
+    const history = await lookup("history", request({ from, to }), signal);
+    // "5m ago" would mean another time in a shared URL or a saved file.
+    const fixed = { from: from && isoTime(history.from), to: to && isoTime(history.to) };
+    writeUrl({ find: searched, history: subject, ...fixed });
     const all = intervals(history);
     const { truncated, warnings } = history.summary;
     statusArea.replaceChildren(
       isSingleTime ? answer(history) : "",
       from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
-      ...warnings.map(warningNotice));
+      ...warnings.map(warningNotice),
+      element("p", "actions", saveButton("history", request({ ...fixed, to: isoTime(history.to) }), signal)));
     if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
     byId("timeline-table").append(table(columns(history), rows(all).reverse()));
   } catch (error) {
@@ -155,22 +145,26 @@ async function load() {
 
 byId("timeline-form").addEventListener("submit", (event) => {
   event.preventDefault();
+  // These fields are labelled as UTC, unlike the search box.
+  for (const input of event.target.querySelectorAll("input")) {
+    input.value = input.value.trim().replace(TIME_WITHOUT_ZONE, "$&Z");
+  }
   load();
 });
 
 // Takes the fields of the URL. Without times, it keeps those in the form.
 export function openTimeline({ find, history, from, to }) {
   searched = find;
-  address = history;
+  subject = history;
   if (from || to) [byId("timeline-from").value, byId("timeline-to").value] = [from, to];
-  section.querySelector("h3 .id").textContent = address;
+  section.querySelector("h3 .id").textContent = subject;
   section.hidden = false;
   load();
 }
 
 export function closeTimeline() {
   clear();
-  address = "";
+  subject = "";
   section.querySelector("h3 .id").textContent = "";
   byId("timeline-form").reset();
   section.hidden = true;

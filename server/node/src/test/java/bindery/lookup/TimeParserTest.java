@@ -24,10 +24,22 @@ final class TimeParserTest {
         "2026-03-17T09:00-05:00",
         "2026-03-17 15:00 UTC+1",
         "2026-03-17 15:00 Europe/Berlin",
+        "Tue, 17 Mar 2026 15:00:00 +0100",
+        "Date: Tue, 17 Mar 2026 07:00:00 -0700 (PDT)",
+        "17 mar 2026 14:00 GMT",
+        "[17/Mar/2026:09:00:00 -0500]",
+        "2026/03/17 14:00:00 UTC",
+        "Tue Mar 17 14:00:00.123456 2026 UTC",
         "@1773756000"
       })
   void parse_timeWithZone_isExact(String text) {
     assertThat(TimeParser.parse(text, 0)).isEqualTo(EXPECTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5m ago, 300", "2 hours ago, 7200", "1h30m ago, 5400", "1 day 10 secs ago, 86410"})
+  void parse_relativeTime_countsFromNow(String text, long seconds) {
+    assertThat(TimeParser.parse(text, EXPECTED)).isEqualTo(EXPECTED - seconds);
   }
 
   @Test
@@ -40,6 +52,11 @@ final class TimeParserTest {
     "2026-03-17T14:00, has no zone",
     "2026-03-17 14:00:00, has no zone",
     "2026-03-17 14:00:00.123, has no zone",
+    "17/Mar/2026:14:00:00, 17/Mar/2026:14:00:00 +01:00",
+    "17 Mar 2026 14:00 CST, ambiguous zone",
+    "17 Mai 2026 14:00 UTC, does not exist",
+    "5 months ago, is not a date",
+    "5M ago, is not a date",
     "2026-03-17, is not a date with a time",
     "last tuesday, is not a date with a time",
     "2026-03-17 14:00 CET, ambiguous zone",

@@ -22,6 +22,7 @@ import bindery.store.apply.SourceObserver;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.history.HistoryCursor;
 import bindery.store.history.LeaseTimeline;
+import bindery.store.history.SubscriberTimelineReader;
 import bindery.store.history.TimelineReader;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
@@ -55,6 +56,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -399,6 +401,17 @@ public final class StoreView implements AutoCloseable {
     try {
       return new TimelineReader(snapshot.reader(), sources(), clocks(), time)
           .read(target, from, to);
+    } finally {
+      snapshot.release();
+    }
+  }
+
+  /** Returns a reader for the timeline of the matching periods, valid while this view is open. */
+  public SubscriberTimelineReader subscriberTimeline(Predicate<LeaseTimeline.Period> filter) {
+    PinnedSnapshot snapshot = pin();
+    try {
+      return new SubscriberTimelineReader(
+          snapshot, new TimelineReader(snapshot.reader(), sources(), clocks(), time), filter);
     } finally {
       snapshot.release();
     }

@@ -45,7 +45,12 @@ final class HistoryOutput {
                 lines.add(
                     new Line<>(
                         vacant.getFrom(),
-                        () -> table.row(cells("nobody", vacant.getFrom(), vacant.getUntil())))));
+                        () ->
+                            table.row(
+                                cells(
+                                    history.getInterpretationsCount() > 0 ? "no lease" : "nobody",
+                                    vacant.getFrom(),
+                                    vacant.getUntil())))));
     sorted(lines).forEach(Runnable::run);
   }
 
@@ -94,10 +99,7 @@ final class HistoryOutput {
         List.of(
             LeaseFields.time(period.getSince())
                 + (period.getMayStartEarlier() ? " or earlier" : ""),
-            period.hasUntil()
-                ? LeaseFields.time(period.getUntil())
-                    + (period.getMayEndEarlier() ? " or earlier" : "")
-                : "forever",
+            until(period),
             period.getUncertain() ? "unknown" : client,
             period.getUncertain() ? "-" : endReason(period).replace('_', ' ')));
     for (UnknownInterval unknown : history.getUnknownList()) {
@@ -117,6 +119,35 @@ final class HistoryOutput {
         List.of(
             LeaseFields.kind(period.getKind()) + " " + period.getLease(),
             "link " + LeaseFields.orDash(period.getHolder().getLink()));
+    printHolder(period, about, table);
+  }
+
+  /** Prints the leases that ended last, with the details once for those that share them. */
+  static void printLast(List<HoldingPeriod> periods, TableWriter table) {
+    for (int i = 0; i < periods.size(); i++) {
+      HoldingPeriod period = periods.get(i);
+      table.row(
+          List.of(
+              period.getLease(),
+              period.getHolder().getClient(),
+              until(period),
+              endReason(period).replace('_', ' ')));
+      if (i + 1 == periods.size()
+          || period.getLineAssumed()
+          || !periods.get(i + 1).getHolder().equals(period.getHolder())) {
+        printHolder(
+            period, List.of("link " + LeaseFields.orDash(period.getHolder().getLink())), table);
+      }
+    }
+  }
+
+  private static String until(HoldingPeriod period) {
+    return period.hasUntil()
+        ? LeaseFields.time(period.getUntil()) + (period.getMayEndEarlier() ? " or earlier" : "")
+        : "forever";
+  }
+
+  private static void printHolder(HoldingPeriod period, List<String> about, TableWriter table) {
     LeaseFields.printDetails(table, about, period.getHolder(), period.getSourcesList());
     if (period.getLineAssumed()) {
       table.detail(List.of("the server reported no line; this is the client's last known one"));

@@ -6,6 +6,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.StopHook;
+import bindery.lookup.LeaseWorkbook;
 import bindery.model.FutureFailure;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;

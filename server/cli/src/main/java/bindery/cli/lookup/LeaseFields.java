@@ -2,34 +2,29 @@ package bindery.cli.lookup;
 
 import bindery.cli.print.BindingCsvWriter;
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.model.VisibleText;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Formats leases and their holders as CSV, JSON and table details. The fields are stable. */
 final class LeaseFields {
-  static final String CSV_HEADER =
-      "lease,kind,client,hardware_address,hostname,link,link_address,relay_ids,remote_ids,"
-          + "interface_ids,subscriber_ids,iaid,cltt,preferred_until,valid_until,expired,sources,"
-          + "modem_address,registered";
+  static final String CSV_HEADER = LeaseColumns.LEASE_HEADER;
 
   private LeaseFields() {}
 
-  /** Formats seconds since 1970 as RFC 3339 in UTC. */
   static String time(long unixSeconds) {
-    return Instant.ofEpochSecond(unixSeconds).toString();
+    return LeaseColumns.time(unixSeconds);
   }
 
   static String kind(LeaseKind kind) {
-    return kind == LeaseKind.PREFIX ? "prefix" : "address";
+    return LeaseColumns.kind(kind);
   }
 
   static String orDash(String text) {
@@ -39,32 +34,7 @@ final class LeaseFields {
   /** Returns one line without control characters, in which no field is a spreadsheet formula. */
   static String csv(FoundLease lease) {
     return BindingCsvWriter.formatLine(
-        cells(lease, text -> BindingCsvWriter.escapeFormulas(VisibleText.of(text))));
-  }
-
-  /** Returns the fields of {@link #CSV_HEADER}, and escapes those that can hold any text. */
-  static List<String> cells(FoundLease lease, UnaryOperator<String> escape) {
-    LeaseHolder holder = lease.getHolder();
-    return List.of(
-        lease.getLease(),
-        kind(lease.getKind()),
-        holder.getClient(),
-        holder.getHardwareAddress(),
-        escape.apply(holder.getHostname()),
-        escape.apply(holder.getLink()),
-        holder.getLinkAddress(),
-        escape.apply(String.join(";", holder.getRelayIdsList())),
-        escape.apply(String.join(";", holder.getRemoteIdsList())),
-        escape.apply(String.join(";", holder.getInterfaceIdsList())),
-        escape.apply(String.join(";", holder.getSubscriberIdsList())),
-        Integer.toUnsignedString(lease.getIaid()),
-        time(lease.getCltt()),
-        lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : "",
-        lease.hasValidEnd() ? time(lease.getValidEnd()) : "",
-        Boolean.toString(lease.getExpired()),
-        escape.apply(String.join(";", lease.getSourcesList())),
-        holder.getModemAddress(),
-        Boolean.toString(lease.getRegistered()));
+        LeaseColumns.cells(lease, text -> BindingCsvWriter.escapeFormulas(VisibleText.of(text))));
   }
 
   /** Returns one line without control characters. */

@@ -7,25 +7,20 @@ import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
+import bindery.v1.HoldingPeriod;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Implements {@code bindery lease find}, which prints the leases that match one identifier. */
 @Command(
     name = "find",
     description = {
-      "Finds leases by address, prefix, DUID, MAC address, line identifier or host name.",
+      "Finds leases by address, prefix, DUID, MAC address, line identifier or host name. If none is current, the table shows the last one.",
       "If a value can be read in several ways, all are searched. A search by MAC address,"
           + " interface-id, subscriber-id or host name scans all bindings at low priority."
     },
@@ -37,57 +32,15 @@ import picocli.CommandLine.Parameters;
       "Example: bindery lease find 02:00:5e:20:00:0b",
       "Example: bindery lease find --interface-id ge-0/0/7 -o json"
     })
-final class LeaseFindCommand extends LookupCommand {
+final class LeaseFindCommand extends SearchCommand {
   enum Format {
     table,
     json,
     csv
   }
 
-  // Several words, because a MAC address or DUID is often pasted with spaces and without quotes.
-  @Parameters(
-      paramLabel = "VALUE",
-      arity = "0..*",
-      description =
-          "An address (also inside a delegated prefix), a prefix, a client's DUID or a MAC"
-              + " address.")
-  private List<String> words = new ArrayList<>();
-
-  @Option(
-      names = "--remote-id",
-      paramLabel = "[ENTERPRISE:]ID",
-      description = "Searches by remote-ID (option 37), as text or hexadecimal.")
-  private @Nullable String remoteId;
-
-  @Option(
-      names = "--interface-id",
-      paramLabel = "ID",
-      description = "Searches by interface-id (option 18), as text or hexadecimal.")
-  private @Nullable String interfaceId;
-
-  @Option(
-      names = "--subscriber-id",
-      paramLabel = "ID",
-      description = "Searches by subscriber-id (option 38), as text or hexadecimal.")
-  private @Nullable String subscriberId;
-
-  @Option(
-      names = "--hostname",
-      paramLabel = "NAME",
-      description =
-          "Searches by host name, ignoring case and a trailing dot. A name without dots also"
-              + " matches a first label.")
-  private @Nullable String hostname;
-
   @Option(names = "--expired", description = "Also shows expired leases that are still stored.")
   private boolean includesExpired;
-
-  @Option(
-      names = "--limit",
-      paramLabel = "N",
-      defaultValue = "1000",
-      description = "Maximum number of leases, up to 10000. Default: ${DEFAULT-VALUE}.")
-  private int limit;
 
   @Option(
       names = {"-o", "--output"},
@@ -102,11 +55,18 @@ final class LeaseFindCommand extends LookupCommand {
 
   @Override
   ExitCode run() throws CommandException, InterruptedException {
-    FindLeasesRequest request = toRequest();
+    FindLeasesRequest request =
+        toSearch()
+            .setIncludeExpired(includesExpired)
+            .setIncludeLast(format == Format.table)
+            .build();
     LeasesResponse found = request(true, (client, onProgress) -> client.find(request, onProgress));
     List<FoundLease> leases = found.getLeasesList();
     switch (format) {
-      case table -> printTable(leases);
+      case table -> {
+        printTable(leases);
+        printLast(found.getLastPeriodsList());
+      }
       case json -> leases.forEach(lease -> out().println(LeaseFields.json(lease)));
       case csv -> {
         out().println(LeaseFields.CSV_HEADER);
@@ -115,31 +75,6 @@ final class LeaseFindCommand extends LookupCommand {
     }
     out().flush();
     return report(found);
-  }
-
-  private FindLeasesRequest toRequest() {
-    String value = words.isEmpty() ? null : String.join(" ", words);
-    long keys =
-        Stream.of(value, remoteId, interfaceId, subscriberId, hostname)
-            .filter(Objects::nonNull)
-            .count();
-    if (keys != 1) {
-      throw usageError(
-          (keys == 0 ? "nothing to search for" : "more than one thing to search for")
-              + " (expected one of VALUE, --remote-id, --interface-id, --subscriber-id and"
-              + " --hostname; quote a value that contains spaces)");
-    }
-    if (limit < 1) {
-      throw usageError("--limit " + limit + " (expected 1 or more)");
-    }
-    FindLeasesRequest.Builder request =
-        FindLeasesRequest.newBuilder().setLimit(limit).setIncludeExpired(includesExpired);
-    Optional.ofNullable(value).ifPresent(request::setValue);
-    Optional.ofNullable(remoteId).ifPresent(request::setRemoteId);
-    Optional.ofNullable(interfaceId).ifPresent(request::setInterfaceId);
-    Optional.ofNullable(subscriberId).ifPresent(request::setSubscriberId);
-    Optional.ofNullable(hostname).ifPresent(request::setHostname);
-    return request.build();
   }
 
   private void printTable(List<FoundLease> leases) {
@@ -173,23 +108,33 @@ final class LeaseFindCommand extends LookupCommand {
     }
   }
 
+  private void printLast(List<HoldingPeriod> periods) {
+    try (TableWriter table = table("LAST LEASE", "CLIENT", "ENDED", "REASON")) {
+      HistoryOutput.printLast(periods, table);
+    }
+  }
+
   private static boolean hasSameDetails(FoundLease one, FoundLease other) {
-    return one.getHolder().getClient().equals(other.getHolder().getClient())
-        && one.getHolder().getLink().equals(other.getHolder().getLink())
+    return one.getHolder().toBuilder()
+            .setHostname(other.getHolder().getHostname())
+            .build()
+            .equals(other.getHolder())
         && one.getSourcesList().equals(other.getSourcesList());
   }
 
   private ExitCode report(LeasesResponse found) {
     LookupSummary summary = found.getSummary();
+    printInterpretations(found.getInterpretationsList());
+    String none = found.getLastPeriodsCount() > 0 ? "no current lease" : "nothing";
     boolean isEmpty = summary.getResults() == 0;
     boolean isUncertain = isEmpty && summary.getWarningsCount() > 0;
     err()
         .println(
-            (isEmpty ? "nothing" : Plural.of(summary.getResults(), "lease"))
+            (isEmpty ? none : Plural.of(summary.getResults(), "lease"))
                 + " found for "
-                + String.join(" or ", found.getInterpretationsList())
+                + subject(found.getInterpretationsList(), found.getMatchedList())
                 + (isUncertain ? ", but the cluster's data is incomplete" : ""));
-    if (summary.getExpiredOmitted() > 0) {
+    if (summary.getExpiredOmitted() > found.getLastPeriodsCount()) {
       err()
           .println(
               "omitted "

@@ -5,35 +5,36 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
+import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
- * Implements {@code bindery lease history}, which prints a timeline of who held an address: the
- * holders, the times without one, and the times that the cluster does not know.
+ * Implements {@code bindery lease history}, which prints a timeline of an address or a subscriber:
+ * the holders, the times without one, and the times that the cluster does not know.
  */
 @Command(
     name = "history",
     description = {
-      "Shows who held an address, or the delegated prefix that contains it. Without a time, shows"
+      "Shows who held an address, or the delegated prefix that contains it. For any other"
+          + " value that lease find takes, shows that subscriber's leases. Without a time, shows"
           + " all records. The cluster setting retain-history limits how far back they go.",
       "A TIME needs a zone: 2026-03-17T14:00Z, '2026-03-17 14:00 +01:00' or '2026-03-17 14:00"
-          + " Europe/Berlin'. It can also be @ and Unix seconds, or now. The output is in UTC."
+          + " Europe/Berlin'. It can also be the date of an e-mail or a web server's log line,"
+          + " '5m ago', @ and Unix seconds, or now. The output is in UTC."
     },
     footer = {
       "",
       "Exit codes: 0 a holder was found, 4 nobody held it, 6 no holder is certain and the cluster"
           + " does not know all or part of that time.",
       "",
-      "Example: bindery lease history 2001:db8:a::17 --at 2026-03-17T14:00Z"
+      "Example: bindery lease history 2001:db8:a::17 --at 2026-03-17T14:00Z",
+      "Example: bindery lease history 02:00:5e:20:00:0b --from '2 hours ago'"
     })
-final class LeaseHistoryCommand extends LookupCommand {
-  @Parameters(paramLabel = "ADDRESS", description = "An IPv6 address or a delegated prefix.")
-  private String address = "";
+final class LeaseHistoryCommand extends SearchCommand {
 
   @Option(names = "--at", paramLabel = "TIME", description = "Shows the holder at this time.")
   private @Nullable String at;
@@ -63,14 +64,17 @@ final class LeaseHistoryCommand extends LookupCommand {
 
   @Override
   ExitCode run() throws CommandException, InterruptedException {
+    FindLeasesRequest search = toSearch().build();
     LeaseHistoryRequest request =
         LeaseHistoryRequest.newBuilder()
-            .setAddress(address)
+            .setSearch(search)
+            .setAddress(search.getAny()) // for a node of an older version
             .setAt(time("--at", at))
             .setFrom(time("--from", from))
             .setTo(time("--to", to))
             .build();
-    LeaseHistoryResponse history = request(false, (client, onProgress) -> client.history(request));
+    LeaseHistoryResponse history =
+        request(true, (client, onProgress) -> client.history(request, onProgress));
     switch (format) {
       case table -> {
         try (TableWriter table = table("FROM", "UNTIL", "CLIENT", "END")) {
@@ -92,8 +96,12 @@ final class LeaseHistoryCommand extends LookupCommand {
   }
 
   private ExitCode report(LeaseHistoryResponse history) {
+    printInterpretations(history.getInterpretationsList());
+    boolean isSubscriber = history.getInterpretationsCount() > 0;
     String subject =
-        history.getAddress()
+        (isSubscriber
+                ? subject(history.getInterpretationsList(), history.getMatchedList())
+                : history.getAddress())
             + (history.getFrom() == history.getTo()
                 ? " at "
                 : " from " + LeaseFields.time(history.getFrom()) + " to ")
@@ -111,20 +119,21 @@ final class LeaseHistoryCommand extends LookupCommand {
     } else if (hasUnknown || history.getSummary().getTruncated()) {
       err()
           .println(
-              "the cluster does not know who held "
+              "the cluster does not know "
+                  + (isSubscriber ? "the leases of " : "who held ")
                   + subject
                   + (history.getVacantCount() > 0 ? " where marked unknown" : "")
                   + (history.getPeriodsCount() > 0 ? "; only the last known holder is shown" : ""));
       exitCode = ExitCode.INCOMPLETE;
     } else {
-      err().println("nobody held " + subject);
+      err().println((isSubscriber ? "no lease for " : "nobody held ") + subject);
       exitCode = ExitCode.NOTHING_FOUND;
     }
     printWarnings(history.getSummary());
     if (history.getSummary().getTruncated()) {
       err()
           .println(
-              "Warning: later periods are missing, because there are too many; narrow the range with --from");
+              "Warning: periods are missing, because there are too many; narrow the range with --from and --to");
       return ExitCode.INCOMPLETE;
     }
     return exitCode;

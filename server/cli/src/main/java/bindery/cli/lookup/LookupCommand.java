@@ -107,6 +107,9 @@ abstract class LookupCommand implements Callable<Integer> {
   }
 
   private static String describe(ScanProgress progress) {
+    if (!progress.getQueued() && progress.getRowsTotal() == 0) {
+      return "waiting for the feeders to confirm this time; Ctrl-C cancels";
+    }
     return progress.getQueued()
         ? "waiting for other scans on the node; Ctrl-C cancels"
         : String.format(

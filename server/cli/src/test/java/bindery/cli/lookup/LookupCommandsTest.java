@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.cli.CommandRun;
+import bindery.lookup.LeaseWorkbook;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
@@ -197,8 +198,8 @@ final class LookupCommandsTest {
     CommandRun found = run("lease", "find", "02", "00", "00", "00", "00", "01");
     assertThat(found.exit()).isZero();
     assertThat(found.out()).contains("forever", "interface-id @sum(1)").doesNotContain("\u001b");
-    assertThat(found.err()).contains("1 lease found for this or that");
-    assertThat(lastFind.getValue()).isEqualTo("02 00 00 00 00 01");
+    assertThat(found.err()).contains("1 lease found for 02 00 00 00 00 01 (as this, that)");
+    assertThat(lastFind.getAny()).isEqualTo("02 00 00 00 00 01");
 
     answer(LookupSummary.newBuilder().setResults(1).setTruncated(true));
     assertThat(run("lease", "find", "::/0").exit()).isEqualTo(6);
@@ -206,7 +207,9 @@ final class LookupCommandsTest {
     answer(LookupSummary.newBuilder().setExpiredOmitted(1));
     CommandRun empty = run("lease", "find", "--hostname", "pc7");
     assertThat(empty.exit()).isEqualTo(4);
-    assertThat(empty.err()).contains("nothing found for this or that", "--expired");
+    assertThat(empty.err()).contains("nothing found for pc7 (as this, that)", "--expired");
+    assertThat(run("lease", "find", "pc7", "--verbose").err())
+        .startsWith("searched for this\nsearched for that\n");
 
     answer(LookupSummary.newBuilder().addWarnings("source kea is silent"));
     CommandRun uncertain = run("lease", "find", "::1");

@@ -40,6 +40,14 @@ public record LeaseTimeline(
     unknownBeforeStarts = Set.copyOf(unknownBeforeStarts);
   }
 
+  /** Returns this timeline with at most that many periods. */
+  public LeaseTimeline limitedTo(int limit) {
+    return periods.size() <= limit
+        ? this
+        : new LeaseTimeline(
+            periods.subList(0, limit), unknown, true, recordedFrom, unknownBeforeStarts);
+  }
+
   /** Returns true if the client may have held the lease before its period. */
   public boolean mayStartEarlier(Period period) {
     return unknownBeforeStarts.contains(period.since() - 1);

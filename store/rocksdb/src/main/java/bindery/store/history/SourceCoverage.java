@@ -22,13 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the times for which the sources do not prove the history of an address.
  *
  * <p>Only the sources that can serve the address count: those with a subnet or a lease on its
- * links, or all if it is on no link. A time is known if none of them has a gap then, and one of
- * them existed. Times are seconds since 2000. Serves one lookup.
+ * links. An address outside all links, or a subscriber, has a link only while it has a lease; at
+ * other times all sources count. A time is known if none of them has a gap then, and one of them
+ * existed. Times are seconds since 2000. Serves one lookup.
  */
 final class SourceCoverage {
   // Several times the longest interval of a feeder's confirmations, and more than that of
@@ -53,9 +55,40 @@ final class SourceCoverage {
     sources.forEach(source -> names.put(source.getId(), source.getName()));
   }
 
-  /** Returns the unknown times up to now, which can overlap. */
-  List<Unknown> unknownTimes(Ipv6Prefix target, List<Period> periods) {
-    Set<String> serving = servingSources(target, periods);
+  /**
+   * Returns the unknown times up to now, which can overlap.
+   *
+   * @param target null for a subscriber
+   * @param periods sorted by their start
+   */
+  List<Unknown> unknownTimes(@Nullable Ipv6Prefix target, List<Period> periods) {
+    List<Link> links = reader.database().topologyCache().get(reader).links();
+    if (target != null
+        && links.stream()
+            .flatMap(SourceCoverage::ranges)
+            .anyMatch(range -> range.contains(target))) {
+      return unknownTimes(servingSources(links, target, periods));
+    }
+    List<Unknown> anywhere = Unknown.merge(unknownTimes(new TreeSet<>(names.values())));
+    List<Period> onLink =
+        periods.stream()
+            .filter(period -> period.binding().link() != 0)
+            .filter(period -> target == null || period.lease().prefix().contains(target))
+            .toList();
+    if (onLink.isEmpty()) {
+      return anywhere;
+    }
+    List<Unknown> unknown = unknownTimes(servingSources(links, target, onLink));
+    long next = Long.MIN_VALUE;
+    for (Period period : onLink) {
+      unknown.addAll(within(anywhere, next, period.since() - 1));
+      next = Math.max(next, Math.min(period.until(), now) + 1);
+    }
+    unknown.addAll(within(anywhere, next, now));
+    return unknown;
+  }
+
+  private List<Unknown> unknownTimes(Set<String> serving) {
     List<Unknown> unknown = new ArrayList<>();
     for (SourceGap gap : gaps) {
       if (gap.getSource().isEmpty() || serving.contains(gap.getSource())) {
@@ -78,30 +111,33 @@ final class SourceCoverage {
     return unknown;
   }
 
-  private Set<String> servingSources(Ipv6Prefix target, List<Period> periods) {
-    List<Link> all = reader.database().topologyCache().get(reader).links();
+  private static List<Unknown> within(List<Unknown> times, long from, long to) {
+    return times.stream().flatMap(each -> each.within(from, to).stream()).toList();
+  }
+
+  private static Stream<Ipv6Prefix> ranges(Link link) {
+    return Stream.concat(link.getPrefixesList().stream(), link.getPoolsList().stream())
+        .map(Topology::of);
+  }
+
+  private Set<String> servingSources(
+      List<Link> all, @Nullable Ipv6Prefix target, List<Period> periods) {
     Set<Integer> links = new HashSet<>();
     periods.forEach(period -> links.add(period.binding().link()));
     Set<String> serving = new TreeSet<>();
     Set<String> withoutSubnets = new TreeSet<>(names.values());
-    boolean isOnLink = false;
     for (Link link : all) {
-      List<Ipv6Prefix> ranges =
-          Stream.concat(link.getPrefixesList().stream(), link.getPoolsList().stream())
-              .map(Topology::of)
-              .toList();
-      boolean contains = ranges.stream().anyMatch(range -> range.contains(target));
-      isOnLink |= contains;
+      boolean overlaps =
+          target != null
+              && ranges(link).anyMatch(range -> range.contains(target) || target.contains(range));
       List<String> named = link.getSubnetsList().stream().map(SourceSubnet::getSource).toList();
       named.forEach(withoutSubnets::remove);
-      if (contains || links.contains(link.getId()) || ranges.stream().anyMatch(target::contains)) {
+      if (overlaps || links.contains(link.getId())) {
         links.add(link.getId());
         serving.addAll(named);
       }
     }
-    if (!isOnLink) {
-      return new TreeSet<>(names.values());
-    }
+
     for (int link : links) {
       SourceLinks.sourcesOn(reader, link).forEach(id -> serving.add(names.getOrDefault(id, "")));
     }

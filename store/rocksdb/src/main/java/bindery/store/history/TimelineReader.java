@@ -31,7 +31,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one {@link LeaseTimeline} from the history records and current bindings of a snapshot.
@@ -75,14 +77,29 @@ public final class TimelineReader {
 
   /** Returns the timeline of all leases that contain the target or are inside it. Call it once. */
   public LeaseTimeline read(Ipv6Prefix target, long from, long to) {
-    // The purge may not have run yet, and an expired lease stays in its binding for retain-ended.
-    long first =
-        Math.max(from, now - StoreSettings.retainHistorySeconds(StoreSettings.read(reader)));
-    Set<LeaseKey> leases = first <= to ? RelatedLeaseFinder.find(reader, target) : Set.of();
-    // A lease of a server whose clock is behind expires later than its record says.
-    long earliestEnd = first - coverage.secondsBehind();
+    Set<LeaseKey> leases =
+        firstRetained(from) <= to ? RelatedLeaseFinder.find(reader, target) : Set.of();
+    return read(leases, target, period -> true, from, to);
+  }
+
+  /** Returns the timeline of the matching periods of these leases. Call it once. */
+  LeaseTimeline read(Set<LeaseKey> leases, Predicate<Period> filter, long from, long to) {
+    return read(firstRetained(from) <= to ? leases : Set.of(), null, filter, from, to);
+  }
+
+  private LeaseTimeline read(
+      Set<LeaseKey> leases,
+      @Nullable Ipv6Prefix target,
+      Predicate<Period> filter,
+      long from,
+      long to) {
+    long first = firstRetained(from);
+    long earliestEnd = earliestEnd(from);
     for (LeaseKey lease : leases) {
       for (Period period : readPeriods(lease, earliestEnd, to)) {
+        if (!filter.test(period)) {
+          continue;
+        }
         addDoubts(period);
         if (period.since() <= to && period.until() >= first && !period.isTransient()) {
           periods.add(period);
@@ -110,6 +127,16 @@ public final class TimelineReader {
             .collect(Collectors.toSet()));
   }
 
+  // The purge may not have run yet, and an expired lease stays in its binding for retain-ended.
+  private long firstRetained(long from) {
+    return Math.max(from, now - StoreSettings.retainHistorySeconds(StoreSettings.read(reader)));
+  }
+
+  // A lease of a server whose clock is behind expires later than its record says.
+  long earliestEnd(long from) {
+    return firstRetained(from) - coverage.secondsBehind();
+  }
+
   private void addDoubts(Period period) {
     if (period.certainUntil() < period.until()) {
       doubts.add(
@@ -134,7 +161,7 @@ public final class TimelineReader {
     try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
       while (index.next() && hasBudget(found.size())) {
         byte[] row = record(index.key());
-        for (Period period : recorded(HistoryEntry.decode(row), lease)) {
+        for (Period period : recorded(HistoryEntry.decode(row), lease::equals)) {
           if (isInOrder && Math.min(period.since(), period.cltt()) > to) {
             return found;
           }
@@ -157,7 +184,7 @@ public final class TimelineReader {
     return found;
   }
 
-  private static boolean overlaps(Period period, long from, long to) {
+  static boolean overlaps(Period period, long from, long to) {
     return Math.min(period.since(), period.certainUntil()) <= to && period.until() >= from;
   }
 
@@ -176,7 +203,7 @@ public final class TimelineReader {
         Keys.upperBound(HistoryKeys.indexPrefix(index, lease)));
   }
 
-  private byte[] record(byte[] indexKey) {
+  byte[] record(byte[] indexKey) {
     byte[] row = reader.get(ColumnFamily.HISTORY, HistoryKeys.recordOf(indexKey));
     if (row == null) {
       throw Keys.corrupt("history index row", indexKey, "a history record for it");
@@ -213,13 +240,14 @@ public final class TimelineReader {
         : own.isEmpty();
   }
 
-  private List<Period> recorded(HistoryEntry entry, LeaseKey lease) {
+  List<Period> recorded(HistoryEntry entry, Predicate<LeaseKey> filter) {
     BindingSelector.MatchFields former = entry.formerBinding().orElse(null);
     EndedPeriods record = entry.record().getPeriods();
     List<LeaseKey> leases = entry.leases();
     List<Period> found = new ArrayList<>(1);
     for (int i = 0; former != null && i < leases.size(); i++) {
-      if (leases.get(i).equals(lease)) {
+      LeaseKey lease = leases.get(i);
+      if (filter.test(lease)) {
         LeasePeriod period = record.getPeriods(i);
         found.add(
             new Period(

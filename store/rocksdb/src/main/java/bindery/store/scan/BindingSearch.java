@@ -71,17 +71,7 @@ public final class BindingSearch {
    * client's DUID, the hardware address, the relay data and the host names in their plain form.
    */
   public boolean containing(List<BytePattern> patterns, Visitor visitor) {
-    BytePattern[] array = patterns.toArray(BytePattern[]::new);
-    return scan(
-        (row, size) -> {
-          for (BytePattern pattern : array) {
-            if (pattern.occursIn(row, size)) {
-              return true;
-            }
-          }
-          return false;
-        },
-        visitor);
+    return scan((row, size) -> BytePattern.anyOccursIn(patterns, row, size), visitor);
   }
 
   private interface RowFilter {

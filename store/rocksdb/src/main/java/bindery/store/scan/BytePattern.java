@@ -2,6 +2,7 @@ package bindery.store.scan;
 
 import bindery.model.Bytes;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Searches a byte array for a fixed sequence, ignoring ASCII case (Boyer-Moore-Horspool).
@@ -31,6 +32,16 @@ public final class BytePattern {
   // Also merges pairs of bytes that are not letters, which only adds a few candidates.
   private static byte fold(byte value) {
     return (byte) (value | 0x20);
+  }
+
+  /** Returns true if the first {@code size} bytes may contain one of the patterns. */
+  public static boolean anyOccursIn(List<BytePattern> patterns, byte[] data, int size) {
+    for (int i = 0; i < patterns.size(); i++) {
+      if (patterns.get(i).occursIn(data, size)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns true if the first {@code size} bytes may contain the sequence. */

@@ -284,4 +284,17 @@ final class SourceCoverageTest extends TimelineTestBase {
 
     assertThat(cluster.verify().contentHash()).isNotEqualTo(withGap);
   }
+
+  @Test
+  void prefixOutsideThePools_dependsOnOtherLinksOnlyWhileNobodyHoldsIt() {
+    ApplyFixture.Feed kea = start();
+    assertThat(cluster.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
+    assertThat(cluster.addLink("two", "2001:db8:2::/64")).isEqualTo(2);
+    resync(cluster.feed("hosts", "once"), 1, at(1, Y).put(StoreSamples.address("2001:db8:2::9")));
+    send(kea, 10, at(10, X).linkAddress("2001:db8:1::1").put(P, 10, 10).item());
+    confirm(kea, 0, 30);
+
+    assertThat(unknown(5, 25))
+        .containsExactly("NO_LIVE_FEEDER 5..9 hosts", "NO_LIVE_FEEDER 21..25 hosts");
+  }
 }

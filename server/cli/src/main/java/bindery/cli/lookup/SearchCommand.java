@@ -1,0 +1,117 @@
+package bindery.cli.lookup;
+
+import bindery.command.Invocation;
+import bindery.model.VisibleText;
+import bindery.v1.FindLeasesRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Declares the identifiers that {@code lease find} and {@code lease history} both take. */
+abstract class SearchCommand extends LookupCommand {
+  private static final Pattern KIND = Pattern.compile("(?s)((?:MAC |hardware |host )?\\S+).*");
+
+  // Several words, because a MAC address or DUID is often pasted with spaces and without quotes.
+  @Parameters(
+      paramLabel = "VALUE",
+      arity = "0..*",
+      description =
+          "An address (also inside a delegated prefix), a prefix, a client's DUID, a MAC"
+              + " address, a line identifier or a host name.")
+  private List<String> words = new ArrayList<>();
+
+  @Option(
+      names = "--remote-id",
+      paramLabel = "[ENTERPRISE:]ID",
+      description = "Searches by remote-ID (option 37), as text or hexadecimal.")
+  private @Nullable String remoteId;
+
+  @Option(
+      names = "--interface-id",
+      paramLabel = "ID",
+      description = "Searches by interface-id (option 18), as text or hexadecimal.")
+  private @Nullable String interfaceId;
+
+  @Option(
+      names = "--subscriber-id",
+      paramLabel = "ID",
+      description = "Searches by subscriber-id (option 38), as text or hexadecimal.")
+  private @Nullable String subscriberId;
+
+  @Option(
+      names = "--hostname",
+      paramLabel = "NAME",
+      description =
+          "Searches by host name, ignoring case and a trailing dot. A name without dots also"
+              + " matches a first label.")
+  private @Nullable String hostname;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "1000",
+      description = "Maximum number of results, up to 10000. Default: ${DEFAULT-VALUE}.")
+  private int limit;
+
+  @Option(names = "--verbose", description = "Lists every way in which the value was read.")
+  private boolean isVerbose;
+
+  SearchCommand(Invocation invocation) {
+    super(invocation);
+  }
+
+  final FindLeasesRequest.Builder toSearch() {
+    int keys = givenValues().size();
+    if (keys != 1) {
+      throw usageError(
+          (keys == 0 ? "nothing to search for" : "more than one thing to search for")
+              + " (expected one of VALUE, --remote-id, --interface-id, --subscriber-id and"
+              + " --hostname; quote a value that contains spaces)");
+    }
+    if (limit < 1) {
+      throw usageError("--limit " + limit + " (expected 1 or more)");
+    }
+    FindLeasesRequest.Builder request = FindLeasesRequest.newBuilder().setLimit(limit);
+    Optional.ofNullable(value()).ifPresent(request::setAny);
+    Optional.ofNullable(remoteId).ifPresent(request::setRemoteId);
+    Optional.ofNullable(interfaceId).ifPresent(request::setInterfaceId);
+    Optional.ofNullable(subscriberId).ifPresent(request::setSubscriberId);
+    Optional.ofNullable(hostname).ifPresent(request::setHostname);
+    return request;
+  }
+
+  private List<String> givenValues() {
+    return Stream.of(value(), remoteId, interfaceId, subscriberId, hostname)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private @Nullable String value() {
+    return words.isEmpty() ? null : String.join(" ", words);
+  }
+
+  final void printInterpretations(List<String> interpretations) {
+    if (isVerbose) {
+      interpretations.forEach(text -> err().println("searched for " + VisibleText.of(text)));
+    }
+  }
+
+  /** Names what matched, or else the value and the kinds of identifier that were tried. */
+  final String subject(List<String> interpretations, List<String> matched) {
+    if (!matched.isEmpty() || interpretations.size() == 1) {
+      return VisibleText.of(String.join(" or ", matched.isEmpty() ? interpretations : matched));
+    }
+    return VisibleText.of(givenValues().get(0))
+        + interpretations.stream()
+            .map(text -> KIND.matcher(text).replaceFirst("$1"))
+            .distinct()
+            .collect(Collectors.joining(", ", " (as ", ")"));
+  }
+}

@@ -1,0 +1,117 @@
+package bindery.lookup;
+
+import bindery.model.VisibleText;
+import bindery.v1.FoundLease;
+import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.LeasesResponse;
+import bindery.v1.LookupSummary;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.dhatim.fastexcel.Workbook;
+import org.dhatim.fastexcel.Worksheet;
+
+/**
+ * Streams leases into an Excel workbook in which every cell is text. From CSV, a spreadsheet would
+ * read some DUIDs as numbers and some interface-ids as dates. A full sheet continues in a new one.
+ */
+public final class LeaseWorkbook {
+  // The file format reads such text as an escaped character.
+  private static final Pattern ESCAPE = Pattern.compile("_(?=x\\p{XDigit}{4}_)");
+
+  private final Workbook workbook;
+  private final int rowsMax;
+  private final String header;
+  private Worksheet sheet;
+  private int sheets;
+  private int row;
+
+  /** Writes to a stream that stays open. A sheet has at most {@code rowsMax} rows. */
+  public LeaseWorkbook(OutputStream out, int rowsMax) {
+    this(out, rowsMax, LeaseColumns.LEASE_HEADER);
+  }
+
+  private LeaseWorkbook(OutputStream out, int rowsMax, String header) {
+    this.header = header;
+    workbook = new Workbook(out, "Bindery", null);
+    this.rowsMax = rowsMax;
+    sheet = newSheet();
+  }
+
+  /** Returns a workbook with the result of a search: its leases, or else the last ones. */
+  public static byte[] of(LeasesResponse found) throws IOException {
+    if (found.getLastPeriodsCount() > 0) {
+      return of(
+          LeaseHistoryResponse.newBuilder()
+              .addAllPeriods(found.getLastPeriodsList())
+              .setSummary(found.getSummary())
+              .build());
+    }
+    return of(
+        LeaseColumns.LEASE_HEADER,
+        found.getLeasesList().stream()
+            .map(lease -> LeaseColumns.cells(lease, text -> text))
+            .toList(),
+        found.getSummary());
+  }
+
+  /** Returns a workbook with a history. */
+  public static byte[] of(LeaseHistoryResponse history) throws IOException {
+    return of(LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(history), history.getSummary());
+  }
+
+  // The file is passed on without the page, so it carries the warnings itself.
+  private static byte[] of(String header, List<List<String>> rows, LookupSummary summary)
+      throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    LeaseWorkbook file = new LeaseWorkbook(out, Worksheet.MAX_ROWS, header);
+    rows.forEach(
+        cells -> file.addRow(file.sheet, cells.stream().map(LeaseWorkbook::escape).toList()));
+    summary
+        .getWarningsList()
+        .forEach(text -> file.addRow(file.sheet, List.of("Warning: " + escape(text))));
+    if (summary.getTruncated()) {
+      file.addRow(file.sheet, List.of("Warning: there are more results than this file has"));
+    }
+    file.finish();
+    return out.toByteArray();
+  }
+
+  private static String escape(String text) {
+    return ESCAPE.matcher(VisibleText.of(text)).replaceAll("_x005F_");
+  }
+
+  private Worksheet newSheet() {
+    Worksheet added = workbook.newWorksheet(++sheets == 1 ? "leases" : "leases " + sheets);
+    added.freezePane(0, 1);
+    row = 0;
+    addRow(added, List.of(header.split(",")));
+    return added;
+  }
+
+  private void addRow(Worksheet target, List<String> cells) {
+    for (int column = 0; column < cells.size(); column++) {
+      if (!cells.get(column).isEmpty()) {
+        target.inlineString(row, column, cells.get(column));
+      }
+    }
+    row++;
+  }
+
+  public void add(List<FoundLease> leases) throws IOException {
+    for (FoundLease lease : leases) {
+      if (row == rowsMax) {
+        sheet.finish();
+        sheet = newSheet();
+      }
+      addRow(sheet, LeaseColumns.cells(lease, LeaseWorkbook::escape));
+    }
+    sheet.flush();
+  }
+
+  public void finish() throws IOException {
+    workbook.finish();
+  }
+}
