@@ -175,7 +175,10 @@ public final class StoreView implements AutoCloseable {
   public synchronized List<Integer> relayLinks(Ipv6Address linkAddress) {
     return linkAddress.isUnspecified()
         ? List.of()
-        : RelayLinks.find(checkOpen(), linkAddress, () -> silentSince().orElse(time.second()));
+        : RelayLinks.find(
+            checkOpen(),
+            linkAddress,
+            () -> clocks().earliestServerTime(silentSince().orElse(time.second())));
   }
 
   /** Returns all sources, sorted by name. */
