@@ -51,9 +51,11 @@ final class CommandsKeptTest {
     Set<String> recorded = new TreeSet<>();
     for (String fact : Files.readAllLines(released.file("commands.txt"))) {
       // The help of 0.1.0 used another placeholder for a directory. Users never type it.
+      // So did lease history, while it took only an address.
       // The lists of roles and export formats have grown; each value is also a fact of its own.
       recorded.add(
           fact.replaceFirst(" takes FOLDER$", " takes DIR")
+              .replace("lease history #0 takes ADDRESS", "lease history #0 takes VALUE")
               .replaceFirst("( takes feeder\\|operator\\|viewer)(\\|backup)?$", "$1|relay|backup")
               .replaceFirst("lease export \\S+ takes csv\\|json$", "$0|xlsx"));
     }

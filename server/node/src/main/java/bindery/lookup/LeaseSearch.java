@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
@@ -12,6 +13,7 @@ import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BytePattern;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,8 +120,18 @@ final class LeaseSearch {
     return reader.read(from, to);
   }
 
+  // Each pattern costs a pass over every row, and one that contains another adds no candidate.
   private static List<BytePattern> patterns(Stream<SearchKey> keys) {
-    return keys.flatMap(key -> key.patterns().stream()).distinct().map(BytePattern::new).toList();
+    List<BytePattern> patterns = new ArrayList<>();
+    for (Bytes sequence :
+        keys.flatMap(key -> key.patterns().stream())
+            .sorted(Comparator.comparingInt(Bytes::size))
+            .toList()) {
+      if (!BytePattern.anyOccursIn(patterns, sequence.toArray(), sequence.size())) {
+        patterns.add(new BytePattern(sequence));
+      }
+    }
+    return patterns;
   }
 
   private boolean matches(Period period) {
