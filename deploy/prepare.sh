@@ -90,6 +90,20 @@ need_machines() {
   for package in adduser default-jre-headless systemd; do
     dpkg-query -W -f '${Status}\n' "$package" 2>/dev/null | grep -q '^install ok' || need_package "$package"
   done
+  # The pilot runs on Debian 13, with its Kea, Java and systemd.
+  local root=${MACHINE_ROOTS:-/var/cache/bindery/machines}/trixie
+  [ -d "$root" ] && return
+  need_program debootstrap debootstrap
+  rm -rf --one-file-system "$root.new"
+  mkdir -p "$root.new"
+  if ! unshare --mount debootstrap --variant=minbase \
+      --include=systemd,systemd-sysv,dbus,adduser,iproute2,procps,default-jre-headless,kea-dhcp6-server \
+      trixie "$root.new" "$(debian_mirror)" >"$root.log" 2>&1; then
+    tail -5 "$root.log" >&2
+    echo "Error: cannot create a root of Debian 13 (expected a Debian mirror that has trixie)" >&2
+    exit 1
+  fi
+  mv "$root.new" "$root"
 }
 
 # need_guest_kernel: installs User-Mode Linux, which has VRF, VLAN and MPLS support, and modprobe for its modules.

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 public final class DocCommands {
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)^```sh(?: (\\w+))?\\n(.*?)^```$(?:\\n+^```text\\n(.*?)^```$)?");
+  private static final Pattern JSON_BLOCK = Pattern.compile("(?ms)^```json\\n(.*?)^```$");
   private static final String ELLIPSIS = "...";
   // Matches what differs between runs: node names, durations and numbers of several digits.
   private static final Pattern VARIABLE =
@@ -59,6 +60,15 @@ public final class DocCommands {
     private static String normalize(String text) {
       return VARIABLE.matcher(text).replaceAll("#").replaceAll("[ \\t]+", " ");
     }
+  }
+
+  /** Returns the content of a document's JSON blocks, in order. */
+  public static List<String> jsonBlocks(Path document) throws IOException {
+    return JSON_BLOCK
+        .matcher(Files.readString(document))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
   }
 
   /** Reads the blocks of a document in order, and fails if one does not specify where it runs. */

@@ -6,8 +6,22 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Turns the steps of docs/pilot.md into one script, because they share one shell's jobs. */
+/** Turns the steps of docs/pilot.md into one script, for a host without systemd. */
 public final class PilotPage {
+  // Runs the two services as jobs of the shell. PilotRun uses the real systemd.
+  private static final String SERVICES =
+      """
+      apt-get() { :; }
+      systemctl() {
+        case $1 in
+          start) bindery feed kea-csv /var/lib/kea/kea-leases6.csv --follow --kea-config /etc/kea/kea-dhcp6.conf & ;;
+          restart) kill $node; wait $node ;;
+          stop) kill $(jobs -p); wait; return ;;
+        esac
+        bindery node --config /etc/bindery/bindery.yaml & node=$!
+      }
+      """;
+
   private final List<DocCommands.Step> steps;
 
   private PilotPage(List<DocCommands.Step> steps) {
@@ -22,9 +36,10 @@ public final class PilotPage {
 
   /** Returns the script. It waits where a reader waits, for the feeder and for the router. */
   public String script() {
-    return steps.stream()
-        .map(step -> step.target().equals("repeat") ? repeated(step) : step.commands())
-        .collect(Collectors.joining());
+    return SERVICES
+        + steps.stream()
+            .map(step -> step.target().equals("repeat") ? repeated(step) : step.commands())
+            .collect(Collectors.joining());
   }
 
   private static String repeated(DocCommands.Step step) {

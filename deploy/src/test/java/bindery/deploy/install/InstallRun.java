@@ -94,7 +94,12 @@ final class InstallRun {
       String name = entry.getKey();
       SystemdContainer machine =
           SystemdContainer.boot(
-              directory.resolve(name), name, entry.getValue(), hosts.toString(), bindMounts);
+              Path.of("/"),
+              directory.resolve(name),
+              name,
+              entry.getValue(),
+              hosts.toString(),
+              bindMounts);
       machines.put(name, machine);
       bindMounts.put(
           // for the last machine, admin, whose scp needs them

@@ -5,26 +5,24 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.DocCommands;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Follows the single-server steps of docs/kea.md on a machine that runs Debian's Kea. */
 final class KeaGuide {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
-  private static final Pattern JSON_BLOCK = Pattern.compile("(?ms)^```json\\n(.*?)^```$");
 
   // Starts a Kea without hooks that has the one lease shown in the guide.
-  static final String KEA_SETUP =
+  private static final String KEA_SETUP =
       """
       install -d -m 0750 -o _kea -g _kea /var/lib/kea
       cat > /etc/kea/kea-dhcp6.conf <<END
       { "Dhcp6": {
         "interfaces-config": { "interfaces": [] },
         "server-id": { "type": "EN", "enterprise-id": 32473, "identifier": "0A0B0C", "persist": false },
+        "control-socket": { "socket-type": "unix", "socket-name": "/run/kea/kea6-ctrl-socket" },
         "lease-database": { "type": "memfile", "name": "/var/lib/kea/kea-leases6.csv" },
         "subnet6": [ { "id": 1, "subnet": "2001:db8:a::/64",
           "pd-pools": [ { "prefix": "3fff:0:c00::", "prefix-len": 48, "delegated-len": 56 } ] } ] } }
@@ -49,26 +47,36 @@ final class KeaGuide {
   /** Runs the blocks for these two machines in order, and checks their output. */
   void follow(Path page) throws IOException {
     kea.runChecked(KEA_SETUP);
+    Iterator<String> settings = DocCommands.jsonBlocks(page).iterator();
     for (DocCommands.Step step : DocCommands.read(page)) {
       SystemdContainer machine = targets.get(step.target());
       if (machine == null) {
         continue;
       }
       if (step.commands().startsWith("kea-dhcp6 -t")) {
-        addToKeaConfig(page);
+        addToKeaConfig(kea, settings.next());
       }
-      if (step.expectedOutput().isEmpty()) {
-        machine.runChecked(step.commands());
-      } else {
-        // Blocks with output change nothing, so they can be repeated until the feeder has caught
-        // up.
-        await()
-            .atMost(TIMEOUT)
-            .pollInterval(Duration.ofSeconds(1))
-            .untilAsserted(() -> step.assertOutput(machine.runChecked(step.commands())));
-      }
+      runStep(machine, step);
     }
     checkFeederRunsAsKea();
+  }
+
+  /** Runs a block in a new shell. One with output is repeated until the feeder has caught up. */
+  static void runStep(SystemdContainer machine, DocCommands.Step step) {
+    if (step.expectedOutput().isEmpty()) {
+      machine.runChecked(step.commands());
+      return;
+    }
+    int exit = step.expectedOutput().startsWith("store-extended-info:") ? 3 : 0; // a failed check
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> {
+              SystemdContainer.CommandResult result = machine.run(step.commands());
+              step.assertOutput(result.output());
+              assertThat(result.exit()).as(result.output()).isEqualTo(exit);
+            });
   }
 
   // The last step of the page changes the feeder's user.
@@ -86,10 +94,14 @@ final class KeaGuide {
         .contains("_kea");
   }
 
-  private void addToKeaConfig(Path page) throws IOException {
-    Matcher lines = JSON_BLOCK.matcher(Files.readString(page));
-    assertThat(lines.find()).as("a JSON block in " + page).isTrue();
+  /** Adds lines at the top of Dhcp6, in place of those that an earlier call added. */
+  static void addToKeaConfig(SystemdContainer kea, String lines) {
     kea.runChecked(
-        "sed -i '1r /dev/stdin' /etc/kea/kea-dhcp6.conf <<'END'\n" + lines.group(1) + "END");
+        """
+        [ -e kea.orig ] || cp /etc/kea/kea-dhcp6.conf kea.orig
+        sed '/"Dhcp6": {/r /dev/stdin' kea.orig >/etc/kea/kea-dhcp6.conf <<'END'
+        %sEND
+        """
+            .formatted(lines));
   }
 }

@@ -95,6 +95,8 @@ final class KeaHost {
       assertThat(machine.run("systemctl is-enabled " + feeder).output().strip())
           .isEqualTo("disabled");
       machine.runChecked("systemctl enable --now " + feeder);
+      // The first is kea-ha, which counts as started only once it listens.
+      machine.runChecked("curl -sS http://127.0.0.1:8765/status");
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Simulates a machine with its own hostname, address and systemd, on an overlay of the host's file
+ * Simulates a machine with its own hostname, address and systemd, on an overlay of a root file
  * system. It disappears with this process's namespaces. Needs root.
  */
 final class SystemdContainer {
@@ -47,12 +47,18 @@ final class SystemdContainer {
   /**
    * Boots a machine.
    *
+   * @param image the root file system, which stays unchanged
    * @param directory a new directory
    * @param hosts the content of its /etc/hosts
    * @param bindMounts the host's files and directories to mount, keyed by their path in the machine
    */
   static SystemdContainer boot(
-      Path directory, String name, String address, String hosts, Map<String, Path> bindMounts)
+      Path image,
+      Path directory,
+      String name,
+      String address,
+      String hosts,
+      Map<String, Path> bindMounts)
       throws IOException {
     SystemCommands.run("ip netns add " + name);
     SystemCommands.run("ip link add " + name + " type veth peer name eth0 netns " + name);
@@ -67,8 +73,8 @@ final class SystemdContainer {
     Path changes = Files.createDirectory(directory.resolve("changes"));
     Path work = Files.createDirectory(directory.resolve("work"));
     SystemCommands.run(
-        "mount -t overlay overlay -o lowerdir=/,upperdir=%s,workdir=%s %s"
-            .formatted(changes, work, root));
+        "mount -t overlay overlay -o lowerdir=%s,upperdir=%s,workdir=%s %s"
+            .formatted(image, changes, work, root));
     for (Map.Entry<String, Path> entry : bindMounts.entrySet()) {
       bindMount(entry.getValue(), root.resolve(entry.getKey().substring(1)));
     }

@@ -96,7 +96,8 @@ final class BesideKeaRun {
 
   private void followPilotPage(Path document) throws IOException {
     Path work = Files.createDirectory(testbed.directory().resolve("pilot"));
-    PilotPage page = PilotPage.read(document, step -> !step.target().equals("install"));
+    PilotPage page =
+        PilotPage.read(document, step -> List.of("kea", "repeat").contains(step.target()));
     RestartableProcess shell =
         testbed.startFeeder(
             "pilot",
@@ -106,7 +107,8 @@ final class BesideKeaRun {
                 ("cd " + work + "\n" + page.script())
                     .replace("/var/lib/kea", keaHome.resolve("var-lib").toString())
                     .replace("/etc/kea", keaHome.resolve("etc").toString())
-                    .replace("2001:db8:a::1", Port.FIBRE.link)
+                    .replace("/etc/bindery", work.toString())
+                    .replace("/var/lib/bindery", work.toString())
                     .replace("--server 2001:db8:ff::1", "--server [::1]:5547")
                     .replace("dev eth0", "dev lo")),
             Map.of(

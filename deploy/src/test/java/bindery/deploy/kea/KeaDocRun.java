@@ -3,12 +3,10 @@ package bindery.deploy.kea;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.DocCommands;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Runs the Kea configuration of docs/kea.md and its commands for {@code bindery dev}, exactly as
@@ -22,13 +20,12 @@ final class KeaDocRun {
   private static final int MAX_PER_SECOND = 200;
   private static final long EXCHANGES = 1_000;
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
 
   private KeaDocRun() {}
 
   public static void main(String[] arguments) throws Exception {
-    String document = Files.readString(Path.of(arguments[1]));
-    String config = KeaTestConfig.build(codeBlocks(document, "json").get(1));
+
+    String config = KeaTestConfig.build(DocCommands.jsonBlocks(Path.of(arguments[1])).get(1));
     List<String> commands =
         DocCommands.read(Path.of(arguments[1])).stream()
             .filter(step -> step.target().equals("dev"))
@@ -68,15 +65,5 @@ final class KeaDocRun {
         testbed.program().binDirectory() + ":" + System.getenv("PATH"),
         "XDG_STATE_HOME",
         testbed.stateDirectory().toString());
-  }
-
-  // Returns the code blocks in this language, in order.
-  private static List<String> codeBlocks(String document, String language) {
-    return BLOCK
-        .matcher(document)
-        .results()
-        .filter(block -> block.group(1).equals(language))
-        .map(block -> block.group(2))
-        .toList();
   }
 }

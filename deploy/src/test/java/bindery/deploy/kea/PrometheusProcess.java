@@ -34,6 +34,7 @@ final class PrometheusProcess implements AutoCloseable {
           "BinderyCommitSlow",
           "BinderyFeedSlow",
           "BinderySourceWarning",
+          "BinderySourceIncomplete",
           "BinderyDiskFilling",
           "BinderyDiskFault",
           "BinderyLeaderChanges",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.log.v1.Item;
 import bindery.log.v1.ResyncDifferences;
 import bindery.model.Duid;
+import bindery.store.DifferingLeases;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
@@ -117,6 +118,10 @@ final class CurrentStateTest extends TimelineTestBase {
     assertThat(holder()).hasValue(X);
     assertThat(differences().getCount()).isEqualTo(1);
     assertThat(differences().getExample()).isEqualTo("3fff:0:100::/56");
+    try (StoreView view = cluster.view()) {
+      assertThat(DifferingLeases.findAll(view, view.sources().get(0)))
+          .containsExactly(new DifferingLeases("one", 1, "3fff:0:100::/56"));
+    }
     resync(kea, 400, granted().current());
     assertThat(differences().getCount()).isZero();
   }

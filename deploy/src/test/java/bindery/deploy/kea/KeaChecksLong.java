@@ -1,0 +1,14 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that each wrong setup of a real Kea causes a warning that names its cause. */
+final class KeaChecksLong {
+  @Test
+  void wrongSetups_areNamedAtEveryNodeUntilRepaired(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(KeaChecksRun.class, KeaRunParameters.TIMEOUT_MINUTES, directory.toString());
+  }
+}

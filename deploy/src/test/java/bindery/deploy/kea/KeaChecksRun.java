@@ -1,0 +1,231 @@
+package bindery.deploy.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.PackagedProgram.CommandResult;
+import bindery.v1.AdminGrpc;
+import bindery.v1.StatusRequest;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Runs {@link KeaChecksLong} in its own namespaces: {@code KeaChecksRun DIRECTORY}. */
+final class KeaChecksRun {
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String DEFAULT_FILE = "kea-leases6.csv";
+  private static final String RELAY_DATA = "\"store-extended-info\": true,";
+  private static final String UNUSED_ADDRESS = "3fff:1:ff::1";
+
+  private final KeaTestbed testbed;
+  private final Path home;
+  private int clients;
+
+  private KeaChecksRun(KeaTestbed testbed, Path home) {
+    this.testbed = testbed;
+    this.home = home;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path home = Path.of(arguments[0], "kea");
+    SubscriberNetwork.createPorts();
+    KeaTestbed.run(
+        Path.of(arguments[0]),
+        KeaProcess.onHost(0, KeaVersion.SID, rightConfig(false, DEFAULT_FILE), home, Map.of()),
+        testbed -> new KeaChecksRun(testbed, home).run());
+  }
+
+  private static String rightConfig(boolean hasBackup, String leaseFile) throws IOException {
+    return SubscriberNetwork.keaConfig(hasBackup, List.of())
+        .replace(KeaProcess.LEASES.toString(), leaseFile)
+        .replace(RELAY_DATA, RELAY_DATA + " \"cache-max-age\": 0,");
+  }
+
+  private void run() throws Exception {
+    RestartableProcess csv =
+        startFeeder(
+            "kea1",
+            "kea-csv",
+            home.resolve("var-lib").resolve(DEFAULT_FILE).toString(),
+            "--follow");
+    grantPrefixes();
+    awaitRightSetup();
+
+    breakSettings();
+    csv.kill();
+    restartNodes();
+    awaitWarnings("check lease-file", "check store-extended-info");
+
+    switchToHaFeeder();
+    feedOverlappingServer();
+    removeSourceOnTerminal();
+  }
+
+  private void breakSettings() throws IOException {
+    reload(
+        SubscriberNetwork.keaConfig(false, List.of())
+            .replace(DEFAULT_FILE, "other.csv")
+            .replace(RELAY_DATA, ""));
+    awaitWarnings(
+        "other.csv, but the feeder reads",
+        "store-extended-info is off in all subnets",
+        "the lease cache is on in 2001:db8:3::/64.");
+    grantPrefixes();
+    awaitWarnings("check missed-grants of feeder kea-csv");
+
+    CommandResult found = bindery("lease", "find", UNUSED_ADDRESS);
+    assertThat(found.exitCode()).isEqualTo(6);
+    assertThat(found.err()).contains("fails the check lease-file");
+    assertThat(bindery("lease", "history", UNUSED_ADDRESS, "--at", "now").exitCode()).isEqualTo(6);
+  }
+
+  private void restartNodes() {
+    testbed.nodes().forEach(node -> node.process().kill());
+    testbed.nodes().forEach(node -> node.process().start());
+    testbed.nodes().forEach(KeaTestbedNode::awaitReady);
+  }
+
+  private void switchToHaFeeder() throws IOException {
+    RestartableProcess ha = startFeeder("kea1", "kea-ha", "--kea=http://127.0.0.1:8005/");
+    awaitWarnings("Kea does not load the ha hook");
+    grantPrefixes();
+    awaitWarnings("check missed-grants of feeder kea-ha");
+    awaitWarnings("feeder kea-ha has not confirmed");
+
+    reload(rightConfig(true, "other.csv"));
+    grantPrefixes();
+    awaitWarnings("bindery source remove-feeder kea1 kea-csv");
+    var unused = testbed.run("source", "remove-feeder", "kea1", "kea-csv");
+    awaitRightSetup();
+    assertThat(bindery("relay", "list").err()).contains("stored for 3 of 9 bindings");
+    assertThat(ha.log()).contains("event=kea_check_passed check=ha-hook");
+    ha.kill();
+  }
+
+  // With a new lease file, Kea grants the same prefixes again, like a server in another VRF.
+  private void feedOverlappingServer() throws IOException {
+    reload(rightConfig(false, "vrf.csv"));
+    RestartableProcess feeder = startFeeder("kea2", "kea-csv", "--follow");
+    await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
+    grantPrefixes();
+    awaitWarnings("sources kea1 and kea2 conflict over 3 leases", "one address space");
+  }
+
+  private void removeSourceOnTerminal() {
+    assertThat(answerRemoval("n")).contains("This deletes 3 valid leases", "nothing was removed");
+    assertThat(bindery("source", "list").out()).contains("kea2");
+    assertThat(answerRemoval("y")).contains("[y/N]").doesNotContain("Error");
+    assertThat(bindery("source", "list").out()).doesNotContain("kea2");
+  }
+
+  private String answerRemoval(String answer) {
+    String command =
+        String.join(" ", testbed.program().commandLine("source", "remove", "kea2"))
+            + " "
+            + String.join(" ", KeaTestbed.serverOptions());
+    RestartableProcess terminal =
+        testbed.startFeeder(
+            "remove-" + answer,
+            List.of("sh", "-c", "echo $0 | script -qec \"$1\" /dev/null", answer, command),
+            Map.of());
+    await().atMost(TIMEOUT).until(() -> !terminal.isAlive());
+    return terminal.log();
+  }
+
+  private RestartableProcess startFeeder(String source, String... arguments) {
+    List<String> command = new ArrayList<>(testbed.program().commandLine("feed"));
+    command.addAll(List.of(arguments));
+    command.addAll(
+        List.of(
+            "--source=" + source,
+            "--kea-config=" + home.resolve("etc/kea-dhcp6.conf"),
+            "--control-socket=" + home.resolve("run/control")));
+    command.addAll(KeaTestbed.serverOptions());
+    return testbed.startFeeder(
+        source + "-" + arguments[0],
+        command,
+        Map.of(
+            "XDG_STATE_HOME",
+            testbed.stateDirectory().toString(),
+            "KEA_DHCP_DATA_DIR",
+            home.resolve("var-lib").toString()));
+  }
+
+  private void reload(String config) throws IOException {
+    Files.writeString(home.resolve("etc/kea-dhcp6.conf"), config);
+    // Kea refuses a reload during a lease file cleanup.
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> testbed.kea().command("config-reload").path("result").asInt() == 0);
+  }
+
+  private void grantPrefixes() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      clients++;
+      new Subscriber(
+              SubscriberPopulation.duid(0, clients),
+              List.of(new Subscriber.Ia(RawDhcpMessage.IA_PD, 1)),
+              new SubscriberLine(SubscriberNetwork.Port.FIBRE, clients),
+              new GrantLedger())
+          .ask(RawDhcpMessage.REQUEST);
+    }
+  }
+
+  private CommandResult bindery(String... arguments) {
+    return testbed
+        .program()
+        .run(
+            Stream.concat(Stream.of(arguments), KeaTestbed.serverOptions().stream())
+                .toArray(String[]::new));
+  }
+
+  private void awaitRightSetup() {
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> bindery("lease", "history", UNUSED_ADDRESS, "--at", "now").exitCode() == 4);
+    awaitAtEveryNode(warnings -> assertThat(warnings).doesNotContain("source"));
+    assertThat(bindery("lease", "find", UNUSED_ADDRESS).exitCode()).isEqualTo(4);
+  }
+
+  private static void awaitWarnings(String... texts) {
+    long start = System.nanoTime();
+    awaitAtEveryNode(warnings -> assertThat(warnings).contains(texts));
+    System.out.printf(
+        "%s: at every node after %d ms%n",
+        texts[0], TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+  }
+
+  private static void awaitAtEveryNode(Consumer<String> assertion) {
+    for (int node = 1; node <= KeaTestbed.NODE_COUNT; node++) {
+      ManagedChannel channel =
+          Grpc.newChannelBuilder(
+                  KeaTestbedNode.apiAddress("127.0.0.1", node), InsecureChannelCredentials.create())
+              .build();
+      try {
+        await()
+            .atMost(TIMEOUT)
+            .pollInterval(Duration.ofMillis(500))
+            .untilAsserted(
+                () ->
+                    assertion.accept(
+                        String.join(
+                            "\n",
+                            AdminGrpc.newBlockingStub(channel)
+                                .status(StatusRequest.getDefaultInstance())
+                                .getWarningsList())));
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+  }
+}
