@@ -124,6 +124,24 @@ need_python_grpc() {
   fi
 }
 
+# need_linters: provides the linters of deploy/lint/run. Debian 12 has no ruff, and its ESLint is too old for the console.
+linters=${LINTERS_ROOT:-/var/cache/bindery/linters}
+eslint=$linters/eslint-9.39.1
+need_linters() {
+  need_program shellcheck shellcheck
+  need_program mypy mypy
+  need_program npm npm
+  [ -x "$linters/ruff/usr/bin/ruff" ] && [ -x "$eslint/node_modules/.bin/eslint" ] && return
+  mkdir -p "$eslint"
+  rm -rf "$linters/ruff"
+  if ! { unpack_of sid "$linters/ruff" ruff \
+      && npm install --prefix "$eslint" --ignore-scripts --no-audit "eslint@${eslint##*-}" globals@16.5.0; } >"$linters.log" 2>&1; then
+    tail -5 "$linters.log" >&2
+    echo "Error: cannot install ruff and ESLint (see the output above; expected root, a Debian mirror and the npm registry)" >&2
+    exit 1
+  fi
+}
+
 # need_kea: installs the Kea DHCPv6 server and its hook libraries.
 need_kea() {
   need_program kea-dhcp6 kea-dhcp6-server
