@@ -9,12 +9,14 @@ import bindery.v1.Exchange;
 import bindery.v1.FeedGrpc;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
+import bindery.v1.Finding;
 import bindery.v1.Item;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import bindery.v1.Open;
 import bindery.v1.RelayHop;
+import bindery.v1.ReportFindingsRequest;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -87,7 +89,13 @@ public final class EveryField {
                         .setUntil(System.currentTimeMillis() / 1_000))
                 .build(),
             Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build(),
-            item(granted(8).setCopy(true)));
+            item(granted(8).setCopy(true)),
+            item(granted(7).setCltt(CLTT - 60).setCurrent(true)),
+            item(
+                exchange(7)
+                    .addLeases(put(7).setOperation(Operation.END).setEndReasonAssumed(true))
+                    .setCurrent(true)),
+            item(granted(6).setCltt(CLTT - 60).setCurrent(true)));
     CompletableFuture<FeedResponse> acked = new CompletableFuture<>();
     StreamObserver<FeedRequest> stream = FeedGrpc.newStub(channel).stream(new AckObserver(acked));
     stream.onNext(
@@ -107,6 +115,21 @@ public final class EveryField {
         || response.getAck().getResultsCount() > 0) {
       throw new IllegalStateException("not accepted as it stands: " + response);
     }
+    Finding.Builder finding =
+        Finding.newBuilder()
+            .setName("every-field")
+            .setMessage("a setting is wrong")
+            .setHidesLeases(true)
+            .setMissesUpdates(true);
+    var unused =
+        FeedGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .reportFindings(
+                ReportFindingsRequest.newBuilder()
+                    .setSource(source)
+                    .setFeeder("every-field")
+                    .addFindings(finding)
+                    .build());
   }
 
   /** Completes with the first acknowledgement. */

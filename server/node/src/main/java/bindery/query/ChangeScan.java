@@ -27,6 +27,8 @@ final class ChangeScan implements AutoCloseable {
   private static final int FORMER_OWNERS_MAX = 16_384;
   // An expiry is reported a few seconds late, so base-time may already have passed it.
   private static final long EXPIRY_DELAY_SECONDS = 15;
+  // Likewise, subscriptions end a moment after a step of a clock.
+  private static final long STEP_DELAY_SECONDS = 5;
 
   private final StoreView view;
   private final Subscription subscription;
@@ -71,7 +73,8 @@ final class ChangeScan implements AutoCloseable {
     // Such a start time can be a base-time from before cluster time was set back.
     boolean isInFuture = view.rules().repairsItself() && since > now + FUTURE_SECONDS_MAX;
     // A step of a server's clock changes all its lifetimes, without a change of any binding.
-    boolean isBeforeStep = since < DhcpTime.ofUnixMillis(view.clocks().lastStepMillis());
+    boolean isBeforeStep =
+        since < DhcpTime.ofUnixMillis(view.clocks().lastStepMillis()) + STEP_DELAY_SECONDS;
     if (!isInFuture
         && !isBeforeStep
         && since >= now - view.effectiveSettings().getRetainEndedSeconds()) {

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the verdict and the text of each replica health check. */
 final class ReplicaHealthChecksTest {
@@ -69,7 +71,11 @@ final class ReplicaHealthChecksTest {
   }
 
   private HealthCheck advisoryCheck(CheckType type, Path directory) {
-    try (QueryStoreFixture store = QueryStoreFixture.open(directory);
+    return advisoryCheck(type, QueryStoreFixture.open(directory));
+  }
+
+  private HealthCheck advisoryCheck(CheckType type, QueryStoreFixture store) {
+    try (store;
         StoreView view = store.view()) {
       return ReplicaHealthChecks.advisoryChecks(
               status(), view, new FeederActivity(NodeReport.getDefaultInstance()))
@@ -131,6 +137,22 @@ final class ReplicaHealthChecksTest {
         .isEqualTo(
             "this node has not confirmed that its data is current for 20000 ms, because it is behind"
                 + " in applying the log");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "6, run bindery upgrade finalize",
+    "7, start a feeder that reports its server's clock"
+  })
+  void clock_clusterTimeAheadOfTheMembers_advisesOnlyTheMissingStep(
+      int level, String advice, @TempDir Path directory) {
+    QueryStoreFixture store =
+        QueryStoreFixture.open(directory, level)
+            .at(System.currentTimeMillis() / 1_000 + 3_600)
+            .tick();
+
+    assertThat(advisoryCheck(CheckType.CLOCK, store).text())
+        .endsWith("if they are right, " + advice);
   }
 
   @Test

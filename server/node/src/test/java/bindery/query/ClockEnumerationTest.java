@@ -1,9 +1,11 @@
 package bindery.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.log.v1.Command;
 import bindery.log.v1.RemoveFeeder;
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.store.BindingStore;
@@ -15,16 +17,13 @@ import bindery.wire.QueryKey;
 import bindery.wire.ServerMessage;
 import bindery.wire.Status;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +45,7 @@ final class ClockEnumerationTest {
   private static final Duid REQUESTOR = QueryStoreFixture.client(0);
 
   private final QueryStoreFixture store;
-  private final AnswerFactory answers;
+  private final RequestorMirror.Node node;
   private final List<ClockedServer> servers = new ArrayList<>();
   private final byte[] page = new byte[Answer.PAGE_BYTES_MIN];
   private long nodeClock = QueryStoreFixture.NOW + 3L * YEAR;
@@ -71,23 +70,12 @@ final class ClockEnumerationTest {
             .at(nodeClock)
             .bootstrap()
             .level(BindingStore.LEVEL_SUPPORTED);
-    ReadGate gate =
-        new ReadGate(
-            store::barrier, ReadMode.LINEARIZABLE, store::view, Runnable::run, () -> 0, () -> 0);
-    answers =
-        new AnswerFactory(
-            gate,
-            store::view,
-            Runnable::run,
-            () -> 0,
-            Duration.ofSeconds(5),
-            Set.of(),
-            Assertions::fail);
-    assertThat(answers.loadServerId()).isPresent();
+    node = RequestorMirror.Node.on(store);
   }
 
   @AfterEach
   void close() {
+    node.active().close();
     store.close();
   }
 
@@ -140,6 +128,36 @@ final class ClockEnumerationTest {
         Command.newBuilder()
             .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("a").setFeeder("feeder")));
     judge(stopped, true);
+  }
+
+  @Test
+  void jump_whileARelayIsSubscribed_makesItLoadItsLeasesAgain() {
+    ClockedServer server = new ClockedServer(store, "a", nodeClock);
+    servers.add(server);
+    server.grant(1, HOUR);
+    LeaseQuery query = LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.parse(server.address(1)));
+    RequestorMirror relay = new RequestorMirror(query.requesting(List.of(100)), QueryScope.ALL);
+    relay.expectEnd("a clock has been set");
+    try {
+      await().pollInSameThread().until(() -> relay.read(node, DhcpTime.ofUnixSeconds(nodeClock)));
+
+      setClocks(Wrong.NODES, 2 * HOUR);
+      store.tick();
+      await().pollInSameThread().until(() -> relay.read(node, DhcpTime.ofUnixSeconds(nodeClock)));
+      server.heartbeat();
+      node.active().runPeriodicCheck();
+      assertThat(relay.read(node, Long.MAX_VALUE)).isFalse();
+      pass(10);
+      store.tick();
+
+      long now = DhcpTime.ofUnixSeconds(nodeClock);
+      await().pollInSameThread().until(() -> relay.read(node, now));
+      assertThat(relay.leases(now).values())
+          .extracting(RequestorMirror.MirroredLease::end)
+          .containsExactly(now + HOUR - 10);
+    } finally {
+      relay.disconnect();
+    }
   }
 
   @Test
@@ -265,7 +283,7 @@ final class ClockEnumerationTest {
   private Optional<Map<Integer, ClientData>> ask(LeaseQuery query) {
     List<ClientData> clients = new ArrayList<>();
     try (Answer answer =
-        answers.start(query, QueryScope.ALL, new ReadPoint(0, nodeClock * 1_000, 0))) {
+        node.bulk().start(query, QueryScope.ALL, new ReadPoint(0, nodeClock * 1_000, 0))) {
       for (ServerMessage message : RequestorMirror.decode(page, answer.fill(page), REQUESTOR)) {
         if (message instanceof ServerMessage.Reply reply) {
           reply.clientData().ifPresent(clients::add);

@@ -58,10 +58,16 @@ final class RequestorMirror {
   private OptionalLong baseTime = OptionalLong.empty();
   private @Nullable ActiveAnswer stream;
   private boolean isCaughtUp;
+  private String endReason = "the link configuration has changed";
 
   RequestorMirror(LeaseQuery query, QueryScope scope) {
     this.query = query;
     this.scope = scope;
+  }
+
+  /** Sets the only reason for which the node may end the subscription. */
+  void expectEnd(String reason) {
+    endReason = reason;
   }
 
   /** Returns the reason of each DataMissing so far. */
@@ -138,7 +144,7 @@ final class RequestorMirror {
       return apply(reply.status(), reply.baseTime());
     }
     ServerMessage.Done done = (ServerMessage.Done) message;
-    assertThat(done.status().text()).contains("the link configuration has changed");
+    assertThat(done.status().text()).contains(endReason);
     return apply(done.status(), done.baseTime());
   }
 

@@ -351,11 +351,11 @@ public final class StoreView implements AutoCloseable {
     if (row == null) {
       return Optional.empty();
     }
+    BindingRecord binding = clocks().toClusterTime(BindingCodec.decode(key, row));
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(row, 0, row.length);
-    BindingRecord binding = BindingCodec.decode(key, row);
-    if (clocks().affects(clientData, time.second())) {
-      clocks().encode(binding, clientData);
+    if (!clocks().tryConvert(clientData, time.second())) {
+      clientData.wrap(binding);
     }
     BindingState state =
         new BindingState(

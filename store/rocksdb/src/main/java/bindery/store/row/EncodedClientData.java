@@ -88,6 +88,12 @@ public final class EncodedClientData {
 
   public EncodedClientData() {}
 
+  /** Points this view at a new encoding of the binding. */
+  public void wrap(BindingRecord binding) {
+    byte[] row = BindingCodec.encodeClientData(binding, Schema.ROW_FORMAT_NEWEST);
+    wrap(row, 0, row.length);
+  }
+
   /**
    * Points this view at the client data that starts at the given offset.
    *
@@ -194,6 +200,35 @@ public final class EncodedClientData {
 
   private long earliestEnd() {
     return BigEndian.getLong(buffer, offset + EARLIEST_END);
+  }
+
+  /**
+   * Moves the server's times in the buffer.
+   *
+   * @return false if a time needs wide ends, in which case the row must be encoded again
+   */
+  boolean shiftBy(long seconds) {
+    for (int lease = leasesFrom; !wide && lease < leasesEnd; ) {
+      int slots = lease + lifetimesOffset(lease);
+      lease = nextLeaseOffset(lease);
+      if (!shiftEndTime(slots, seconds) || !shiftEndTime(slots + 4, seconds)) {
+        return false;
+      }
+    }
+    BigEndian.putLong(buffer, offset + CLTT, cltt() + seconds);
+    if (earliestEnd() != Long.MAX_VALUE) {
+      BigEndian.putLong(buffer, offset + EARLIEST_END, earliestEnd() + seconds);
+    }
+    return !wide;
+  }
+
+  private boolean shiftEndTime(int slot, long seconds) {
+    long end = readEndTime(slot);
+    if (end == Long.MAX_VALUE) {
+      return true;
+    }
+    BigEndian.putInt(buffer, slot, (int) (end + seconds));
+    return end + seconds >= 0 && end + seconds < DhcpTime.INFINITY;
   }
 
   public boolean isLive(long now) {

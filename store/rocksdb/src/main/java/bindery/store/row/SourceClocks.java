@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Converts the times of leases from their servers' clocks to cluster time, so that each server's
@@ -36,6 +37,8 @@ public final class SourceClocks {
   private final Map<Integer, Offset> offsets = new HashMap<>();
   private final Verdict verdict;
   private final boolean hasOffset;
+  // The offset of all sources; 0 if they differ, or one is uncertain.
+  private final long commonOffset;
   private final long uncertainSeconds;
   private final long lastStepMillis;
 
@@ -83,6 +86,12 @@ public final class SourceClocks {
     hasOffset = offsets.values().stream().anyMatch(offset -> offset.most() != 0);
     uncertainSeconds =
         offsets.values().stream().mapToLong(each -> each.most() - each.least()).max().orElse(0);
+    boolean isCommon =
+        hasOffset
+            && uncertainSeconds == 0
+            && offsets.size() == sources.size()
+            && Set.copyOf(offsets.values()).size() == 1;
+    commonOffset = isCommon ? offsets.values().iterator().next().most() : 0;
   }
 
   // A feeder that has stopped says nothing about a source that another one still feeds.
@@ -139,9 +148,16 @@ public final class SourceClocks {
     return lastStepMillis;
   }
 
-  /** Returns false if the row can be used as it is stored, without knowing its sources. */
-  public boolean affects(EncodedClientData row, long now) {
-    return hasOffset || (uncertainSeconds > 0 && row.nextEnd(now - uncertainSeconds) <= now);
+  /**
+   * Converts a row in its buffer, if that is possible without knowing its sources.
+   *
+   * @return false if the caller must convert the decoded binding
+   */
+  public boolean tryConvert(EncodedClientData row, long now) {
+    if (hasOffset) {
+      return commonOffset != 0 && row.shiftBy(-commonOffset);
+    }
+    return uncertainSeconds == 0 || row.nextEnd(now - uncertainSeconds) > now;
   }
 
   /** Returns the earliest time that any server's clock may show at this cluster time. */
@@ -172,11 +188,5 @@ public final class SourceClocks {
       leases.forEach(lease -> stored.put(toClusterTime(lease)));
     }
     return stored;
-  }
-
-  /** Converts a binding in place, and points the row at its client data. */
-  public void encode(BindingRecord stored, EncodedClientData row) {
-    byte[] bytes = BindingCodec.encodeClientData(toClusterTime(stored), Schema.ROW_FORMAT_NEWEST);
-    row.wrap(bytes, 0, bytes.length);
   }
 }

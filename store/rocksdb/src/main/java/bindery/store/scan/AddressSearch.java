@@ -85,9 +85,7 @@ public final class AddressSearch {
     }
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(binding, 0, binding.length);
-    if (converter.affects(clientData)) {
-      converter.convert(owner, clientData);
-    }
+    converter.convert(clientData, () -> owner);
     return clientData.isLive(lease, now) ? owner : null;
   }
 }

@@ -106,9 +106,7 @@ public record BindingCensus(
       RangeScan scan, BindingKey key, RowTimeConverter converter, EncodedClientData row) {
     int size = scan.readValue();
     row.wrap(scan.value(), 0, size);
-    if (converter.affects(row)) {
-      converter.convert(key, row);
-    }
+    converter.convert(row, () -> key);
     return row;
   }
 

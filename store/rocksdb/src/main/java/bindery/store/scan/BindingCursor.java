@@ -11,6 +11,7 @@ import bindery.store.row.Keys;
 import bindery.store.row.SourceClocks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Iterates in key order over the bindings that match a {@link BindingSelector}, returning each
@@ -25,6 +26,7 @@ public final class BindingCursor implements AutoCloseable {
   private final PinnedSnapshot pinned;
   private final BindingRowSource source;
   private final RowTimeConverter converter;
+  private final Supplier<BindingKey> currentKey;
   private final EncodedClientData row = new EncodedClientData();
   private boolean hasCurrent;
   private boolean exhausted;
@@ -35,6 +37,7 @@ public final class BindingCursor implements AutoCloseable {
     this.converter = converter;
     this.pinned = pinned;
     this.source = source;
+    currentKey = source::key;
   }
 
   /** Opens a cursor over a snapshot that the caller holds during the call. */
@@ -129,8 +132,8 @@ public final class BindingCursor implements AutoCloseable {
       hasCurrent = !exhausted && source.next(row);
     } while (hasCurrent && row.isRegistered());
     exhausted = !hasCurrent;
-    if (hasCurrent && converter.affects(row)) {
-      converter.convert(source.key(), row);
+    if (hasCurrent) {
+      converter.convert(row, currentKey);
     }
     return hasCurrent;
   }

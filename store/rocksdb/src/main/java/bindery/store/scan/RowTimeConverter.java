@@ -7,10 +7,11 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.SourceClocks;
+import java.util.function.Supplier;
 
 /**
  * Converts the rows of one read to cluster time, and remembers whether one had an uncertain expiry.
- * Costs a point read for each row that {@link SourceClocks#affects}. Not thread-safe.
+ * Costs a point read for each row if the sources' clocks differ. Not thread-safe.
  */
 final class RowTimeConverter {
   private final RowReader reader;
@@ -25,16 +26,18 @@ final class RowTimeConverter {
     this.now = now;
   }
 
-  boolean affects(EncodedClientData row) {
-    return clocks.affects(row, now);
+  void convert(EncodedClientData row, Supplier<BindingKey> key) {
+    if (!clocks.tryConvert(row, now)) {
+      convertBySource(row, key.get());
+    }
   }
 
-  void convert(BindingKey key, EncodedClientData row) {
+  private void convertBySource(EncodedClientData row, BindingKey key) {
     BindingRecord binding = BindingCodec.decode(key, BindingSearch.readRow(reader, key));
     for (LeaseRecord lease : binding.leases().values()) {
       hasUncertainExpiry |= clocks.isExpiryUncertain(lease, now);
     }
-    clocks.encode(binding, row);
+    row.wrap(clocks.toClusterTime(binding));
   }
 
   boolean hasUncertainExpiry() {
