@@ -1,6 +1,7 @@
 package bindery.admin;
 
 import bindery.base.Plural;
+import bindery.base.Quorum;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
@@ -38,7 +39,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
     List<MemberStatus> members = status.members();
     List<MemberStatus> voters =
         members.stream().filter(member -> !member.member().isLearner()).toList();
-    int quorum = voters.size() / 2 + 1;
+    int quorum = Quorum.of(voters.size());
     List<String> parts = new ArrayList<>();
     members.stream()
         .filter(member -> !isReady(member))

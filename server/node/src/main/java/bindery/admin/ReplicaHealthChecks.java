@@ -2,6 +2,7 @@ package bindery.admin;
 
 import bindery.admin.HealthCheck.CheckType;
 import bindery.base.Plural;
+import bindery.base.Quorum;
 import bindery.log.v1.Source;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;
@@ -53,7 +54,7 @@ public final class ReplicaHealthChecks {
             "no leader is known; "
                 + voterSummary
                 + " (expected at least "
-                + (voters.size() / 2 + 1)
+                + Quorum.of(voters.size())
                 + "); start the members that are down, and check the network between members")
         : HealthCheck.ok(
             CheckType.QUORUM, "the leader is " + status.leader() + "; " + voterSummary);

@@ -3,6 +3,7 @@ package bindery.console;
 import bindery.admin.HealthCheck;
 import bindery.admin.NodeInfo;
 import bindery.admin.StatusResponseFactory;
+import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
@@ -132,7 +133,7 @@ public final class StatusPageJson {
     root.put("leader", status.getLeader()).put("term", status.getTerm());
     root.put("voters", voters.size());
     root.put("voters_heard", voters.stream().filter(MemberStatus::getReachable).count());
-    root.put("majority", voters.size() / 2 + 1);
+    root.put("majority", Quorum.of(voters.size()));
     Optional<MemberStatus> self =
         status.getMembersList().stream().filter(MemberStatus::getSelf).findFirst();
     long newest =

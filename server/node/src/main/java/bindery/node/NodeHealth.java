@@ -8,11 +8,11 @@ import bindery.admin.Readiness;
 import bindery.admin.ReplicaHealthChecks;
 import bindery.leasequery.LeasequeryServer;
 import bindery.peer.v1.StoreState;
+import bindery.query.WithheldReason;
 import bindery.raft.Replica;
 import bindery.raft.StoreScrubber;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
-import bindery.store.SyncState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -110,13 +110,12 @@ final class NodeHealth implements Readiness {
       return Optional.of("the store is damaged, and waits for a repair");
     }
     try (StoreView view = running.store().view()) {
-      if (view.isTimeContradicted()) {
-        return Optional.of("cluster time has jumped ahead of the DHCPv6 servers' clocks");
-      }
-      SyncState sync = view.syncState();
-      return sync == SyncState.NEVER_FED || sync == SyncState.FIRST_SYNC
-          ? Optional.of("no source has completed its first resync")
-          : Optional.empty();
+      return WithheldReason.forAllQueries(view)
+          .map(
+              reason ->
+                  reason == WithheldReason.CLOCK
+                      ? "cluster time has jumped ahead of the DHCPv6 servers' clocks"
+                      : "no source has completed its first resync");
     }
   }
 

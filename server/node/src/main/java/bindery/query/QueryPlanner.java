@@ -29,28 +29,17 @@ final class QueryPlanner {
     if (refusal.isPresent()) {
       return AnswerPlan.Refuse.with(StatusCode.NOT_ALLOWED, refusal.get());
     }
-    if (view.isTimeContradicted()) {
-      return AnswerPlan.Refuse.withheld(WithheldReason.CLOCK);
+    Optional<WithheldReason> obstacle = WithheldReason.forAllQueries(view);
+    if (obstacle.isPresent()) {
+      return AnswerPlan.Refuse.withheld(obstacle.get());
     }
-    return switch (view.syncState()) {
-      case NEVER_FED -> AnswerPlan.Refuse.withheld(WithheldReason.NEVER_FED);
-      case FIRST_SYNC -> AnswerPlan.Refuse.withheld(WithheldReason.FIRST_SYNC);
-      case LATER_FIRST_SYNC ->
-          planScan(
-              query,
-              scope,
-              view,
-              silentSince,
-              Optional.of(AnswerPlan.Refuse.withheld(WithheldReason.LATER_FIRST_SYNC)));
-      case PARTLY_FED ->
-          planScan(
-              query,
-              scope,
-              view,
-              silentSince,
-              Optional.of(AnswerPlan.Refuse.withheld(WithheldReason.PARTLY_FED)));
-      case FED -> planScan(query, scope, view, silentSince, Optional.empty());
-    };
+    Optional<WithheldReason> ifEmpty =
+        switch (view.syncState()) {
+          case LATER_FIRST_SYNC -> Optional.of(WithheldReason.LATER_FIRST_SYNC);
+          case PARTLY_FED -> Optional.of(WithheldReason.PARTLY_FED);
+          case NEVER_FED, FIRST_SYNC, FED -> Optional.empty();
+        };
+    return planScan(query, scope, view, silentSince, ifEmpty.map(AnswerPlan.Refuse::withheld));
   }
 
   /** Plans which bindings an active query subscribes to. An empty result has no meaning here. */
@@ -62,18 +51,17 @@ final class QueryPlanner {
       return AnswerPlan.Refuse.with(
           StatusCode.NOT_ALLOWED, "this requestor is not allowed to subscribe to all bindings");
     }
-    return switch (view.syncState()) {
-      case NEVER_FED -> AnswerPlan.Refuse.withheld(WithheldReason.NEVER_FED);
-      case FIRST_SYNC -> AnswerPlan.Refuse.withheld(WithheldReason.FIRST_SYNC);
-      case LATER_FIRST_SYNC, PARTLY_FED, FED -> {
-        List<Integer> links = allowedLinks(scope, List.of(), view);
-        yield !scope.links().isEmpty() && links.isEmpty()
-            ? AnswerPlan.Refuse.with(
-                StatusCode.NOT_ALLOWED, "none of the links that this requestor may query exists")
-            : new AnswerPlan.Scan(
-                new BindingSelector.All(links), true, Optional.empty(), OptionalLong.empty());
-      }
-    };
+    Optional<WithheldReason> obstacle = WithheldReason.forAllQueries(view);
+    if (obstacle.isPresent()) {
+      return AnswerPlan.Refuse.withheld(obstacle.get());
+    }
+
+    List<Integer> links = allowedLinks(scope, List.of(), view);
+    return !scope.links().isEmpty() && links.isEmpty()
+        ? AnswerPlan.Refuse.with(
+            StatusCode.NOT_ALLOWED, "none of the links that this requestor may query exists")
+        : new AnswerPlan.Scan(
+            new BindingSelector.All(links), true, Optional.empty(), OptionalLong.empty());
   }
 
   private AnswerPlan planScan(

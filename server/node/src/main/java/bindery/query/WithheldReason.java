@@ -1,7 +1,9 @@
 package bindery.query;
 
+import bindery.store.StoreView;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
+import java.util.Optional;
 
 /**
  * Lists the reasons for which a query gets an error status instead of a possibly incomplete or
@@ -62,6 +64,18 @@ public enum WithheldReason {
     this.code = code;
     this.reason = reason;
     this.remedy = remedy;
+  }
+
+  /** Returns why every query is refused, whatever it asks for; empty if queries can be answered. */
+  public static Optional<WithheldReason> forAllQueries(StoreView view) {
+    if (view.isTimeContradicted()) {
+      return Optional.of(CLOCK);
+    }
+    return switch (view.syncState()) {
+      case NEVER_FED -> Optional.of(NEVER_FED);
+      case FIRST_SYNC -> Optional.of(FIRST_SYNC);
+      case LATER_FIRST_SYNC, PARTLY_FED, FED -> Optional.empty();
+    };
   }
 
   Status status() {

@@ -1,6 +1,7 @@
 package bindery.raft;
 
 import bindery.base.DaemonThreads;
+import bindery.base.Quorum;
 import bindery.model.Backoff;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
@@ -61,8 +62,7 @@ public final class StoreScrubber implements AutoCloseable {
   // The state that the latest scrub has seen or found.
   private StoreState scrubbedState = StoreState.INTACT;
   // Whether a scrub has confirmed the damage, or it is from before this start. Other damage may be
-  // in
-  // a row that no scrub decodes, so a scrub cannot disprove it.
+  // in a row that no scrub decodes, so a scrub cannot disprove it.
   private boolean canDisproveDamage;
 
   private StoreScrubber(Replica replica, Duration interval) {
@@ -266,7 +266,7 @@ public final class StoreScrubber implements AutoCloseable {
     isMismatched = !hashes.stream().allMatch(own.getHash()::equals);
     ByteString agreed =
         hashes.stream()
-            .filter(hash -> Collections.frequency(hashes, hash) > voters.size() / 2)
+            .filter(hash -> Collections.frequency(hashes, hash) >= Quorum.of(voters.size()))
             .findAny()
             .orElse(null);
     if (own.getHash().equals(agreed)) {

@@ -1,6 +1,7 @@
 package bindery.raft.member;
 
 import bindery.base.DaemonThreads;
+import bindery.base.Quorum;
 import bindery.model.Member;
 import bindery.peer.v1.Newcomer;
 import bindery.peer.v1.ReconfigureReply;
@@ -252,7 +253,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
       silent = voters.stream().filter(voter -> !hasRepliedSince(voter, startNanos)).toList();
     }
-    if (voters.size() - silent.size() < voters.size() / 2 + 1) {
+    if (voters.size() - silent.size() < Quorum.of(voters.size())) {
       throw new MemberChangeRefusedException(
           "the cluster would lose its quorum: the voters would be "
               + voters

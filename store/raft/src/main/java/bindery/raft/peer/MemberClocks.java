@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.Quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -77,7 +78,7 @@ public final class MemberClocks implements InstantSource {
   }
 
   private static int majority(List<String> names) {
-    return (names.size() + 1) / 2 + 1;
+    return Quorum.of(names.size() + 1);
   }
 
   /** Returns the median in epoch milliseconds. It can decrease; see {@code LeaderClock}. */

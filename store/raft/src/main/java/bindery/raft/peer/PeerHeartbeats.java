@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.Quorum;
 import bindery.model.FutureFailure;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
@@ -299,7 +300,7 @@ public final class PeerHeartbeats {
   public boolean isRemovedByMajority(Duration duration) {
     List<String> voters = peers.otherVoters();
     long count = voters.stream().filter(voter -> hasReportedRemoval(voter, duration)).count();
-    return !voters.isEmpty() && count > voters.size() / 2;
+    return !voters.isEmpty() && count >= Quorum.of(voters.size());
   }
 
   // A single verdict may be outdated, so the voter must repeat it after the delay.

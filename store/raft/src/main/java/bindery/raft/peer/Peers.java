@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.Quorum;
 import bindery.model.Member;
 import bindery.raft.model.PeerTls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -19,11 +20,14 @@ public final class Peers implements AutoCloseable {
   private final String self;
   private final PeerSecurity security;
 
-  @GuardedBy("this") private final Map<String, Peer> peers = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<String, Peer> peers = new HashMap<>();
 
-  @GuardedBy("this") private List<Member> members;
+  @GuardedBy("this")
+  private List<Member> members;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   private record Peer(String address, PeerClient client) {}
 
@@ -114,7 +118,7 @@ public final class Peers implements AutoCloseable {
   }
 
   public synchronized int majority() {
-    return (int) (members.stream().filter(member -> !member.isLearner()).count() / 2 + 1);
+    return Quorum.of((int) members.stream().filter(member -> !member.isLearner()).count());
   }
 
   @Override

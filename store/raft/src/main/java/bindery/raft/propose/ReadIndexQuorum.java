@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.Quorum;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.raft.model.ProposalException;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -17,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 final class ReadIndexQuorum {
   private final CompletableFuture<ReadIndexReply> outcome = new CompletableFuture<>();
 
-  @GuardedBy("this") private final Map<String, ReadIndexReply> replies = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<String, ReadIndexReply> replies = new HashMap<>();
 
-  @GuardedBy("this") private int outstanding;
+  @GuardedBy("this")
+  private int outstanding;
 
   ReadIndexQuorum(int memberCount) {
     outstanding = memberCount;
@@ -81,6 +84,6 @@ final class ReadIndexQuorum {
             .map(replies::get)
             .filter(reply -> reply != null && reply.getTerm() <= term)
             .count();
-    return confirming > voters.size() / 2;
+    return confirming >= Quorum.of(voters.size());
   }
 }

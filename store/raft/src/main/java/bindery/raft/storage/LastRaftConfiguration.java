@@ -1,5 +1,6 @@
 package bindery.raft.storage;
 
+import bindery.base.Quorum;
 import bindery.model.Member;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,6 +90,6 @@ public record LastRaftConfiguration(
 
   private static boolean isMajority(List<Member> voters, Set<String> lost) {
     long remaining = voters.stream().filter(voter -> !lost.contains(voter.name())).count();
-    return remaining > voters.size() / 2;
+    return remaining >= Quorum.of(voters.size());
   }
 }

@@ -39,10 +39,7 @@ final class BindingChooser {
     }
     BindingRecord holder = put.holder;
     BindingRecord own = holder != null && holder.key().primary().equals(primary) ? holder : null;
-    if (own != null && isRenewalInPlace(own, put, exchange)) {
-      put.target = own;
-      return;
-    }
+
     if (exchange.relayed()) {
       put.line = ClientLine.of(exchange);
     } else if (own != null) {
@@ -51,15 +48,6 @@ final class BindingChooser {
       put.line = formerLine(put.tombstone, primary);
     }
     put.target = choose(primary, put.line, put.update.isRegistered(), own);
-  }
-
-  // Most updates are of this kind, so it copies no line.
-  private static boolean isRenewalInPlace(
-      BindingRecord own, LeaseDecision put, DecodedExchange exchange) {
-    return own.key().isPrimary()
-        && !put.update.isRegistered()
-        && !own.relayData().isEmpty()
-        && own.hasRelaysOf(exchange);
   }
 
   private static ClientLine formerLine(@Nullable Tombstone tombstone, BindingKey primary) {

@@ -23,7 +23,7 @@ final class LeaseDecision {
   /** The binding that a put goes to; null for other updates, and for a put that does not apply. */
   @Nullable BindingRecord target;
 
-  /** The line that a put has or assumes. Set from level 6 on, except for a renewal in place. */
+  /** The line that a put has or assumes. Set from level 6 on. */
   ClientLine line = ClientLine.UNKNOWN;
 
   /** The stored prefixes of other lengths that a put ends. */
