@@ -63,6 +63,10 @@ final class FedNode implements AutoCloseable {
     feeder.start();
   }
 
+  String apiAddress() {
+    return api;
+  }
+
   RestartableProcess feeder() {
     return feeder;
   }

@@ -32,6 +32,11 @@ final class KeaRunParameters {
     };
   }
 
+  /** Returns the arguments for {@link KeaLookupsRun}. Its seeds run together, so 20 are cheap. */
+  static String[] lookupArguments(Path directory, String suite) {
+    return new String[] {directory.toString(), suite, String.valueOf(SEED), "20"};
+  }
+
   /** Returns the arguments for {@link KeaTruthRun}. */
   static String[] truthArguments(Path directory, String feeder) {
     return new String[] {

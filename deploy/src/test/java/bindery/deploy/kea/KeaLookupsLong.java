@@ -1,0 +1,20 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests every field of searches, exports and history against a real Kea that reuses its leases. */
+final class KeaLookupsLong {
+  @ParameterizedTest
+  @ValueSource(strings = {"trixie", "sid"})
+  void lookups_withSmallPools_showOnlyTheHoldersOwnData(String suite, @TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(
+        KeaLookupsRun.class,
+        KeaRunParameters.TIMEOUT_MINUTES,
+        KeaRunParameters.lookupArguments(directory, suite));
+  }
+}
