@@ -146,11 +146,12 @@ final class InstallRun {
             case "nodes" -> nodes();
             default -> List.of(machine(step.target()));
           };
-      if (step.commands().strip().endsWith("\nbindery status --server n1,n2,n3")) {
+      if (step.commands().strip().endsWith("\nbindery status")) {
         // As the guide says, repeat it until all nodes are ready.
         await()
             .atMost(TIMEOUT)
             .untilAsserted(() -> step.assertOutput(targets.get(0).runChecked(step.commands())));
+        continue;
       }
       List<String> printed =
           targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
