@@ -72,8 +72,8 @@ final class ConformanceTableTest {
                 ids("D", 1, 16),
                 ids("U", 1, 17),
                 ids("A", 1, 39),
-                ids("P", 1, 28),
-                ids("E", 1, 80))
+                ids("P", 1, 29),
+                ids("E", 1, 82))
             .flatMap(stream -> stream)
             .toList();
 
@@ -88,7 +88,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 28).toList());
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 29).toList());
   }
 
   @Test

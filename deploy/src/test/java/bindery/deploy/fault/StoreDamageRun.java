@@ -3,6 +3,7 @@ package bindery.deploy.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.apiclient.ApiException;
 import bindery.base.DurableFiles;
 import bindery.deploy.PackagedProgram;
 import bindery.deploy.PackagedProgram.CommandResult;
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -96,11 +98,7 @@ final class StoreDamageRun {
     assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
-  private String snapshot(NodeProcess node) {
-    return directory.resolve(node.name() + ".snapshot").toString();
-  }
-
-  private void importLeases() throws IOException {
+  private void importLeases() throws Exception {
     StringBuilder rows =
         new StringBuilder(
             "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
@@ -115,8 +113,19 @@ final class StoreDamageRun {
     assertSuccess(bindery(first, "link", "put", "a", LINK + "/64"));
     assertSuccess(bindery(first, "feed", "kea-csv", file.toString(), "--source=kea"));
     awaitAnswers();
-    // A snapshot writes the store to disk.
-    cluster.all().forEach(node -> assertSuccess(bindery(node, "snapshot", "save", snapshot(node))));
+    for (NodeProcess node : cluster.all()) {
+      // RocksDB rewrites a new table once. Damage that this compaction meets would stop the node.
+      Path log = node.dataDirectory().resolve("store/rows-0000000001/LOG");
+      await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .ignoreException(ApiException.class)
+          .until(
+              () -> {
+                var unused = cluster.hashes(); // releases the pinned snapshots that delay it
+                return Files.readString(log).contains("[client] compacted to");
+              });
+    }
   }
 
   private void awaitAnswers() {
@@ -150,7 +159,11 @@ final class StoreDamageRun {
 
   private static Path clientIndex(NodeProcess node) throws IOException {
     try (Stream<Path> files = Files.walk(node.dataDirectory().resolve("store"))) {
-      for (Path table : files.filter(file -> file.toString().endsWith(".sst")).sorted().toList()) {
+      for (Path table :
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .sorted(Comparator.reverseOrder())
+              .toList()) {
         // The end of the table property rocksdb.column.family.name, and its value.
         if (Files.readString(table, StandardCharsets.ISO_8859_1).contains("nameclient")) {
           return table;
@@ -198,6 +211,8 @@ final class StoreDamageRun {
   }
 
   private void damageAfterRestore() throws IOException {
+    String snapshot = directory.resolve("snapshot").toString();
+    assertSuccess(bindery(first, "snapshot", "save", snapshot));
     for (NodeProcess node : cluster.all()) {
       node.kill();
       DurableFiles.delete(node.dataDirectory());
@@ -206,7 +221,7 @@ final class StoreDamageRun {
         program.run(
             "snapshot",
             "restore",
-            snapshot(first),
+            snapshot,
             "--data",
             first.dataDirectory().toString(),
             "--node",

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.RocksDbHandle;
+import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.StoreChecksums;
+import bindery.store.rocks.StoreOptions;
 import bindery.store.row.ColumnFamily;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Cache;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -115,6 +118,32 @@ class StoreDamageTest {
     }
 
     await().until(() -> database.db().getLiveFilesMetaData().size() == 41 + 1);
+  }
+
+  @Test
+  void openAsDamaged_compactsOnlyAfterAScrub(@TempDir Path other) {
+    try (Cache cache = RocksDbOptions.newCache(8L << 20)) {
+      RocksDbHandle opened =
+          RocksDbHandle.open(
+              other, cache, new StoreOptions(8L << 20, RocksDbFixture.MEMTABLE_BYTES), true);
+      try {
+        for (int i = 0; i < 20; i++) {
+          opened.write(
+              opened
+                  .newBatch()
+                  .put(ColumnFamily.CLIENT, KEY)
+                  .put(ColumnFamily.CLIENT, new byte[] {9}));
+          opened.flush();
+        }
+        assertThat(opened.db().getLiveFilesMetaData()).hasSize(20);
+
+        StoreChecksums.verifyOpen(opened, () -> false);
+
+        await().until(() -> opened.db().getLiveFilesMetaData().size() == 1);
+      } finally {
+        opened.release();
+      }
+    }
   }
 
   @Test
