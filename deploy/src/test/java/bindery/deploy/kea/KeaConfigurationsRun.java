@@ -161,25 +161,34 @@ final class KeaConfigurationsRun {
 
   private void act(GeneratedNetwork network, List<GeneratedClient> clients, Random random)
       throws IOException {
-    List<String> before = prefixesOfRemovedPools(network);
+    List<String> before = leasesOutsideTheirPools(network);
     KeaTruthRun.awaitNextSecond();
     for (GeneratedClient client : clients) {
       client.act(random);
     }
-    // Kea deletes such a prefix at its client's next exchange, and sends its HA peers no update.
-    if (!prefixesOfRemovedPools(network).containsAll(before)) {
+    // Kea deletes such a lease at its client's next exchange, and sends its HA peers no update.
+    if (!leasesOutsideTheirPools(network).containsAll(before)) {
       nodes.stream()
           .filter(it -> it.feeder().name().equals("kea-ha"))
           .forEach(KeaConfigurationsRun::resync);
     }
   }
 
-  private List<String> prefixesOfRemovedPools(GeneratedNetwork network) throws IOException {
-    return LeaseAdministrator.leases(kea, network).stream()
-        .filter(lease -> lease.path("prefix-len").asInt() == GeneratedSubnet.DELEGATED_LENGTH)
-        .map(lease -> lease.get("ip-address").asText())
-        .filter(address -> !network.subnetOf(address).orElseThrow().contains(address))
-        .toList();
+  /**
+   * Returns the leases whose pool was removed, or whose subnet id now belongs to another subnet.
+   */
+  private List<String> leasesOutsideTheirPools(GeneratedNetwork network) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (JsonNode lease : LeaseAdministrator.leases(kea, network)) {
+      String address = lease.get("ip-address").asText();
+      GeneratedSubnet subnet = network.subnetOf(address).orElseThrow();
+      boolean isFromPool = lease.path("prefix-len").asInt() == GeneratedSubnet.DELEGATED_LENGTH;
+      if (lease.get("subnet-id").asLong() != subnet.id
+          || (isFromPool && !subnet.contains(address))) {
+        found.add(address);
+      }
+    }
+    return found;
   }
 
   @CanIgnoreReturnValue
