@@ -105,7 +105,7 @@ final class LookupIT {
     assertThat(cluster.log(2))
         .containsPattern(
             "event=lookup by=grpc from=127.0.0.1:\\d+ who=\"viewer desk\" call=find"
-                + " search=\"value 0200.5E20.000B\" results=2 ");
+                + " search=\"any 0200.5E20.000B\" results=2 ");
 
     Stream.of(
             List.of("--remote-id", "line-7"),
