@@ -67,7 +67,7 @@ final class LookupBench implements Callable<Integer> {
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT);
         LeaseLookup lookup = newLookup(store)) {
       // The MAC address is that of the first generated client. The others resemble stored values.
-      find(lookup, "mac", FindLeasesRequest.newBuilder().setValue("02:11:00:00:00:00"));
+      find(lookup, "mac", FindLeasesRequest.newBuilder().setAny("02:11:00:00:00:00"));
       find(lookup, "interface_id", FindLeasesRequest.newBuilder().setInterfaceId("ge-0/0/99"));
       find(lookup, "hostname", FindLeasesRequest.newBuilder().setHostname("pc7.example.net"));
       measure(
