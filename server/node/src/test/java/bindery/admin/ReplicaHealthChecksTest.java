@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.admin.HealthCheck.CheckType;
 import bindery.admin.HealthCheck.Verdict;
+import bindery.log.v1.BeginSync;
+import bindery.log.v1.EndSync;
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease;
 import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.query.QueryStoreFixture;
@@ -153,6 +158,30 @@ final class ReplicaHealthChecksTest {
 
     assertThat(advisoryCheck(CheckType.CLOCK, store).text())
         .endsWith("if they are right, " + advice);
+  }
+
+  @Test
+  void feed_resyncLeftALeaseDifferent_countsAndNamesIt(@TempDir Path directory) {
+    Lease lease = QueryStoreFixture.address("2001:db8:a::1", 600, 600);
+    Exchange.Builder backdated =
+        QueryStoreFixture.exchange(2, "a")
+            .addLeases(lease)
+            .setCltt(QueryStoreFixture.NOW - 60)
+            .setCurrent(true);
+    QueryStoreFixture store =
+        QueryStoreFixture.open(directory, 7)
+            .link("a", List.of("2001:db8:a::/64"), List.of())
+            .addPartnerFeeder()
+            .feed(QueryStoreFixture.exchange(1, "a").addLeases(lease))
+            .at(QueryStoreFixture.NOW + 20)
+            .send(
+                List.of(
+                    Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build(),
+                    Item.newBuilder().setExchange(backdated).build(),
+                    Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build()));
+
+    assertThat(advisoryCheck(CheckType.FEED, store).text())
+        .contains("1 lease", "differ", "2001:db8:a::1");
   }
 
   @Test

@@ -113,6 +113,19 @@ public final class QueryStoreFixture implements AutoCloseable {
     return this;
   }
 
+  /** Gives the source a second long-running feeder. */
+  public QueryStoreFixture addPartnerFeeder() {
+    apply(
+        Command.newBuilder()
+            .setOpenSession(
+                OpenSession.newBuilder()
+                    .setSource("kea")
+                    .setFeeder("partner")
+                    .setEpoch(1)
+                    .setLongRunning(true)));
+    return this;
+  }
+
   /** Closes the store and opens it again; the feeder's session continues. */
   public void restart(Path directory) {
     store.close();
