@@ -41,6 +41,7 @@ public final class ServerClock {
     if (isStep) {
       clock.clearHasCltAhead().setSteppedMillis(time.unixMillis());
     }
+    clock.setAheadSinceLevel6(isFromLevel6(clock) && secondsAhead(feeder) > 0 && !isStep);
     clock.clearUnconfirmedStep().setSampledMillis(time.unixMillis());
     addSample(clock, sample, time, isNew || isStep);
   }
@@ -48,7 +49,7 @@ public final class ServerClock {
   /** Records the CLT of an exchange that is this far ahead of cluster time. */
   public static void observeCltAhead(Feeder.Builder feeder, long seconds) {
     long ahead = secondsAhead(feeder);
-    if (ahead > 0 && 2 * seconds > ahead) {
+    if (ahead > 0 && 2 * seconds > ahead && !isFromLevel6(feeder.getClockOrBuilder())) {
       feeder.getClockBuilder().setHasCltAhead(true);
     }
   }
@@ -77,6 +78,10 @@ public final class ServerClock {
     } else {
       clock.setCurrent(Math.max(clock.getCurrent(), sample));
     }
+  }
+
+  private static boolean isFromLevel6(FeederClockOrBuilder clock) {
+    return clock.getSampledMillis() == 0 || clock.getAheadSinceLevel6();
   }
 
   private static long millisAhead(FeederClockOrBuilder clock) {

@@ -1,6 +1,7 @@
 package bindery.store.tool;
 
 import bindery.base.Sha256;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
@@ -33,7 +34,7 @@ import java.util.List;
  *
  * <p>Callers add bindings in key order, tombstones in key order, links by id, sources by name,
  * history by time, and then the cluster-wide state. A binding's scheduled expiry, the cluster time
- * and its last jump are not included, because they change while the content does not.
+ * and what its steps record are not included, because they change while the content does not.
  */
 final class ContentHasher {
   private static final int BINDING = 'B';
@@ -101,7 +102,11 @@ final class ContentHasher {
   }
 
   void add(Source source) {
-    out.u8(SOURCE).lengthPrefixed(source.toByteArray());
+    Source.Builder content = source.toBuilder();
+    content.getFeedersBuilderList().stream()
+        .filter(Feeder.Builder::hasClock)
+        .forEach(feeder -> feeder.getClockBuilder().clearUnconfirmedStep().clearUsual());
+    out.u8(SOURCE).lengthPrefixed(content.build().toByteArray());
     updateDigest();
   }
 

@@ -11,12 +11,14 @@ import bindery.log.v1.Identity;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.SetCluster;
 import bindery.model.Bytes;
+import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.JobLimits;
 import bindery.store.apply.LogEntryApplier;
 import bindery.store.model.EntryLimits;
+import bindery.store.tool.StoreDigest;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -167,6 +169,32 @@ final class ClockJumpTest extends TimelineTestBase {
     confirm(kea, 0, 700);
 
     assertThat(unknown(301, 699)).containsExactly("SOURCE_GAP 301..600 kea");
+  }
+
+  @Test
+  void level7_outage_keepsTheHash() {
+    ApplyFixture.Feed kea = startWithLease(7);
+    heartbeat(kea, 20, 20);
+    heartbeat(kea, 25, 26);
+    Bytes before = read(view -> StoreDigest.read(view, () -> false).hash());
+
+    tick(600);
+
+    Bytes after = read(view -> StoreDigest.read(view, () -> false).hash());
+    assertThat(after).isEqualTo(before);
+  }
+
+  @Test
+  void level7_serverAheadAtTheUpgrade_shortensNoOlderLeaseTwice() {
+    ApplyFixture.Feed kea = start(6);
+    heartbeat(kea, 10, 3_610);
+    send(kea, 10, at(3_610, X).put(P, 600, 600).item());
+
+    var unused = cluster.apply(ApplyFixture.level(7));
+    heartbeat(kea, 20, 3_620);
+    send(kea, 20, at(3_620, Y).put(StoreSamples.prefix("3fff:0:200::/56")).item());
+
+    assertThat(cluster.holder("3fff:0:100::1")).hasValue(X);
   }
 
   @Test
