@@ -49,14 +49,11 @@ public final class ActiveAnswerService implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("active-leasequery-looks"));
 
   // Null while no answer is open.
-  @GuardedBy("this")
-  private @Nullable ChangeDispatcher dispatcher;
+  @GuardedBy("this") private @Nullable ChangeDispatcher dispatcher;
 
-  @GuardedBy("this")
-  private @Nullable ScheduledFuture<?> checkTask;
+  @GuardedBy("this") private @Nullable ScheduledFuture<?> checkTask;
 
-  @GuardedBy("this")
-  private int openAnswers;
+  @GuardedBy("this") private int openAnswers;
 
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
@@ -142,8 +139,7 @@ public final class ActiveAnswerService implements AutoCloseable {
     }
   }
 
-  @GuardedBy("checkLock")
-  private void checkExpiriesAndClock() {
+  @GuardedBy("checkLock") private void checkExpiriesAndClock() {
     ChangeDispatcher running;
     synchronized (this) {
       running = dispatcher;

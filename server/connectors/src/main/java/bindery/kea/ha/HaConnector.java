@@ -70,8 +70,7 @@ public final class HaConnector implements AutoCloseable {
   private final LeaseTrackers trackers;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,

@@ -20,14 +20,11 @@ public final class Peers implements AutoCloseable {
   private final String self;
   private final PeerSecurity security;
 
-  @GuardedBy("this")
-  private final Map<String, Peer> peers = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Peer> peers = new HashMap<>();
 
-  @GuardedBy("this")
-  private List<Member> members;
+  @GuardedBy("this") private List<Member> members;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   private record Peer(String address, PeerClient client) {}
 
