@@ -245,7 +245,7 @@ public final class BindingStateMachine extends BaseStateMachine {
       }
       waiters.advanceTo(index);
       if (transaction.getStateMachineContext() != null) {
-        commitNotifier.notifyCommitted(index); // only the leader has a context
+        commitNotifier.notifyApplied(index); // only the leader has a context
         eviction().count(entry);
       }
       return CompletableFuture.completedFuture(

@@ -1,8 +1,11 @@
 package bindery.raft.ratis;
 
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -16,6 +19,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 
 /**
@@ -24,7 +28,8 @@ import org.apache.ratis.util.LifeCycle;
  * <p>On an idle cluster the next heartbeat is up to half an election timeout away, and queries and
  * subscribers at a follower would wait for it. So when the leader applies an entry or serves a read
  * index, its log appenders send a message, unless the index was already sent or an entry in flight
- * will carry it.
+ * will carry it. While entries follow each other closely, the next one carries the index, so a
+ * message of its own waits {@value #BUSY_DELAY_MILLIS} ms unless a read needs it.
  *
  * <p>Also keeps the appenders from spinning while a follower is unreachable. Thread-safe.
  */
@@ -32,8 +37,18 @@ public final class CommitIndexNotifier {
   private static final String PARAMETER = "bindery.prompt-commit";
   private static final long SPIN_PAUSE_MILLIS = 10;
 
+  private static final long BUSY_DELAY_MILLIS = 20;
+
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
   private final AtomicLong commitIndex = new AtomicLong(-1);
+  private volatile Applied lastApplied = new Applied(-1, System.nanoTime());
+
+  private record Applied(long index, long nanos) {
+    long delayMillis() {
+      return Math.max(
+          0, BUSY_DELAY_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos));
+    }
+  }
 
   /** Makes a server that is built with these settings use this class's log appenders. */
   void attach(RaftProperties settings, Parameters parameters) {
@@ -45,6 +60,16 @@ public final class CommitIndexNotifier {
   public void notifyCommitted(long committed) {
     commitIndex.accumulateAndGet(committed, Math::max);
     appenders.forEach(appender -> appender.notifyCommitted(committed));
+  }
+
+  /** Called on the leader's apply thread after each entry. */
+  void notifyApplied(long index) {
+    Applied previous = lastApplied;
+    lastApplied = new Applied(index, System.nanoTime());
+    if (previous.delayMillis() == 0) {
+      commitIndex.accumulateAndGet(index, Math::max);
+      appenders.forEach(Appender::notifyLogAppender);
+    }
   }
 
   /** Ratis's gRPC transport with custom log appenders. Ratis instantiates it by class name. */
@@ -75,10 +100,35 @@ public final class CommitIndexNotifier {
     }
   }
 
+  /** Unlike Ratis's own, keeps a signal that arrives just before its one thread begins to wait. */
+  static final class PermitSignal extends AwaitForSignal {
+    private final BlockingQueue<Boolean> permit = new ArrayBlockingQueue<>(1);
+
+    PermitSignal() {
+      super("log appender");
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      permit.take();
+    }
+
+    @Override
+    public boolean await(long time, TimeUnit unit) throws InterruptedException {
+      return permit.poll(time, unit) != null;
+    }
+
+    @Override
+    public void signal() {
+      permit.offer(true);
+    }
+  }
+
   private static final class Appender extends GrpcLogAppender {
     private final CommitIndexNotifier notifier;
     private volatile long sentCommitIndex = -1;
     private volatile boolean nothingToSend;
+    private final AwaitForSignal signal = new PermitSignal();
 
     Appender(
         CommitIndexNotifier notifier,
@@ -107,16 +157,26 @@ public final class CommitIndexNotifier {
       }
     }
 
-    // At 0 Ratis sends a heartbeat. Return 0 only if that heartbeat can carry the commit index,
-    // which requires that the follower has acknowledged the entry.
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+      return signal;
+    }
+
+    // At 0 Ratis sends a heartbeat.
     @Override
     public long getHeartbeatWaitTimeMs() {
-      long commitIndex = notifier.commitIndex.get();
-      return commitIndex > sentCommitIndex
-              && getFollower().getNextIndex() > commitIndex
-              && !hasPendingDataRequests()
+      Applied applied = notifier.lastApplied;
+      return canSend(notifier.commitIndex.get())
+              || (applied.delayMillis() == 0 && canSend(applied.index()))
           ? 0
           : super.getHeartbeatWaitTimeMs();
+    }
+
+    // A heartbeat can carry the index only if the follower has acknowledged the entry.
+    private boolean canSend(long index) {
+      return index > sentCommitIndex
+          && getFollower().getNextIndex() > index
+          && !hasPendingDataRequests();
     }
 
     @Override
@@ -133,7 +193,9 @@ public final class CommitIndexNotifier {
     // Ratis would not wait at all between attempts to reach a follower that is down.
     @Override
     public long getWaitTimeMs() {
-      long wait = super.getWaitTimeMs();
+      // Waking up at the end of the delay also finds a later entry, which then needs no signal.
+      long delay = notifier.lastApplied.delayMillis();
+      long wait = Math.min(super.getWaitTimeMs(), delay > 0 ? delay : Long.MAX_VALUE);
       return nothingToSend && wait <= 0
           ? Math.max(1, Math.min(SPIN_PAUSE_MILLIS, getHeartbeatWaitTimeMs()))
           : wait;
