@@ -120,7 +120,7 @@ final class LeaseSearch {
     return reader.read(from, to);
   }
 
-  // Each pattern costs a pass over every row, and one that contains another adds no candidate.
+  // Each pattern costs a scan of every row, and one that contains another adds no candidate.
   private static List<BytePattern> patterns(Stream<SearchKey> keys) {
     List<BytePattern> patterns = new ArrayList<>();
     for (Bytes sequence :
