@@ -22,10 +22,12 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * Renders the program's help as the generated part of docs/commands.md.
  *
  * <p>An option with the same text in several commands is printed once: in their group's section, or
- * at the top if they belong to different groups. The node's settings are left to configure.md.
+ * at the top if they belong to different groups. The node's settings are left to configure.md, and
+ * the options of the benchmarks to their help.
  */
 final class CommandReference {
   private static final String NODE = "node";
+  private static final String BENCH = "bench";
   private static final Set<String> SETTING_FLAGS =
       NodeSettings.all().stream().map(Setting::flag).collect(toSet());
 
@@ -38,6 +40,9 @@ final class CommandReference {
     this.root = root;
     Map<String, List<CommandLine>> commandsByRow = new LinkedHashMap<>();
     for (CommandLine command : leaves(root)) {
+      if (name(command).startsWith(BENCH)) {
+        continue;
+      }
       options(command)
           .map(CommandReference::optionRow)
           .forEach(row -> commandsByRow.computeIfAbsent(row, r -> new ArrayList<>()).add(command));
@@ -72,13 +77,19 @@ final class CommandReference {
     page.append("\n%s `bindery %s".formatted(level, name(command)));
     arguments.forEach(argument -> page.append(' ').append(synopsis(argument)));
     page.append("`\n\n");
-    page.append(text(command.getCommandSpec().usageMessage().description())).append('\n');
-    page.append(
-        table(
-            Stream.concat(
-                    arguments.stream().map(arg -> row(arg.paramLabel(), description(arg))),
-                    rows.getOrDefault(List.of(command), List.of()).stream())
-                .toList()));
+    page.append(summary(command)).append('\n');
+    if (name(command).equals(BENCH)) {
+      return page
+          + table(
+              children(command).stream().map(child -> row(name(child), summary(child))).toList());
+    }
+    for (PositionalParamSpec argument : arguments) {
+      // The heading already shows that the command takes a name.
+      if (!description(argument).matches("Name of the \\w+\\.")) {
+        page.append("\n`%s`: %s\n".formatted(argument.paramLabel(), description(argument)));
+      }
+    }
+    page.append(table(rows.getOrDefault(List.of(command), List.of())));
     if (name(command).equals(NODE)) {
       page.append("\nEvery [configuration option](configure.md#every-option) is also a flag.\n");
     }
@@ -109,9 +120,7 @@ final class CommandReference {
     List<CommandLine> leaves = leaves(command);
     if (included.containsAll(leaves)) {
       return Stream.of(
-          leaves.size() == 1
-              ? "`" + name(leaves.get(0)) + "`"
-              : "all `" + name(command) + "` commands");
+          leaves.size() == 1 ? "`" + name(leaves.get(0)) + "`" : "`" + name(command) + "`");
     }
     return children(command).stream().flatMap(child -> names(child, included));
   }
@@ -122,6 +131,10 @@ final class CommandReference {
 
   private static String name(CommandLine command) {
     return command.getCommandSpec().qualifiedName().replaceFirst("^bindery ", "");
+  }
+
+  private static String summary(CommandLine command) {
+    return text(command.getCommandSpec().usageMessage().description());
   }
 
   private static String synopsis(PositionalParamSpec argument) {

@@ -67,8 +67,7 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
       description = {
         "Adds a node to the cluster as a learner (a non-voting member). The node must already be"
             + " running, with a new name, an empty data directory and join: true.",
-        "The node first downloads a checkpoint of the store. The download continues if this command"
-            + " times out."
+        "It first downloads a checkpoint, even if this command" + " times out."
       },
       footer = {"", "Example: bindery member add n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)
@@ -142,9 +141,9 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
       name = "replace",
       description = {
         "Replaces a running or failed member with a new node. Adds the node, waits until it has"
-            + " caught up, then promotes it and removes the old member in one step.",
+            + " caught up, then promotes it and removes the old member.",
         "The new node must already be running, with a new name, an empty data directory and join:"
-            + " true. To resume after an interruption, run the command again."
+            + " true. If interrupted, repeat the command."
       },
       footer = {"", "Example: bindery member replace n3 n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)

@@ -53,8 +53,7 @@ public final class SettingsSetCommand implements Callable<Integer> {
   @Option(
       names = "--source-silent-after",
       paramLabel = "DURATION",
-      description =
-          "Time without an update or heartbeat after which a source is marked silent, such as 15m.")
+      description = "Time without an update or heartbeat until a source is silent, such as 15m.")
   private @Nullable Duration sourceSilentAfter;
 
   @Option(

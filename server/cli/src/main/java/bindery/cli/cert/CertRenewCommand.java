@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "renew",
     description = {
-      "Replaces certificate and key files with new ones that have the same names and roles."
+      "Replaces certificates and keys, keeping their names and roles."
           + " Running nodes and feeders load the new files without a restart; copy key and"
           + " certificate in any order."
     },

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     name = "show",
     description = {
       "Shows the contents of certificates and CRLs.",
-      "Exits with 3 if one is not valid now, or expires within the days given by --within."
+      "Exits with 3 if one is not valid now, or expires soon (--within)."
     },
     footer = {"", "Example: bindery cert show /etc/bindery/tls/n1.crt --within 30"},
     mixinStandardHelpOptions = true)
@@ -45,7 +45,7 @@ final class CertShowCommand implements Callable<Integer> {
       names = "--within",
       paramLabel = "DAYS",
       defaultValue = "0",
-      description = "Number of days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
+      description = "Days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
   private int withinDays;
 
   @Override

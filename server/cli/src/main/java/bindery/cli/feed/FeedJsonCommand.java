@@ -22,8 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "json",
     description = {
-      "Feeds lease updates from JSON lines into the cluster, and exits at the end of the"
-          + " input. Other leases are kept, unless --sync is given.",
+      "Feeds lease updates from JSON lines until the input ends. Other leases are kept, unless --sync is given.",
       "Consecutive lines with the same client and cltt form one exchange, which is sent when a"
           + " different line or the end of input follows. An invalid line is reported and skipped."
     },

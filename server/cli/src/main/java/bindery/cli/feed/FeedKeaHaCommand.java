@@ -56,10 +56,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kea-ha",
     description = {
-      "Runs as a Kea HA backup server, and continuously feeds Kea's lease updates into the"
-          + " cluster. Run it on Kea's host, and add it to Kea's configuration as a peer with"
+      "Feeds Kea's lease updates continuously, as its HA backup server. Run it on Kea's host, and add it to Kea's configuration as a peer with"
           + " role backup (see docs/kea.md). Needs --kea, and runs until stopped.",
-      "Each update is acknowledged to Kea once it is queued, or once it is committed (see"
+      "Updates are acknowledged once queued or committed (see"
           + " --wait-for-commit). Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
           + " listener shows the last result."

@@ -69,7 +69,7 @@ final class LeaseExportCommand extends LookupCommand {
       names = {"-o", "--output"},
       paramLabel = "csv|json|xlsx",
       description =
-          "Output format. Default: json if FILE ends in .json or .jsonl, xlsx if it ends in .xlsx, otherwise csv.")
+          "Output format. Default: by FILE's extension (.json, .jsonl, .xlsx), otherwise csv.")
   private @Nullable Format format;
 
   @Option(names = "--expired", description = "Also exports expired leases that are still stored.")

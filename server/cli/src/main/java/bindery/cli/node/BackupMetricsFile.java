@@ -8,7 +8,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Map;
 
-/** Writes the result of a backup for the textfile collector of Prometheus's node exporter. */
+/**
+ * Writes the result of a backup for the textfile collector of Prometheus's node exporter.
+ *
+ * <p>Only this process knows whether the snapshot was stored, and it has exited when Prometheus
+ * scrapes.
+ */
 final class BackupMetricsFile {
   private BackupMetricsFile() {}
 

@@ -44,7 +44,7 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
       names = "--data",
       required = true,
       paramLabel = "DIR",
-      description = "Data directory to create. Must be empty if it exists.")
+      description = "New or empty data directory.")
   private Path data = Path.of("");
 
   @Option(names = "--node", required = true, paramLabel = "NAME", description = "Name of the node.")

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Checks the integrity of a snapshot or of a stopped node's store. Verifies the snapshot's"
           + " file hashes, every row, and the indexes. Does not check the Raft log.",
-      "Works on a temporary copy next to the original, which is not modified."
+      "Uses a temporary copy next to the original."
     },
     footer = {
       "",

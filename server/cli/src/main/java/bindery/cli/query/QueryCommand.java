@@ -236,7 +236,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "Relay-ID in hexadecimal, or - to read one per line from standard input.")
+        description = "Relay-ID in hexadecimal, or - for lines from standard input.")
     private String key = "";
 
     ByRelay(Invocation invocation) {
@@ -262,7 +262,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "Address on the link, or - to read one per line from standard input.")
+        description = "Address on the link, or - for lines from standard input.")
     private String key = "";
 
     ByLink(Invocation invocation) {
@@ -289,8 +289,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         index = "0",
         paramLabel = "ENT:HEX|-",
         description =
-            "Decimal enterprise number and hexadecimal remote-ID, or - to read one per line from"
-                + " standard input.")
+            "Decimal enterprise number and hexadecimal remote-ID, or - for lines from standard input.")
     private String key = "";
 
     ByRemote(Invocation invocation) {
@@ -316,7 +315,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "Client DUID in hexadecimal, or - to read one per line from standard input.")
+        description = "Client DUID in hexadecimal, or - for lines from standard input.")
     private String key = "";
 
     ByClient(Invocation invocation) {
@@ -344,7 +343,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "IPv6 address, or - to read one per line from standard input.")
+        description = "IPv6 address, or - for lines from standard input.")
     private String key = "";
 
     ByAddress(Invocation invocation) {

@@ -25,8 +25,7 @@ public enum KeaHaOption {
       String[].class,
       "URL",
       null,
-      "URL of Kea's HA listener: the url of the server's own entry under peers in its"
-          + " configuration. For an HA pair, give the URLs of both servers."),
+      "URL of Kea's HA listener: the server's own url under peers. For a pair, give both."),
 
   CONFIGURATION(
       "--kea-config",
@@ -34,9 +33,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "Kea configuration file to check and to import links from. Links are imported before the first"
-          + " reconciliation and whenever the file changes. If not set, the configuration is"
-          + " fetched from Kea with config-get."),
+      "Kea configuration file to check and to import links from, at startup and after changes. If not set, config-get is used."),
 
   CONTROL_SOCKET(
       "--control-socket",
@@ -44,7 +41,7 @@ public enum KeaHaOption {
       Path.class,
       "PATH",
       null,
-      "Kea control socket from which to fetch Kea's configuration and its count of grants. If not set, config-get is sent"
+      "Kea's control socket, for its configuration and grant count. If not set, config-get is sent"
           + " to the URL in {KEA}, where Kea may refuse it."),
 
   ACCEPT(
@@ -60,7 +57,7 @@ public enum KeaHaOption {
       CommitWait.class,
       "WHEN",
       "auto",
-      "When the response to Kea waits until the cluster has committed the lease update: always,"
+      "Whether responses to Kea wait for the commit: always,"
           + " never, or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be"
           + " read. Waiting limits the update rate."),
 
@@ -71,8 +68,7 @@ public enum KeaHaOption {
       "DURATION",
       "2s",
       "Maximum time that a response to Kea waits for the commit (see {WAIT_FOR_COMMIT})."
-          + " After this time Kea gets a success response anyway, and a reconciliation with Kea"
-          + " repairs any missed update."),
+          + " Kea then gets success anyway, and reconciliation repairs any missed update."),
 
   RECONCILE_EVERY(
       "--reconcile-every",
@@ -80,8 +76,7 @@ public enum KeaHaOption {
       Duration.class,
       "DURATION",
       "1h",
-      "Time from the end of one reconciliation to the start of the next. A reconciliation reads all"
-          + " leases from Kea, which finds expired leases and changes made by an administrator."),
+      "Pause between reconciliations, which read all of Kea's leases to find expiries and administrators' changes."),
 
   PAGE(
       "--page",
@@ -89,8 +84,7 @@ public enum KeaHaOption {
       Integer.class,
       "LEASES",
       "1000",
-      "Number of leases to request from Kea at a time during reconciliation. Kea serves no clients"
-          + " while it reads a page."),
+      "Leases per page of a reconciliation. Kea serves no clients" + " while it reads a page."),
 
   USER(
       "--user",
@@ -148,8 +142,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "CA certificate (PEM) for verifying clients of the listener for Kea. Connections without a"
-          + " certificate signed by this CA are refused."),
+      "CA certificate (PEM). The listener for Kea then requires client certificates from it."),
 
   KEA_AUTHORITY(
       "--kea-authority",
@@ -157,8 +150,7 @@ public enum KeaHaOption {
       Path.class,
       "FILE",
       null,
-      "CA certificate (PEM) for verifying Kea's certificate at https URLs. Kea's certificate must"
-          + " match the host in the URL, although Kea itself does not check host names.");
+      "CA certificate (PEM) for verifying Kea's certificate, which must match the https URL's host, although Kea itself does not check host names.");
 
   private final String flag;
   private final String key;

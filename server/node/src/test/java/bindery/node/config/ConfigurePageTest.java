@@ -17,22 +17,59 @@ final class ConfigurePageTest {
   private static final Path PAGE = Checkout.file("docs", "configure.md");
   private static final String BEGIN = "| option | value | default | description |\n";
 
+  private static final String KEA_BEGIN = "| option | value | flag |\n";
+
+  /** Returns whether the option shares its description with a flag of {@code feed kea-ha}. */
+  private static boolean isFeederFlag(Setting<?> setting) {
+    return setting.key().matches("kea-ha\\.(?!listen$|source$|urls$).*");
+  }
+
+  private static String feederTable() {
+    StringBuilder table = new StringBuilder(KEA_BEGIN).append("|---|---|---|\n");
+    for (Setting<?> setting : NodeSettings.all()) {
+      if (isFeederFlag(setting)) {
+        String flag =
+            setting
+                .key()
+                .replace("kea-ha.", "")
+                .replaceFirst("^(config|certificate|key)$", "kea-$1");
+        table.append("| `%s` | %s | `--%s` |\n".formatted(setting.key(), syntax(setting), flag));
+      }
+    }
+    return table.toString();
+  }
+
+  private static String replaceTable(String page, String header, String table) {
+    int begin = page.indexOf(header);
+    int end = page.indexOf("\n\n", begin) + 1;
+    assertThat(begin).as("docs/configure.md has no line " + header).isNotNegative();
+    assertThat(end).as("docs/configure.md needs a blank line after its table").isPositive();
+    return page.substring(0, begin) + table + page.substring(end);
+  }
+
   private static String cell(String text) {
     return text.replace("|", "\\|");
   }
 
-  // Omits the type's general example, because the next column has a value for this option.
+  // Omits what the page says once above the table, and writes ranges as commands.md does.
   private static String syntax(Setting<?> setting) {
-    return setting.type().expected().replaceAll(",? such as .*?(?=, or |$)", "");
+    return setting
+        .type()
+        .expected()
+        .replaceAll(",? such as .*?(?=, or |$)", "")
+        .replaceFirst("^1\\.\\.64 characters.*", "name")
+        .replaceFirst("^a \\w+ from (\\S+) to (\\S+)", "$1..$2")
+        .replaceFirst("^(a|one of) ", "");
   }
 
   private static String table() {
     StringBuilder table = new StringBuilder(BEGIN).append("|---|---|---|---|\n");
     for (Setting<?> setting : NodeSettings.all()) {
+      if (isFeederFlag(setting)) {
+        continue;
+      }
       String defaultCell =
-          setting.defaultText() == null
-              ? "none; e.g. `" + setting.example() + "`"
-              : "`" + setting.defaultText() + "`";
+          setting.defaultText() == null ? "none" : "`" + setting.defaultText() + "`";
       table.append(
           "| `%s` | %s | %s | %s |\n"
               .formatted(
@@ -44,11 +81,7 @@ final class ConfigurePageTest {
   @Test
   void page_table_matchesTheDeclaredOptions() throws IOException {
     String page = Files.readString(PAGE);
-    int begin = page.indexOf(BEGIN);
-    int end = page.indexOf("\n\n", begin) + 1;
-    assertThat(begin).as("docs/configure.md has no line " + BEGIN).isNotNegative();
-    assertThat(end).as("docs/configure.md needs a blank line after its table").isPositive();
-    String expected = page.substring(0, begin) + table() + page.substring(end);
+    String expected = replaceTable(replaceTable(page, BEGIN, table()), KEA_BEGIN, feederTable());
     if (Boolean.getBoolean("pages.write")) {
       Files.writeString(PAGE, expected);
     }

@@ -49,8 +49,7 @@ import picocli.CommandLine.Spec;
       "Maintains the kernel routes to delegated prefixes on a Linux DHCPv6 relay. Queries a bulk"
           + " leasequery server, installs the routes, and updates them as leases change. Runs until"
           + " stopped; the routes then stay in place.",
-      "Requires iproute2 and permission to change routes (root or CAP_NET_ADMIN). Never changes"
-          + " routes that were added manually or by other programs."
+      "Requires iproute2 and permission to change routes (root or CAP_NET_ADMIN). Never changes manual or other programs' routes."
     },
     footer = {
       "",
@@ -93,7 +92,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       split = ",",
       description =
-          "Queries the clients on the link that contains this address. May be repeated. Default,"
+          "Queries the clients on the link that contains this address. Repeatable. Default,"
               + " without --relay: every link on which this host has an address.")
   private List<Ipv6Address> links = new ArrayList<>();
 
@@ -101,9 +100,7 @@ public final class RoutesCommand implements Callable<Integer> {
       names = "--relay",
       paramLabel = "DUID",
       split = ",",
-      description =
-          "Queries the clients behind the relay with this relay-ID. Works only if the relay sends a"
-              + " relay-ID. May be repeated.")
+      description = "Queries by this relay-ID, which the relay must send. Repeatable.")
   private List<Duid> relays = new ArrayList<>();
 
   @Option(
@@ -127,8 +124,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "10s",
       description =
-          "Interval for polling the server for changes when no active leasequery subscription is"
-              + " available. Default: ${DEFAULT-VALUE}.")
+          "Polling interval if active leasequery is unavailable. Default: ${DEFAULT-VALUE}.")
   private Duration pollInterval = Duration.ofSeconds(10);
 
   @Option(
@@ -136,8 +132,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "PERCENT",
       defaultValue = "10%",
       description =
-          "Maximum share of all routes that one answer may remove. If more routes are missing from"
-              + " an answer, they are all kept until their leases expire. Up to 20 routes can"
+          "Largest share of routes that one answer may remove. Above it, all stay until their leases expire. Up to 20 routes can"
               + " always be removed. Default: ${DEFAULT-VALUE}.")
   private String removeLimit = "10%";
 
@@ -146,8 +141,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "NUMBER",
       defaultValue = "" + RouteOptions.PROTOCOL_DEFAULT,
       description =
-          "Routing protocol number that marks the routes of this program in the kernel, 5..255. No"
-              + " other program on this host may use it. Default: ${DEFAULT-VALUE}.")
+          "Protocol number of this program's kernel routes, 5..255. No other program may use it. Default: ${DEFAULT-VALUE}.")
   private int protocol = RouteOptions.PROTOCOL_DEFAULT;
 
   @Option(
@@ -164,8 +158,7 @@ public final class RoutesCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "Maximum number of routes, 1..1000000. The default Java heap is enough for 100,000; add"
-              + " 100 MiB for each additional 100,000 with -Xmx in BINDERY_JAVA_OPTS. Default:"
+          "Maximum number of routes, 1..1000000. For each 100,000 above the default, add 100 MiB to -Xmx in BINDERY_JAVA_OPTS. Default:"
               + " ${DEFAULT-VALUE}.")
   private int maxRoutes = 100_000;
 
@@ -188,25 +181,20 @@ public final class RoutesCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description =
-          "Maximum time to wait for each message of an answer. Default: ${DEFAULT-VALUE}.")
+      description = "Timeout for each message. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(30);
 
   @Option(
       names = "--connect-timeout",
       paramLabel = "DURATION",
       defaultValue = "3s",
-      description =
-          "Maximum time to wait for a connection before trying the next server. Default:"
-              + " ${DEFAULT-VALUE}.")
+      description = "Timeout for connecting to each server. Default:" + " ${DEFAULT-VALUE}.")
   private Duration connectTimeout = Duration.ofSeconds(3);
 
   @Option(
       names = "--duid",
       paramLabel = "DUID",
-      description =
-          "DUID that identifies this requestor to the server. Default: generated once and saved for"
-              + " the current user.")
+      description = "DUID of this requestor. Default: generated once and stored for the user.")
   private @Nullable Duid duid;
 
   @Option(
