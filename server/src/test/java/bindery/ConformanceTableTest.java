@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ConformanceTableTest {
   private static final Pattern ROW =
-      Pattern.compile("\\| ([A-Z]-\\d\\d) \\| (.+) \\| (.+) \\| (.+) \\|");
+      Pattern.compile("\\| ([A-Z]-\\d\\d(?:, [A-Z]-\\d\\d)*) \\| (.+) \\|(.+)\\| (.+) \\|");
   private static final Pattern GUARANTEE = Pattern.compile("\\| (P-\\d\\d) \\| ([^|]+) \\|");
   private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
 
@@ -39,7 +39,9 @@ final class ConformanceTableTest {
       for (String line : Files.readAllLines(root.resolve("docs").resolve(page))) {
         Matcher row = ROW.matcher(line);
         if (row.matches()) {
-          assertThat(ROWS.put(row.group(1), row.group(4))).as("%s twice", row.group(1)).isNull();
+          for (String id : row.group(1).split(", ", -1)) {
+            assertThat(ROWS.put(id, row.group(4))).as("%s twice", id).isNull();
+          }
         }
         Matcher guarantee = GUARANTEE.matcher(line);
         if (guarantee.matches()) {

@@ -25,7 +25,7 @@ final class LogEventsTest {
   private static final Pattern TRAILING_PUNCTUATION =
       Pattern.compile("event=[a-z_-]+[^a-z_\\- \"{]");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([a-z_-]+)` \\| (WARN|ERROR) \\| [^|]+ \\| [^|]+ \\|$");
+      Pattern.compile("(?m)^\\| `([a-z_-]+)` \\|(?: [^|\n]+ \\|){1,2}$");
 
   // Event names that are built at run time, by source file.
   private static final Map<String, Set<String>> DYNAMIC_NAMES =
@@ -83,7 +83,10 @@ final class LogEventsTest {
   void page_listsEveryWarningAndErrorOfTheSourcesAndNoOther() throws IOException {
     Map<String, String> listed = new TreeMap<>();
     String page = Files.readString(PAGE);
-    ROW.matcher(page).results().forEach(row -> listed.put(row.group(1), row.group(2)));
+    int warnings = page.indexOf("\n## Warnings\n");
+    ROW.matcher(page)
+        .results()
+        .forEach(row -> listed.put(row.group(1), row.start() < warnings ? "ERROR" : "WARN"));
 
     assertThat(listed).hasSizeGreaterThan(90).isEqualTo(logged());
     assertThat(new TreeSet<>(listed.keySet()))
