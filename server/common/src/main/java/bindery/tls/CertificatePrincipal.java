@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  *
  * <p>They are URIs among the subject alternative names: one {@code bindery:CLUSTER/ROLE/NAME}, and
  * for a feeder one {@code bindery:CLUSTER/source/SOURCE} for each source. A certificate may name
- * several clusters.
+ * several clusters. The URIs have no host part, because cluster names need not be host names (RFC
+ * 5280 4.2.1.6).
  *
  * @param name the name of the node, feeder or person
  * @param sources empty for all roles except feeder

@@ -6,6 +6,9 @@ package bindery.kea;
  *
  * <p>Holds a 64-bit hash and a row number for up to about three million addresses, in at most 48
  * MiB. A map of objects would not fit a feeder's heap. Not thread-safe.
+ *
+ * <p>An administrator can backdate a lease, but a replayed file's old rows must not return. So the
+ * feeder reads the rows since Kea's last cleanup twice.
  */
 final class LastRowIndex {
   private static final int SLOTS_MAX = 1 << 22;

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A first pass finds each subnet's sections of the file. The second reads one subnet at a time,
  * in parts of at most {@value #BUFFER_BYTES_MAX} bytes. Both move the channel's position. Not
  * thread-safe.
+ *
+ * <p>The feeder then joins two rows of one exchange, unless a node might reject only one of them. A
+ * message about the pair names the first line.
  */
 final class SortedRows {
   /** Fewer rows than this are not worth reordering. */

@@ -24,9 +24,15 @@ import java.util.concurrent.TimeUnit;
  * <p>The lack of contact proves nothing while feeders cannot connect or this node cannot see them:
  * without a leader, after a start or a pause, or while a member runs an older version. A source
  * then becomes disconnected only after {@link #RECONNECT_TIME}, or if another member reports so.
+ *
+ * <p>The store remembers that a source has had such a feeder, so the warning survives a restart of
+ * the cluster. That flag is separate from {@code follows}, which affects answers.
  */
 final class FeederTracker {
-  /** Longer than a feeder needs to notice that its node has frozen and to connect to another. */
+  /**
+   * Exceeds the 15 s in which a feeder notices a frozen node, and the 18 s for the reverse. One
+   * limit thus covers every failure, and raises nothing during a failover or restart.
+   */
   static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(25);
 
   static final Duration RECONNECT_TIME = Duration.ofSeconds(20);

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>It also may not add a range that overlaps another source's link, because the longest match
  * would take leases from there. Existing ranges are not checked, so an operator can allow an
  * overlap by putting the link once.
+ *
+ * <p>Each change needs a read barrier and a check of all links. It is conditional on the link's
+ * version and, from level 2, on the last change of any link, so the node repeats both after a
+ * concurrent change.
  */
 final class FeederLinkPolicy {
   private FeederLinkPolicy() {}

@@ -42,6 +42,9 @@ import java.util.Set;
  * 0c01 20010db8000b00000000000000000001 20010db8000a00000000000000000001 0009 0022
  * 0c00 20010db8000a00000000000000000001 fe800000000000000000000000000001
  * </pre>
+ *
+ * <p>Its warnings have their own field in {@code Ack}, because existing feeders may treat every
+ * {@code ItemResult} as a failure.
  */
 final class RelayChain {
   private static final int OPTION_DATA_BYTES_MAX = 0xffff;

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * <p>The store lacks the session's items that are still in flight. So the filter remembers which
  * clients and leases they touch, and passes every later exchange about those in full. Sending an
  * exchange in full is always correct. Not thread-safe.
+ *
+ * <p>Digests of key ranges would also save the transfer and the reads, but every feeder would have
+ * to compute the stored form of a lease. This way, feeders of any version gain.
  */
 final class UnchangedFilter {
   /** Several times what a stream can have in flight. */

@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
  * Takes a leasequery server out of service without losing a query. It keeps serving until load
  * balancers have noticed that the node is not ready, then closes the ports and waits for the open
  * connections to finish.
+ *
+ * <p>The delay is configured, not detected, because monitoring also polls {@code /readyz} and must
+ * not slow a stop.
  */
 public final class PlannedStop {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedStop.class);

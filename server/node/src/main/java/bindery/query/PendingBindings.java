@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The size is bounded per subscriber and per node. On overrun the queue is cleared, and the
  * changes must be found again by scanning the store. Thread-safe.
+ *
+ * <p>A slow subscriber thus gets only the latest state, as RFC 7653 allows, and may get zero
+ * lifetimes for a lease that it never saw.
  */
 final class PendingBindings implements AutoCloseable {
   /** The limit per subscriber, counting bindings and lost leases. */
@@ -61,13 +64,17 @@ final class PendingBindings implements AutoCloseable {
 
   private final AtomicInteger total;
 
-  @GuardedBy("this") private final Map<BindingKey, Item> items = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<BindingKey, Item> items = new LinkedHashMap<>();
 
-  @GuardedBy("this") private int size;
+  @GuardedBy("this")
+  private int size;
 
-  @GuardedBy("this") private OptionalLong overrunMillis = OptionalLong.empty();
+  @GuardedBy("this")
+  private OptionalLong overrunMillis = OptionalLong.empty();
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   /**
    * Creates an empty queue.
@@ -115,7 +122,8 @@ final class PendingBindings implements AutoCloseable {
     resize(merged.size() - (existing == null ? 0 : existing.size()));
   }
 
-  @GuardedBy("this") private void resize(int delta) {
+  @GuardedBy("this")
+  private void resize(int delta) {
     size += delta;
     total.addAndGet(delta);
   }

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads and changes the kernel's routes through the {@code ip} command. One process reads all
  * routes; one process applies up to {@value #LINES_MAX} changes.
+ *
+ * <p>Java cannot use netlink without native code, and every Linux relay has iproute2. The process
+ * starts while the answer is still arriving. In return, a single change takes a few milliseconds,
+ * and detecting foreign changes requires parsing all routes as JSON.
  */
 final class IpRoutes implements KernelRoutes {
   static final int LINES_MAX = 50_000;

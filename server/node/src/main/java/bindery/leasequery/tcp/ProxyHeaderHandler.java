@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * also sends LOCAL for clients that it cannot identify.
  *
  * <p>Follows {@link ProxyHeaderDecoder} in the pipeline; confined to the event loop.
+ *
+ * <p>An optional header would let any host behind the proxy use the proxy's address. Loopback in a
+ * header means the proxy's host, so it does not get the rights of the node's host.
  */
 // The result of closing a rejected connection does not matter.
 @SuppressWarnings("FutureReturnValueIgnored")

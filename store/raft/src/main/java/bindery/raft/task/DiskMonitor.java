@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * writes too.
  *
  * <p>Thread-safe. Only the monitor's own thread blocks.
+ *
+ * <p>Low space does not affect readiness: equal disks fill together, and each node can still
+ * answer.
  */
 public final class DiskMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);

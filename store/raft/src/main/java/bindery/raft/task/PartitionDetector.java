@@ -19,6 +19,9 @@ import java.util.TreeSet;
  * <p>The voter must stay better for a delay. This hides late heartbeats, and the moments in which
  * one node has noticed a member's exit or return and another has not. The delay doubles with each
  * transfer, so that an unstable network cannot keep moving the leader. Not thread-safe.
+ *
+ * <p>Traffic is never relayed or sent over a reverse connection, so a node that accepts no
+ * connections cannot answer.
  */
 final class PartitionDetector {
   private static final Duration DELAY_MIN = Duration.ofSeconds(4);

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner null for a tombstone
  * @param source the only source that holds the lease, so that the sweep of another source need not
- *     read the binding; 0 if unknown, or if several hold it
+ *     read the binding; 0 if unknown, or if several hold it. A row from before level 5 gets it when
+ *     a sweep first reads its binding.
  * @param tombstone null if the lease is owned
  */
 public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable Tombstone tombstone) {

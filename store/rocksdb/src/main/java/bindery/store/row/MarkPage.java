@@ -17,6 +17,10 @@ import java.util.TreeMap;
  *
  * <p>Example: {@code 01 07 0001 0000000000000005} marks the first and third lease with generation
  * 7.
+ *
+ * <p>Marks are apart from the bindings because a resync mostly repeats what is stored. One range
+ * deletion removes them when no sweep needs them; a resync that never ends keeps them. With a
+ * random allocator, each lease has its own small row.
  */
 public final class MarkPage {
   private static final int FORMAT = 1;
