@@ -41,12 +41,7 @@ public final class AdminClient {
   private final ServerList servers;
   private final Duration deadline;
 
-  /**
-   * Creates a client.
-   *
-   * @param deadline per call and server; {@link #verify} and {@link #hash} must read the whole
-   *     store within it
-   */
+  /** The deadline is per call and server, even for calls that read the whole store. */
   public AdminClient(ServerList servers, Duration deadline) {
     this.servers = servers;
     this.deadline = deadline;
@@ -82,11 +77,7 @@ public final class AdminClient {
     return call(Effect.READ, stub -> stub.verify(VerifyRequest.getDefaultInstance()));
   }
 
-  /**
-   * Makes every node pin a snapshot of its store at the same revision.
-   *
-   * @throws ApiException if no server responds or there is no quorum
-   */
+  /** Makes every node pin a snapshot of its store at the same revision. Needs a quorum. */
   public BeginHashResponse beginHash() throws ApiException, InterruptedException {
     return call(Effect.READ, stub -> stub.beginHash(BeginHashRequest.getDefaultInstance()));
   }
@@ -107,22 +98,14 @@ public final class AdminClient {
     return call(Effect.READ, stub -> stub.hash(request));
   }
 
-  /**
-   * Raises the cluster level by one.
-   *
-   * @throws ApiException {@code REFUSED}, naming the members that do not support the level
-   */
+  /** Raises the level by one, or fails with REFUSED and names the members that lack it. */
   public FinalizeUpgradeResponse finalizeUpgrade() throws ApiException, InterruptedException {
     return call(
         Effect.NON_IDEMPOTENT_WRITE,
         stub -> stub.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
   }
 
-  /**
-   * Changes the given settings.
-   *
-   * @throws ApiException {@code REFUSED} if one is out of range
-   */
+  /** Fails with {@code REFUSED} if a setting is out of range. */
   public SetSettingsResponse setSettings(SetSettingsRequest request)
       throws ApiException, InterruptedException {
     return call(Effect.IDEMPOTENT_WRITE, stub -> stub.setSettings(request));

@@ -6,7 +6,6 @@ import io.grpc.Status;
 public final class ApiException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Classifies the failure. */
   public enum Kind {
     /** No server was reachable, or none had a leader, within the timeout. */
     UNREACHABLE,
@@ -15,10 +14,7 @@ public final class ApiException extends Exception {
     NOT_FOUND,
     /** Another session of this feeder has taken over, or the epoch is outdated. */
     FENCED,
-    /**
-     * The cluster was restored or rebuilt, so acknowledged updates may be lost. Feed everything
-     * again with a new epoch.
-     */
+    /** The cluster was restored or rebuilt and may lack updates. Feed all in a new epoch. */
     RESTORED,
     /** The request may or may not have been applied. */
     UNKNOWN_OUTCOME,

@@ -11,10 +11,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Holds the TLS configuration of an API client: its own certificate, and how it verifies the nodes'
- * certificates.
- */
+/** Holds an API client's own TLS certificate, and how it verifies those of the nodes. */
 public record ApiSecurity(ReloadingTls tls, X509ExtendedTrustManager trust) {
   public static ApiSecurity verifyingHostNames(ReloadingTls tls) {
     return new ApiSecurity(tls, tls.hostVerifyingTrustManager());

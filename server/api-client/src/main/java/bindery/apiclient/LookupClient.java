@@ -38,11 +38,7 @@ public final class LookupClient {
   private final ServerList servers;
   private final Duration timeout;
 
-  /**
-   * Creates a client.
-   *
-   * @param timeout how long a node may send nothing
-   */
+  /** Creates a client that gives up on a node that sends nothing for {@code timeout}. */
   public LookupClient(ServerList servers, Duration timeout) {
     this.servers = servers;
     this.timeout = timeout;
@@ -168,11 +164,7 @@ public final class LookupClient {
     return servers.call(Effect.READ, timeout, rpc);
   }
 
-  /**
-   * Reads a stream to its end, and returns its last response.
-   *
-   * @param reader returns true for the response that must be the last
-   */
+  /** Reads a whole stream and returns its last response, for which the reader must be true. */
   private <Q, R> R stream(
       Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> reader) {
     BlockingClientCall<Q, R> call =

@@ -7,10 +7,7 @@ import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/**
- * Builds an error-message suffix that names the JVM's configured proxy for an unreachable server
- * and explains how to bypass it.
- */
+/** Builds a hint that names the JVM's proxy for an unreachable server, and how to bypass it. */
 final class ProxyHint {
   private ProxyHint() {}
 

@@ -32,33 +32,21 @@ public final class SourceClient {
         .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Approves a sweep that is on hold.
-   *
-   * @throws ApiException {@code NOT_FOUND} if the source has none
-   */
+  /** Approves the source's held sweep; fails with {@code NOT_FOUND} if it has none. */
   public AcceptSweepResponse acceptSweep(String source) throws ApiException, InterruptedException {
     AcceptSweepRequest request = AcceptSweepRequest.newBuilder().setSource(source).build();
     return servers.call(
         Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).acceptSweep(request));
   }
 
-  /**
-   * Removes a source and the leases that no other source holds.
-   *
-   * @throws ApiException {@code NOT_FOUND} if the source does not exist
-   */
+  /** Removes a source and the leases that only it holds, or fails with {@code NOT_FOUND}. */
   public RemoveSourceResponse remove(String source) throws ApiException, InterruptedException {
     RemoveSourceRequest request = RemoveSourceRequest.newBuilder().setSource(source).build();
     return servers.call(
         Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeSource(request));
   }
 
-  /**
-   * Removes a feeder that will not return.
-   *
-   * @throws ApiException {@code NOT_FOUND} if the source has no such feeder
-   */
+  /** Removes a feeder that will not return, or fails with {@code NOT_FOUND}. */
   public void removeFeeder(String source, String feeder) throws ApiException, InterruptedException {
     RemoveFeederRequest request =
         RemoveFeederRequest.newBuilder().setSource(source).setFeeder(feeder).build();
@@ -67,11 +55,7 @@ public final class SourceClient {
             Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeFeeder(request));
   }
 
-  /**
-   * Replaces a feeder's findings about its DHCPv6 server.
-   *
-   * @throws ApiException {@code NOT_FOUND} if the feeder has not opened a session
-   */
+  /** Replaces a feeder's findings; fails with {@code NOT_FOUND} before its first session. */
   public void reportFindings(String source, String feeder, List<Finding> findings)
       throws ApiException, InterruptedException {
     ReportFindingsRequest request =

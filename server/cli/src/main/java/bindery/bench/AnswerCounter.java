@@ -39,11 +39,7 @@ final class AnswerCounter {
   record Count(
       long bindings, long bytes, double seconds, double firstByteSeconds, boolean isComplete) {}
 
-  /**
-   * Runs the query.
-   *
-   * @throws IOException if the server is unreachable or closes without DONE
-   */
+  /** Runs the query; throws if the server is unreachable or closes without DONE. */
   Count measure(HostPort server, LeaseQuery query) throws IOException {
     messages = 0;
     bytes = 0;

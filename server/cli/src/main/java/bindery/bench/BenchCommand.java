@@ -6,10 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Groups the {@code bindery bench} subcommands, which measure a cluster and print each result as a
- * JSON object.
- */
+/** Groups the {@code bindery bench} subcommands. */
 @Command(
     name = "bench",
     description = "Runs benchmarks and prints each result as a JSON object.",

@@ -6,9 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Holds the {@code --clients} option, which sets the number of generated clients in a benchmark.
- */
+/** Holds the {@code --clients} option of the benchmarks. */
 final class ClientsArguments {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();

@@ -176,9 +176,7 @@ final class FeedBench implements Callable<Integer> {
     }
   }
 
-  /**
-   * Waits for re-homing to the new links to finish, so that it does not distort the measurement.
-   */
+  /** Waits for re-homing to the new links, which would distort the measurement. */
   private static void awaitRehomed(AdminClient admin) throws ApiException, InterruptedException {
     long startNanos = System.nanoTime();
     while (admin.status().getJobsList().stream()
@@ -200,9 +198,7 @@ final class FeedBench implements Callable<Integer> {
     return new ServerList(rotated, security);
   }
 
-  /**
-   * Feeds one feeder's share and returns the longest gap between acknowledgements, in nanoseconds.
-   */
+  /** Feeds one feeder's share; returns the longest gap between acknowledgements, in ns. */
   private long feed(
       BenchData data, int number, @Nullable ApiSecurity security, long epoch, int from, int to)
       throws ApiException, InterruptedException {

@@ -184,9 +184,7 @@ final class HistoryBench implements Callable<Integer> {
     }
   }
 
-  /**
-   * Lets each client get and release its two leases several times, which writes one record each.
-   */
+  /** Grants and releases each client's two leases several times, writing one record each. */
   private static void writeRecords(BindingStore store, BenchData data) {
     BenchLog log = new BenchLog(store, BindingStore.LEVEL_SUPPORTED, data);
     // A prime step visits each client once, and keeps neighbours in the log from compressing well.

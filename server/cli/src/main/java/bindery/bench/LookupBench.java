@@ -27,10 +27,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery bench lookup}, which times the lookups that scan all bindings, directly
- * on a store.
- */
+/** Implements {@code bindery bench lookup}, which times full scans directly on a store. */
 @Command(
     name = "lookup",
     description =

@@ -144,10 +144,7 @@ final class QueryBench implements Callable<Integer> {
     return isComplete;
   }
 
-  /**
-   * Measures the total rate of concurrent relay queries, and the ratio of the fastest to the
-   * slowest.
-   */
+  /** Measures the total rate of concurrent queries, and the ratio of fastest to slowest. */
   private boolean measureConcurrent(HostPort address, BenchData data)
       throws InterruptedException, ExecutionException {
     List<Double> rates = new ArrayList<>();

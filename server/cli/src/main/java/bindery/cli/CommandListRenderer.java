@@ -12,10 +12,7 @@ import picocli.CommandLine.Help.Column.Overflow;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/**
- * Renders the command list of {@code bindery --help}, grouped by task, with one sentence per
- * command.
- */
+/** Renders the command list of {@code bindery --help}, grouped by task. */
 final class CommandListRenderer implements IHelpSectionRenderer {
   private static final int NAME_WIDTH = 14;
 

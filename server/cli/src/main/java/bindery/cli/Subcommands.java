@@ -4,10 +4,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/**
- * Adds subcommands to a picocli command, and builds only those whose name passes a filter. Not
- * thread-safe.
- */
+/** Builds and adds only the subcommands whose name passes a filter. Not thread-safe. */
 public final class Subcommands {
   private final CommandLine root;
   private final Predicate<String> filter;

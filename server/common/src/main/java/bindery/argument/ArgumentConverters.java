@@ -17,10 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 
-/**
- * Parses command-line values such as DUIDs, durations, times and VPN identifiers, and registers the
- * parsers with picocli.
- */
+/** Provides picocli with parsers for values such as DUIDs, durations and times. */
 public final class ArgumentConverters {
   // Longer durations are clamped, because a long holds only 292 years of nanoseconds.
   private static final Duration DURATION_MAX = Duration.ofDays(36_500);
@@ -40,11 +37,7 @@ public final class ArgumentConverters {
 
   public record OptionNumber(int code) {}
 
-  /**
-   * A VPN identifier, encoded as the data of the VSS option (RFC 6607 3.2).
-   *
-   * @param octets the type, followed by the name or ID
-   */
+  /** A VPN's type and its name or ID, encoded as the data of the VSS option (RFC 6607 3.2). */
   public record Vpn(Bytes octets) {}
 
   public record RaftEndpoint(String text) {}

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Maps DHCPv6 option codes to and from their IANA names, written in lower case with hyphens, such
- * as {@code client-fqdn} (RFC 8415 24).
- */
+/** Maps option codes to and from IANA names, such as {@code client-fqdn} (RFC 8415 24). */
 public final class OptionNames {
   private static final String REGISTRY =
       """
@@ -70,11 +67,7 @@ public final class OptionNames {
     return find(code).orElse("option-" + code);
   }
 
-  /**
-   * Parses an option name or number.
-   *
-   * @throws IllegalArgumentException if the name is unknown or the number is outside 1..65535
-   */
+  /** Parses an option name or a number in 1..65535, or throws {@link IllegalArgumentException}. */
   public static int parseCode(String text) {
     Integer named = BY_NAME.get(text.toLowerCase(Locale.ROOT).replace('_', '-'));
     if (named != null) {

@@ -5,9 +5,7 @@ import bindery.model.HostPort;
 import bindery.model.NodeApi;
 import picocli.CommandLine.ITypeConverter;
 
-/**
- * Provides picocli converters for {@code HOST[:PORT]} that default to the API or leasequery port.
- */
+/** Converts {@code HOST[:PORT]} for picocli, with the API or leasequery port as default. */
 public final class ServerAddressConverters {
   private ServerAddressConverters() {}
 

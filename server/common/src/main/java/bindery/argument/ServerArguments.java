@@ -16,10 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Holds the options of {@code bindery query} that select the servers and set timeouts, retries and
- * TLS.
- */
+/** Holds the options of {@code bindery query} for servers, timeouts, retries and TLS. */
 public final class ServerArguments {
   private static final String DEFAULT_HOST = "127.0.0.1";
   private static final Duration SLACK_DEFAULT = Duration.ofSeconds(10);
@@ -133,10 +130,7 @@ public final class ServerArguments {
         .toList();
   }
 
-  /**
-   * Returns a hint for when no server was reachable; empty unless only the default server was
-   * tried.
-   */
+  /** Returns a hint if only the default server was tried. */
   public Optional<String> unreachableHint() {
     return servers.equals(List.of(new HostPort(DEFAULT_HOST, LeasequeryClient.PORT)))
         ? Optional.of(
@@ -149,11 +143,7 @@ public final class ServerArguments {
     return slack == null ? SLACK_DEFAULT : slack;
   }
 
-  /**
-   * Returns the selected mode.
-   *
-   * @throws IllegalArgumentException if several are given, or the servers do not fit the mode
-   */
+  /** Throws {@link IllegalArgumentException} if modes conflict or do not fit the servers. */
   public Mode mode() {
     if (servers.size() > Requestor.SERVERS_MAX) {
       throw new IllegalArgumentException(
@@ -202,10 +192,7 @@ public final class ServerArguments {
     return applyOption("--attempts", RetryOptions.DEFAULTS::withAttempts, attempts);
   }
 
-  /**
-   * Applies a function to an option's value, and adds the option's name to any {@link
-   * IllegalArgumentException}.
-   */
+  /** Applies the function, and adds the option's name to an {@link IllegalArgumentException}. */
   public static <V, T> T applyOption(String option, Function<V, T> function, V value) {
     try {
       return function.apply(value);

@@ -40,12 +40,7 @@ public final class TlsArguments {
           "Private key for --cert (PEM, unencrypted PKCS #8). Must not be readable by other users.")
   private @Nullable Path key;
 
-  /**
-   * Loads the TLS files.
-   *
-   * @return empty if none of the options is given
-   * @throws ParameterException listing all problems, if the files are unusable
-   */
+  /** Loads the TLS files, if given, or throws a {@link ParameterException} with all problems. */
   public Optional<ReloadingTls> load() {
     List<String> problems = new ArrayList<>();
     TlsFiles files = TlsFiles.of(ca, certificate, key, TlsArguments::flagName, problems);
@@ -65,11 +60,7 @@ public final class TlsArguments {
     throw new InvalidOptionsException(spec.commandLine(), problems);
   }
 
-  /**
-   * Loads the TLS files that another option requires.
-   *
-   * @throws ParameterException if they are not given or unusable
-   */
+  /** Loads the TLS files that another option requires, or throws {@link ParameterException}. */
   public ReloadingTls loadRequired(String requiredBy) {
     return load()
         .orElseThrow(

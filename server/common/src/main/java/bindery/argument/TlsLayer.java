@@ -18,10 +18,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/**
- * Wraps a leasequery connection in TLS and verifies that the server's certificate matches the host
- * name.
- */
+/** Wraps a leasequery connection in TLS, and verifies the server's host name. */
 public final class TlsLayer implements SocketLayer {
   private final ReloadingTls tls;
 
@@ -76,10 +73,7 @@ public final class TlsLayer implements SocketLayer {
     return root instanceof EOFException || root instanceof SocketException;
   }
 
-  /**
-   * Thrown when the node closes the connection before the handshake, giving no reason, as it also
-   * does without TLS.
-   */
+  /** Thrown when the node closes without giving a reason, as it also does if it has no TLS. */
   private static final class ClosedBeforeHandshakeException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -2,10 +2,7 @@ package bindery.command;
 
 import java.util.List;
 
-/**
- * Thrown when a command fails in a way that the user can act on; carries the exit code and the
- * error messages.
- */
+/** Carries the exit code and the messages of a failure that the user can act on. */
 public final class CommandException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -20,7 +20,6 @@ import picocli.CommandLine.IVersionProvider;
 public final class CommandRunner {
   private CommandRunner() {}
 
-  /** Supplies the text of {@code --version}. */
   public static final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
@@ -63,9 +62,7 @@ public final class CommandRunner {
     return root;
   }
 
-  /**
-   * Directs command output to the stream, and makes a command fail if its output cannot be written.
-   */
+  /** Directs output to the stream, and fails a command whose output cannot be written. */
   public static CommandLine withOutput(StandardOutput output, CommandLine root) {
     root.setOut(new PrintWriter(new OutputStreamWriter(output, StandardCharsets.UTF_8), true));
     CommandLine.IExecutionStrategy delegate = root.getExecutionStrategy();

@@ -8,19 +8,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Suggests the omitted subcommand of {@code bindery query}, {@code lease} or {@code feed} from the
- * form of the key or file name.
- */
+/** Suggests an omitted subcommand from the form of the key or file name. */
 public final class CommandSuggester {
   private CommandSuggester() {}
 
-  /**
-   * Returns a suggested command line, if any.
-   *
-   * @param group the command as typed, without options
-   * @param unmatched the arguments that picocli could not match
-   */
+  /** Suggests a command line for a command group and the arguments that it did not match. */
   static Optional<String> suggest(String group, List<String> unmatched) {
     if (unmatched.isEmpty()) {
       return Optional.empty();

@@ -35,10 +35,7 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
     this.environment = environment;
   }
 
-  /**
-   * Installs this provider for all options below {@code root} and adds the variable names to their
-   * help.
-   */
+  /** Applies to all options below {@code root}, and adds the variable names to their help. */
   public void install(CommandLine root) {
     root.setDefaultValueProvider(this);
     addVariablesToHelp(root.getCommandSpec());
@@ -85,11 +82,7 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
     return value == null || value.isEmpty() ? null : value;
   }
 
-  /**
-   * Returns a warning for each unknown {@code BINDERY_*} variable, to catch typos.
-   *
-   * @param otherVariables variables that are read elsewhere
-   */
+  /** Warns of {@code BINDERY_*} variables that are read neither here nor elsewhere: typos. */
   public List<String> unknownVariableWarnings(CommandLine root, Set<String> otherVariables) {
     Set<String> known = new TreeSet<>(SCRIPT_VARIABLES);
     known.addAll(otherVariables);

@@ -4,10 +4,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Thrown to report one or more invalid command-line options at once; each problem is printed on its
- * own line.
- */
+/** Reports several invalid command-line options at once, each on its own line. */
 public final class InvalidOptionsException extends ParameterException {
   private static final long serialVersionUID = 1L;
 

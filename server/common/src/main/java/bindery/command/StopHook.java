@@ -23,11 +23,7 @@ public final class StopHook implements AutoCloseable {
     void run(boolean stopped);
   }
 
-  /**
-   * Creates an inactive hook.
-   *
-   * @param stop asks the command to stop; must be thread-safe and must not block
-   */
+  /** Creates an inactive hook. {@code stop} must be thread-safe and must not block. */
   public StopHook(Runnable stop, Duration timeout, ExitAction exitAction) {
     hook =
         new Thread(

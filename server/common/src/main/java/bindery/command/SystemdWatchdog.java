@@ -34,11 +34,7 @@ public final class SystemdWatchdog implements AutoCloseable {
   private final BooleanSupplier isHealthy;
   private final List<String> notifyCommand;
 
-  /**
-   * Creates a watchdog without starting it.
-   *
-   * @param isHealthy called on the watchdog's own thread; may block, which counts as a failure
-   */
+  /** Once started, runs the check on its own thread. A check that blocks counts as failed. */
   public SystemdWatchdog(BooleanSupplier isHealthy) {
     this(isHealthy, NOTIFY);
   }

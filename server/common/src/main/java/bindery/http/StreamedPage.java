@@ -17,11 +17,7 @@ public record StreamedPage(String type, Body body) implements Page {
 
   /** Sends the parts of a body to the client. */
   public interface Output {
-    /**
-     * Sends text, and blocks until the socket has accepted it.
-     *
-     * @throws IOException if the client has disconnected or stopped reading
-     */
+    /** Blocks until the socket accepts the text; throws if the client left or stopped reading. */
     void write(String text) throws IOException;
 
     boolean isClosed();

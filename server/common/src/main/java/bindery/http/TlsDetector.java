@@ -7,9 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/**
- * Starts TLS on a connection if its first bytes are a TLS record, and reports failed handshakes.
- */
+/** Starts TLS if a connection begins with a TLS record, and reports failed handshakes. */
 final class TlsDetector extends OptionalSslHandler {
   // A browser may pause the handshake while its user picks a certificate.
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);

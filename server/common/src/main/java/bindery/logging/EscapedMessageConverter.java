@@ -4,10 +4,7 @@ import bindery.model.VisibleText;
 import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
-/**
- * Escapes control characters in a log message with {@link VisibleText}, for {@code %visible} in the
- * log pattern.
- */
+/** Implements {@code %visible}, which escapes a log message with {@link VisibleText}. */
 public final class EscapedMessageConverter extends MessageConverter {
   @Override
   public String convert(ILoggingEvent event) {

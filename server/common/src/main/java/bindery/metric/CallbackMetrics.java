@@ -26,9 +26,7 @@ public final class CallbackMetrics {
     counters(name, help, List.of(), callback -> callback.call(value.getAsDouble()));
   }
 
-  /**
-   * Registers a counter with labels. The callback reports one value for each set of label values.
-   */
+  /** Registers a counter whose callback reports one value for each set of label values. */
   public void counters(
       String name,
       String help,

@@ -1,14 +1,8 @@
 package bindery.tls;
 
-/**
- * Receives a notification for each rejected peer certificate. Called on any thread; must not block.
- */
+/** Is notified of each rejected peer certificate. Called on any thread; must not block. */
 @FunctionalInterface
 public interface CertificateRejectionListener {
-  /**
-   * Reports a rejection.
-   *
-   * @param peerAddress the host and port connected to; empty on the server side
-   */
+  /** The address is the host and port connected to; it is empty on the server side. */
   void onRejected(String peerAddress, String reason);
 }

@@ -23,9 +23,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Reads certificates, CRLs or a private key from a PEM file. Text outside the blocks is ignored.
- */
+/** Reads certificates, CRLs or a private key from the blocks of a PEM file. */
 public final class PemFile {
   private static final int BYTES_MAX = 16 << 20; // a CRL of 300,000 certificates
   private static final Pattern BLOCK =
@@ -61,11 +59,7 @@ public final class PemFile {
     }
   }
 
-  /**
-   * Returns all certificates in order.
-   *
-   * @throws IOException if there is none, or one is damaged
-   */
+  /** Returns all certificates in order; throws if there is none, or one is damaged. */
   public List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
     Matcher block = BLOCK.matcher(text);
@@ -91,11 +85,7 @@ public final class PemFile {
     return certificates;
   }
 
-  /**
-   * Returns all CRLs in order, if any.
-   *
-   * @throws IOException if one is damaged
-   */
+  /** Returns all CRLs in order, if any; throws if one is damaged. */
   public List<X509CRL> revocationLists() throws IOException {
     List<X509CRL> lists = new ArrayList<>();
     Matcher block = BLOCK.matcher(text);
@@ -123,11 +113,7 @@ public final class PemFile {
     return BLOCK.matcher(text).results().anyMatch(block -> block.group(1).endsWith("CERTIFICATE"));
   }
 
-  /**
-   * Returns the private key.
-   *
-   * @throws IOException if there is no usable one; the message never quotes the file's content
-   */
+  /** Throws if there is no usable private key. The message never quotes the file's content. */
   public PrivateKey key() throws IOException {
     Matcher block = BLOCK.matcher(text);
     while (block.find()) {

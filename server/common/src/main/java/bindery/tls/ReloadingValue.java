@@ -13,7 +13,6 @@ import java.util.function.Consumer;
  * fails, the previous value stays. Thread-safe.
  */
 public final class ReloadingValue<T> {
-  /** Reads the files. */
   public interface Loader<T> {
     T load() throws IOException;
   }

@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Holds the certificate revocation lists (RFC 5280 5) of one file, one for each CA that has one.
- * Immutable.
- */
+/** Holds the CRLs (RFC 5280 5) of one file, at most one for each CA. Immutable. */
 final class RevocationLists {
   static final RevocationLists NONE = new RevocationLists(List.of());
 

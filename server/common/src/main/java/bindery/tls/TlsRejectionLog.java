@@ -42,11 +42,7 @@ public final class TlsRejectionLog {
 
   private record Rejection(long loggedNanos, long count) {}
 
-  /**
-   * Creates a log.
-   *
-   * @param port the port's name in the log: api, raft or leasequery
-   */
+  /** Creates the log of the port with this name: api, raft or leasequery. */
   public TlsRejectionLog(String port) {
     this(port, System::nanoTime);
   }

@@ -28,11 +28,7 @@ record Declaration(List<Token> tokens, long firstLine, long lastLine, State stat
     UNFINISHED
   }
 
-  /**
-   * Reads the next declaration.
-   *
-   * @return null at the end of the file
-   */
+  /** Returns the next declaration, or null at the end of the file. */
   static @Nullable Declaration read(DhcpdTokenizer tokenizer) throws IOException {
     List<Token> tokens = new ArrayList<>();
     long firstLine = tokenizer.line();

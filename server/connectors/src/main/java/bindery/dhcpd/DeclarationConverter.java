@@ -47,11 +47,7 @@ final class DeclarationConverter {
     this.name = name;
   }
 
-  /**
-   * Examines the start of the file; call it for each new {@link DhcpdTokenizer}.
-   *
-   * @throws IOException if the file is not plain text
-   */
+  /** Throws if the file is not plain text. Call it for each new {@link DhcpdTokenizer}. */
   void begin(DhcpdTokenizer tokenizer) throws IOException {
     Optional<String> problem = tokenizer.signatureProblem();
     if (problem.isPresent()) {
@@ -72,12 +68,7 @@ final class DeclarationConverter {
         name, "it contains no declarations (expected a file such as dhcpd6.leases)");
   }
 
-  /**
-   * Converts a declaration.
-   *
-   * @return null if it is valid and not about leases
-   * @throws IOException if the file is not a DHCPv6 lease file
-   */
+  /** Returns null for a valid declaration without leases; throws for the wrong kind of file. */
   @Nullable FeedEntry convert(Declaration declaration) throws IOException {
     LineRange lines = lines(declaration.firstLine(), declaration.lastLine());
     String kind = declaration.name();

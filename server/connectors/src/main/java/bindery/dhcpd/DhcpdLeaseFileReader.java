@@ -26,12 +26,7 @@ public final class DhcpdLeaseFileReader implements FeedInput {
     converter = new DeclarationConverter(path.toString());
   }
 
-  /**
-   * Opens the file and reads up to its first lease, so that a wrong file is refused before anything
-   * is fed.
-   *
-   * @throws IOException if the file is missing, unreadable, or not a DHCPv6 lease file of dhcpd
-   */
+  /** Reads up to the first lease, so that a wrong file is refused before anything is fed. */
   public static DhcpdLeaseFileReader open(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       throw new IOException(

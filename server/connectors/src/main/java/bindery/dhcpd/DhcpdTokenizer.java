@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Splits a dhcpd lease file into tokens, skipping comments. Closing it closes the stream. Not
- * thread-safe.
- */
+/** Splits a dhcpd lease file into tokens, without comments. Owns the stream. Not thread-safe. */
 final class DhcpdTokenizer implements Closeable {
   /**
    * Tokens are truncated to this size. The longest valid one is an IAID with a DUID: 134 bytes, or
@@ -51,12 +48,7 @@ final class DhcpdTokenizer implements Closeable {
     this(in, 0, 1);
   }
 
-  /**
-   * Starts in the middle of a file.
-   *
-   * @param offset the number of bytes before the stream
-   * @param line the current line, from 1
-   */
+  /** Starts in the middle of a file, after {@code offset} bytes. Lines count from 1. */
   DhcpdTokenizer(InputStream in, long offset, long line) throws IOException {
     this.in = in;
     this.line = line;
@@ -172,11 +164,7 @@ final class DhcpdTokenizer implements Closeable {
     return line;
   }
 
-  /**
-   * Returns the next token, or null at the end of the file.
-   *
-   * @throws UnterminatedStringException if the file ends inside a string
-   */
+  /** Returns the next token, or null at the end of the file. */
   @Nullable Token next() throws IOException, UnterminatedStringException {
     skipWhitespace();
     if (lookahead == END) {

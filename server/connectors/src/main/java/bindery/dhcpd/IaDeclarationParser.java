@@ -21,10 +21,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Parses an {@code ia-na} or {@code ia-pd} declaration of a dhcpd lease file into an exchange with
- * the client's leases for one IAID.
- */
+/** Parses dhcpd's {@code ia-na} or {@code ia-pd} declaration into an exchange for one IAID. */
 final class IaDeclarationParser {
   private static final int IAID_BYTES = 4;
   private static final String DATE_LAYOUT = "0000/00/00 00:00:00";
@@ -40,11 +37,7 @@ final class IaDeclarationParser {
     kind = tokens.get(0).isWord("ia-pd") ? LeaseKind.PREFIX : LeaseKind.ADDRESS;
   }
 
-  /**
-   * Parses the declaration. The DUID size is not validated.
-   *
-   * @param order the byte order of the machine that wrote the file
-   */
+  /** Parses in the byte order of the file's author. The DUID size is not validated. */
   static Exchange parse(Declaration declaration, ByteOrder order)
       throws MalformedDeclarationException {
     return new IaDeclarationParser(declaration).parse(order);

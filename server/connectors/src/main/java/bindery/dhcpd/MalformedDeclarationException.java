@@ -1,9 +1,6 @@
 package bindery.dhcpd;
 
-/**
- * Thrown when a declaration in a dhcpd lease file is invalid. The message gives what was found and
- * what was expected.
- */
+/** Reports an invalid declaration in a dhcpd lease file, and what was expected. */
 final class MalformedDeclarationException extends Exception {
   private static final long serialVersionUID = 1L;
 

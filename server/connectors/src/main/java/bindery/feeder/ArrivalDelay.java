@@ -48,9 +48,7 @@ public final class ArrivalDelay {
     samples.add(new Sample(Math.max(0, ageMillis), nanoClock.getAsLong()));
   }
 
-  /**
-   * Returns an exchange that has just arrived with the time of its ends, unless there is a backlog.
-   */
+  /** Adds the time of its ends to an exchange that just arrived, unless there is a backlog. */
   public Exchange withEndTimes(Exchange exchange) {
     return EndTimes.hasEnd(exchange) && millis() < EndTimes.DELAY_MAX.toMillis()
         ? EndTimes.stamp(exchange, serverClock.millis())

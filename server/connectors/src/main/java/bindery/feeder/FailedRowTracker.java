@@ -68,12 +68,7 @@ final class FailedRowTracker {
     isAfterCleanup = isCleanedUp;
   }
 
-  /**
-   * Records the end of a resync.
-   *
-   * @param isComplete whether every row could be fed
-   * @return whether a lease failed that had not failed before
-   */
+  /** Ends a resync, complete if all rows were fed. Returns whether a new lease failed. */
   synchronized boolean endResync(boolean isComplete) {
     isResyncing = false;
     if (isComplete) {

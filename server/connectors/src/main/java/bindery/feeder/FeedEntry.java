@@ -4,10 +4,7 @@ import bindery.base.Plural;
 import bindery.model.Duid;
 import bindery.v1.Exchange;
 
-/**
- * Represents one record read from a feeder's input: an update to feed, or input that is malformed,
- * skipped or ignored.
- */
+/** Represents one input record: an update, or input that is malformed, skipped or ignored. */
 public sealed interface FeedEntry {
   LineRange lines();
 
@@ -46,11 +43,7 @@ public sealed interface FeedEntry {
     }
   }
 
-  /**
-   * Valid input that the cluster does not store.
-   *
-   * @param kind a short label for the summary
-   */
+  /** Valid input that the cluster does not store, with a short label for the summary. */
   record Ignored(LineRange lines, String kind) implements FeedEntry {
     /** The last row is incomplete: still being written, or truncated. */
     public static final String UNFINISHED = "unfinished row";

@@ -15,10 +15,7 @@ import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes feed entries and resync boundaries to a {@link FeedStream}, and registers each with a
- * {@link FeedTracker}. Not thread-safe.
- */
+/** Writes and tracks entries and resync boundaries on a {@link FeedStream}. Not thread-safe. */
 public final class FeedEntryWriter {
   private final FeedStream stream;
   private final FeedTracker tracker;
@@ -29,12 +26,7 @@ public final class FeedEntryWriter {
     this.tracker = tracker;
   }
 
-  /**
-   * Writes an entry, blocking while the stream's window is full.
-   *
-   * @return the error if the entry is malformed or too large, otherwise null
-   * @throws ApiException see {@link FeedStream#put}
-   */
+  /** Blocks like {@link FeedStream#put}. Returns an error for a malformed or oversized entry. */
   public @Nullable Malformed put(FeedEntry entry, EntryLocation location)
       throws ApiException, InterruptedException {
     var unusedSent = sendFollowUps();
@@ -94,11 +86,7 @@ public final class FeedEntryWriter {
     return malformed;
   }
 
-  /**
-   * Begins a resync.
-   *
-   * @param share see {@link FeedStream#reportSyncProgress}
-   */
+  /** Begins a resync; for {@code share}, see {@link FeedStream#reportSyncProgress}. */
   public void beginSync(Supplier<OptionalDouble> share) throws ApiException, InterruptedException {
     stream.reportSyncProgress(share);
     tracker.beginSync();

@@ -16,9 +16,7 @@ public interface FeedInput extends Closeable {
   /** Returns the input size in bytes, or 0 if unknown. */
   long bytesTotal();
 
-  /**
-   * Returns the share of the input read so far, 0..1; empty if its size is unknown. Thread-safe.
-   */
+  /** Returns the share read so far, 0..1; empty if the size is unknown. Thread-safe. */
   default OptionalDouble shareRead() {
     long total = bytesTotal();
     return total <= 0

@@ -25,10 +25,7 @@ public record FeedOptions(
     Duration giveUpAfter,
     LongSupplier sourceClockMillis,
     boolean isService) {
-  /**
-   * Defaults for an import: 16,384 items or 4 MiB in flight; gives up after a minute without
-   * progress.
-   */
+  /** For imports: 16,384 items or 4 MiB in flight; gives up after a minute without progress. */
   public static final FeedOptions DEFAULT =
       new FeedOptions(
           16_384,

@@ -4,9 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Recognizes files that are not plain text by their first bytes, so that an error names the cause.
- */
+/** Recognizes non-text files by their first bytes, so that an error names the cause. */
 public final class FileSignature {
   /** The number of bytes at the start of a file that are examined. */
   public static final int HEAD_BYTES = 4 << 10;
@@ -24,12 +22,7 @@ public final class FileSignature {
 
   private FileSignature() {}
 
-  /**
-   * Returns what the file is and how to convert it; empty if it may be text with LF or CRLF line
-   * ends.
-   *
-   * @param head the first bytes of the file
-   */
+  /** Says what the file is and how to convert it; empty if it may be LF or CRLF text. */
   public static Optional<String> problem(byte[] head) {
     String text =
         new String(head, 0, Math.min(head.length, HEAD_BYTES), StandardCharsets.ISO_8859_1);

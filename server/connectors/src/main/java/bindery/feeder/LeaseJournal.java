@@ -7,26 +7,15 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens the append-only lease files of a DHCPv6 server for tailing, from the start or from a saved
- * position. Thread-safe.
- */
+/** Opens the append-only lease files of a DHCPv6 server for tailing. Thread-safe. */
 public interface LeaseJournal {
   /** Verifies that the existing files, if any, are readable lease files. */
   void check() throws IOException;
 
-  /**
-   * Starts at the beginning of the files.
-   *
-   * @throws NoSuchFileException if there is no lease file yet
-   */
+  /** Starts at the beginning; throws {@link NoSuchFileException} if there is no file yet. */
   Tail open() throws IOException;
 
-  /**
-   * Resumes after an entry that was read earlier, possibly by another process.
-   *
-   * @throws GapException if that entry no longer exists
-   */
+  /** Resumes after an entry that any process read earlier; it is a gap if that entry is gone. */
   Tail resume(FilePosition position) throws IOException, GapException;
 
   /**
@@ -47,9 +36,7 @@ public interface LeaseJournal {
     /** Returns the position after the last entry read from the current file, if any. */
     Optional<FilePosition> position();
 
-    /**
-     * Returns whether everything that existed at opening has been read, except for a partial entry.
-     */
+    /** Returns whether all complete entries that existed at opening have been read. */
     boolean hasReadInitialContent();
 
     /**

@@ -75,11 +75,7 @@ public final class PositionFile {
     }
   }
 
-  /**
-   * Replaces the saved position.
-   *
-   * @throws IOException if the write may not be durable; the old position may remain
-   */
+  /** Durably replaces the saved position. After a failure, the old one may remain. */
   void save(SavedPosition position) throws IOException {
     DurableFiles.write(file, position.format());
   }

@@ -50,11 +50,7 @@ record SavedPosition(
           "row-crc32");
   private static final HexFormat HEX = HexFormat.of();
 
-  /**
-   * The tailer that a position belongs to.
-   *
-   * @param file the absolute path of the lease file, without line feeds
-   */
+  /** The tailer that a position belongs to. The file's path is absolute, without line feeds. */
   record Owner(String source, String feeder, String file) {
     @Override
     public String toString() {
@@ -91,11 +87,7 @@ record SavedPosition(
     return HEX.toHexDigits((int) crc.getValue());
   }
 
-  /**
-   * Parses the output of {@link #format}.
-   *
-   * @throws UnusablePositionException if the text is damaged or has another format
-   */
+  /** Parses the output of {@link #format}; throws if it is damaged or has another format. */
   static SavedPosition parse(String text) throws UnusablePositionException {
     if (!text.startsWith("bindery-position ")) {
       throw new UnusablePositionException(

@@ -6,10 +6,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/**
- * Tracks for which time a tailer has read every row, and so knows when a row was written. Not
- * thread-safe.
- */
+/** Tracks for which time a tailer has read every row, to date new rows. Not thread-safe. */
 final class TailerCoverage {
   static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -21,11 +18,7 @@ final class TailerCoverage {
   private long atEndMillis;
   private long reportedMillis;
 
-  /**
-   * Creates the tracker for one session.
-   *
-   * @param pollInterval for this long, the rows of a new file can go unnoticed
-   */
+  /** Serves one session. The rows of a new file can go unnoticed for one poll interval. */
   TailerCoverage(CoverageSupport support, InstantSource clock, Duration pollInterval) {
     this.support = support;
     this.clock = clock;

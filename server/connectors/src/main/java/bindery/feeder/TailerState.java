@@ -9,10 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the stop signal, flags and counters that the threads of a lease file tailer share.
- * Thread-safe.
- */
+/** Holds the stop signal, flags and counters that a tailer's threads share. Thread-safe. */
 final class TailerState {
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicBoolean heartbeatRequested = new AtomicBoolean();
@@ -44,11 +41,7 @@ final class TailerState {
     var unused = stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /**
-   * Marks the calling thread as waiting for a server.
-   *
-   * @throws InterruptedException if a stop was requested
-   */
+  /** Marks the calling thread as waiting for a server; throws if a stop was requested. */
   synchronized void beginWaiting() throws InterruptedException {
     if (isStopping()) {
       throw new InterruptedException("the feeder is stopping");
@@ -92,12 +85,7 @@ final class TailerState {
     return gaps.get();
   }
 
-  /**
-   * The start of a full resync.
-   *
-   * @param bytes the size of the files
-   * @param linesBefore the number of lines that the tailer had read before
-   */
+  /** The size of the files, and the lines that the tailer had read, when a full resync began. */
   record ResyncStart(long bytes, long linesBefore) {}
 
   void beginResync(long bytes, long linesBefore) {

@@ -1,9 +1,6 @@
 package bindery.feeder;
 
-/**
- * Thrown when a tailer's saved position is damaged or belongs to another tailer, so that it cannot
- * resume.
- */
+/** Thrown when a saved position is damaged or belongs to another tailer. */
 final class UnusablePositionException extends Exception {
   private static final long serialVersionUID = 1L;
 

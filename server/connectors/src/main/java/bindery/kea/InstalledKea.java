@@ -28,9 +28,7 @@ final class InstalledKea {
             .toList();
   }
 
-  /**
-   * Returns the output of {@code kea-dhcp6 -v}, or an empty text. Runs it again after an upgrade.
-   */
+  /** Returns the output of {@code kea-dhcp6 -v}, or "". Runs it again after an upgrade. */
   String version() throws InterruptedException {
     Optional<File> program = candidates.stream().filter(File::canExecute).findFirst();
     if (program.isPresent()

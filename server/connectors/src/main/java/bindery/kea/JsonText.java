@@ -7,15 +7,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/**
- * Decodes external JSON input as UTF-8, and formats JSON values and parse errors for error
- * messages.
- */
+/** Decodes JSON input as UTF-8, and formats values and parse errors for messages. */
 public final class JsonText {
-  /**
-   * Matches the parts of Jackson's messages that only help programmers: source locations, options
-   * and class names.
-   */
+  /** Matches what only helps programmers in Jackson's messages, such as class names. */
   private static final Pattern PARSER_DETAILS =
       Pattern.compile(
           " \\((?:start marker|for \\w+ starting) at \\[Source:.*]\\)"

@@ -2,18 +2,11 @@ package bindery.kea;
 
 import java.io.IOException;
 
-/**
- * Supplies the configuration text of a Kea server, from a file or from the server itself. Not
- * thread-safe.
- */
+/** Supplies a Kea server's configuration text, from a file or the server. Not thread-safe. */
 public interface KeaConfigProvider {
   String name();
 
-  /**
-   * Returns a token that changes whenever the configuration may have changed. Cheap to call.
-   *
-   * @throws IOException if the configuration is unavailable
-   */
+  /** Cheaply returns a token that changes whenever the configuration may have changed. */
   String changeToken() throws IOException;
 
   /**

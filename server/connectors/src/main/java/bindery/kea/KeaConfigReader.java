@@ -46,23 +46,13 @@ public final class KeaConfigReader {
     this.source = source;
   }
 
-  /**
-   * Reads a configuration file.
-   *
-   * @param source the source name of this Kea server
-   * @throws KeaFormatException if the file is not a kea-dhcp6 configuration
-   */
+  /** Reads the kea-dhcp6 configuration file of the server with this source name. */
   public static KeaConfigLinks read(Path file, String source)
       throws IOException, KeaFormatException {
     return read(new FileConfigProvider(file).read(), file.toString(), source);
   }
 
-  /**
-   * Parses a configuration.
-   *
-   * @param location its origin, for messages
-   * @param source the source name of this Kea server
-   */
+  /** Parses the configuration of a source; {@code location} names its origin in messages. */
   static KeaConfigLinks read(byte[] bytes, String location, String source)
       throws KeaFormatException {
     JsonNode root = parse(bytes, location);

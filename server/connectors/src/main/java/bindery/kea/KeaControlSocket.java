@@ -31,20 +31,12 @@ final class KeaControlSocket {
     this.timeout = timeout;
   }
 
-  /**
-   * Sends {@code status-get}.
-   *
-   * @throws IOException if Kea does not respond with result 0
-   */
+  /** Sends {@code status-get}, and throws unless Kea responds with result 0. */
   void checkStatus() throws IOException {
     var unused = execute("status-get");
   }
 
-  /**
-   * Sends {@code config-get} and returns the response element.
-   *
-   * @throws KeaRefusedException if the result is not 0
-   */
+  /** Returns the response element of {@code config-get}, or throws {@link KeaRefusedException}. */
   JsonNode fetchConfig() throws IOException {
     return execute("config-get");
   }

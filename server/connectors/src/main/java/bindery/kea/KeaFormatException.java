@@ -1,9 +1,6 @@
 package bindery.kea;
 
-/**
- * Thrown when a Kea file cannot be parsed at all. The message gives the file, the location and what
- * was expected.
- */
+/** Reports a Kea file that cannot be parsed at all, with the location and what was expected. */
 public final class KeaFormatException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -87,11 +87,7 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     }
   }
 
-  /**
-   * Resumes after a row that was read earlier, in the lease file or in {@code .1}.
-   *
-   * @throws GapException if neither is the file that was read, or the row has changed
-   */
+  /** Resumes after an unchanged row in the lease file or in {@code .1}, or reports a gap. */
   static KeaLeaseTail resume(
       Path base, FilePosition position, Duration interval, LongSupplier nanoClock)
       throws IOException, GapException {
@@ -176,11 +172,7 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     }
   }
 
-  /**
-   * Checks whether the file was rotated, truncated or rewritten.
-   *
-   * @throws GapException if rows may have been missed
-   */
+  /** Checks for a rotated, truncated or rewritten file; throws if rows may have been missed. */
   void poll() throws IOException, GapException {
     lastPollNanos = nanoClock.getAsLong();
     Optional<String> modification = files.getFirst().detectModification();

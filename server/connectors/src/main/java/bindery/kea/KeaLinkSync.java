@@ -49,11 +49,7 @@ public final class KeaLinkSync {
   private Duration retryDelay = RETRY_DELAY_MIN;
   private volatile boolean isReimportRequested;
 
-  /**
-   * Creates the sync without polling.
-   *
-   * @param reporter receives a summary line for each import
-   */
+  /** Does not poll yet. The reporter receives a summary line for each import. */
   public KeaLinkSync(
       KeaConfigProvider provider,
       String source,
@@ -84,12 +80,7 @@ public final class KeaLinkSync {
     return isReimportRequested;
   }
 
-  /**
-   * Imports the configuration if it has changed.
-   *
-   * @return false if the cluster is unreachable or Kea is not running, so the caller should retry
-   *     soon
-   */
+  /** Imports a changed configuration. False means retry soon: the cluster or Kea is down. */
   public boolean poll() throws InterruptedException {
     boolean isRetryDue =
         !(lastError.isEmpty() && refusedLinks.isEmpty())

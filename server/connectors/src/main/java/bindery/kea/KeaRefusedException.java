@@ -2,10 +2,7 @@ package bindery.kea;
 
 import java.io.IOException;
 
-/**
- * Thrown when Kea responds to a command with an error result. The message names the server, the
- * command and the result.
- */
+/** Reports an error result from Kea, with the server and the command. */
 public final class KeaRefusedException extends IOException {
   private static final long serialVersionUID = 1L;
 

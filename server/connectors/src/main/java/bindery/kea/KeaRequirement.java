@@ -143,11 +143,7 @@ public enum KeaRequirement {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /**
-   * Returns the requirement with this label.
-   *
-   * @throws IllegalArgumentException if there is none
-   */
+  /** Returns the requirement with this label, or throws {@link IllegalArgumentException}. */
   public static KeaRequirement parse(String label) {
     List<String> labels = Arrays.stream(values()).map(KeaRequirement::label).toList();
     int index = labels.indexOf(label.strip());

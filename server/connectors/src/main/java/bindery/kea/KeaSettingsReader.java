@@ -31,11 +31,7 @@ public final class KeaSettingsReader {
   private String serverVersion = "";
   private long fetchedNanos;
 
-  /**
-   * Creates a reader.
-   *
-   * @param fallback supplies the configuration while no control socket responds
-   */
+  /** The fallback supplies the configuration while no control socket responds. */
   public KeaSettingsReader(
       Optional<Path> controlSocket,
       Optional<KeaConfigProvider> fallback,

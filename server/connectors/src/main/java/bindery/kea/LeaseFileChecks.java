@@ -31,11 +31,7 @@ public final class LeaseFileChecks extends FeederChecks {
     return environment.getOrDefault("KEA_DHCP_DATA_DIR", "/var/lib/kea");
   }
 
-  /**
-   * Returns the lease file of Kea's configuration.
-   *
-   * @throws IOException if the configuration cannot be read, or has no lease file on this host
-   */
+  /** Returns the lease file of Kea's configuration; throws if it has none on this host. */
   public static Path locate(KeaSettingsReader reader, Map<String, String> environment)
       throws IOException, InterruptedException {
     KeaSettings settings =

@@ -67,12 +67,7 @@ final class LeaseFileColumns {
     requiredCount = REQUIRED_COLUMNS.stream().mapToInt(this::indexOf).max().orElseThrow() + 1;
   }
 
-  /**
-   * Parses a header line.
-   *
-   * @param location the location to report in errors
-   * @throws KeaFormatException if a required column is missing or a column appears twice
-   */
+  /** Throws, naming the location, if a required column is missing or one appears twice. */
   static LeaseFileColumns parseHeader(String location, String header) throws KeaFormatException {
     List<String> names = List.of(header.split(",", -1));
     List<String> missing = new ArrayList<>(REQUIRED_COLUMNS);
@@ -142,11 +137,7 @@ final class LeaseFileColumns {
     return new LeaseRowCells(this, row, starts, cells);
   }
 
-  /**
-   * Splits a row only as far as the columns that every version has, which precede the long ones.
-   *
-   * @throws MalformedLeaseException if the row ends before
-   */
+  /** Splits only the columns that every version has, which precede the long ones. */
   LeaseRowCells splitRequired(byte[] row) throws MalformedLeaseException {
     int[] starts = new int[requiredCount + 1];
     int cells = findCells(row, starts, requiredCount);

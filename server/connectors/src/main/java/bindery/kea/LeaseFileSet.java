@@ -73,11 +73,7 @@ final class LeaseFileSet {
             + " them; try again");
   }
 
-  /**
-   * Reads ahead to find the last row of each lease. Call this once, before the first row is read.
-   *
-   * @throws KeaFormatException if a file is not a DHCPv6 lease file
-   */
+  /** Reads ahead to find the last row of each lease. Call it once, before reading a row. */
   static void findLastRows(Iterable<KeaLeaseFile> files) throws IOException, KeaFormatException {
     LastRowIndex index = new LastRowIndex();
     long lines = 0;

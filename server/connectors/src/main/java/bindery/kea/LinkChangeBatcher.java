@@ -11,9 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Packs link changes, in order, into as few {@code ChangeLinks} requests as the size limit allows.
- */
+/** Packs link changes, in order, into as few requests as the size limit allows. */
 final class LinkChangeBatcher {
   // Size of a change without its link: the version and the framing.
   private static final int CHANGE_OVERHEAD_BYTES = 32;

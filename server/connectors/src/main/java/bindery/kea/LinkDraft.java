@@ -3,10 +3,7 @@ package bindery.kea;
 import bindery.v1.Link;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the current and the desired contents of one link while a link import is planned. Mutable
- * and not thread-safe.
- */
+/** Holds a link's current and desired contents while an import is planned. Not thread-safe. */
 final class LinkDraft {
   final String name;
 

@@ -102,10 +102,7 @@ public final class LinkImporter {
     }
   }
 
-  /**
-   * Updates the cluster's links to match a configuration. One with skipped or missing parts only
-   * adds and moves.
-   */
+  /** Matches the links to a configuration. An incomplete configuration only adds and moves. */
   public Result apply(KeaConfigLinks config, String source)
       throws ApiException, InterruptedException {
     return apply(config.links(), config.problems().isEmpty() && !config.hasConfigBackend(), source);

@@ -68,19 +68,10 @@ public final class LinkMergePlanner {
     }
   }
 
-  /**
-   * A put or deletion of one link.
-   *
-   * @param storedVersion the stored version that the change is based on; 0 for a new link
-   */
+  /** A put or deletion of one link, based on a stored version, which is 0 for a new link. */
   public record Change(Link link, long storedVersion, boolean isDeletion) {}
 
-  /**
-   * Plans the changes.
-   *
-   * @param isComplete false if the server may have more than {@code links}, so that nothing is
-   *     removed for being absent
-   */
+  /** Unless the links are all that the server has, nothing is removed for being absent. */
   public static Plan plan(
       List<KeaLink> links, boolean isComplete, String source, List<Link> stored) {
     LinkMergePlanner merge = new LinkMergePlanner(source, stored);

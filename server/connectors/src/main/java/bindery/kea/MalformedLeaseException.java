@@ -1,9 +1,6 @@
 package bindery.kea;
 
-/**
- * Thrown when a Kea lease, in CSV or JSON, has a missing or invalid value. The message names the
- * value and what was expected.
- */
+/** Reports a missing or invalid value in a Kea lease, and what was expected. */
 public class MalformedLeaseException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -41,9 +41,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements the gRPC service {@code bindery.v1.Admin} for one node. Close it before its replica.
- */
+/** Implements the gRPC service {@code bindery.v1.Admin}. Close it before its replica. */
 public final class AdminService extends AdminGrpc.AdminImplBase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
 

@@ -7,10 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Validates requests to change the cluster-wide settings, and formats those settings as in a
- * configuration file.
- */
+/** Validates changes to cluster-wide settings, and formats them as in a configuration file. */
 final class ClusterSettingsMapper {
   private static final long DAY_SECONDS = 86_400;
 
@@ -39,10 +36,7 @@ final class ClusterSettingsMapper {
     return values;
   }
 
-  /**
-   * Returns a warning for each setting that the node's configuration sets to another value than the
-   * cluster uses.
-   */
+  /** Returns a warning for each configured setting that differs from the cluster's. */
   static List<String> mismatchWarnings(Settings cluster, Settings configured) {
     Map<String, String> clusterValues = format(cluster);
     List<String> warnings = new ArrayList<>();
@@ -65,11 +59,7 @@ final class ClusterSettingsMapper {
     return warnings;
   }
 
-  /**
-   * Validates and converts a request.
-   *
-   * @throws IllegalArgumentException if it is empty or a value is out of range
-   */
+  /** Throws {@link IllegalArgumentException} for an empty request or a value out of range. */
   static Settings fromRequest(SetSettingsRequest request) {
     Settings.Builder settings = Settings.newBuilder();
     if (request.hasRetainEndedSeconds()) {

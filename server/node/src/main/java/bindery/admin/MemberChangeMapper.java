@@ -10,17 +10,11 @@ import bindery.v1.ChangeMembersRequest;
 import bindery.v1.MemberAddress;
 import io.grpc.Status;
 
-/**
- * Converts a gRPC membership request to a {@link MemberChange}, and its failure to a gRPC status.
- */
+/** Converts a gRPC request to a {@link MemberChange}, and its failure to a gRPC status. */
 final class MemberChangeMapper {
   private MemberChangeMapper() {}
 
-  /**
-   * Validates and converts the request.
-   *
-   * @throws IllegalArgumentException naming the missing or malformed field and what was expected
-   */
+  /** Throws an {@link IllegalArgumentException} that names a missing or malformed field. */
   static MemberChange fromRequest(ChangeMembersRequest request) {
     return switch (request.getChangeCase()) {
       case ADD ->
@@ -57,9 +51,7 @@ final class MemberChangeMapper {
     return HostPort.parse(member.getRaftAddress()).toString();
   }
 
-  /**
-   * Maps a failure to a status. Having no leader gets its own code, because nothing was changed.
-   */
+  /** Having no leader gets its own status code, because nothing was changed. */
   static Status toStatus(Throwable failure) {
     return FutureFailure.cause(failure) instanceof ProposalException refused
             && refused.kind() == ProposalException.Kind.NO_LEADER

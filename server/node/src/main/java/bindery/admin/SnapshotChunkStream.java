@@ -8,10 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.io.OutputStream;
 import java.time.Duration;
 
-/**
- * Sends the bytes of a snapshot to a gRPC client in chunks, blocking while the client is not ready.
- * Only one thread may write.
- */
+/** Sends a snapshot in chunks, blocking until the gRPC client is ready. Not thread-safe. */
 final class SnapshotChunkStream extends OutputStream {
   static final int CHUNK_BYTES_MAX = 64 << 10;
 

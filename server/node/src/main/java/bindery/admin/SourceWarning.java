@@ -27,7 +27,6 @@ record SourceWarning(Kind kind, List<String> sources, String subject, String tex
     SUBNET_IDS("subnet-ids"),
     /** Two sources assign one lease to different clients. */
     CONFLICT("fight"),
-    /** The source's clock is skewed. */
     CLOCK("clock"),
     /** Updates from the server may be missing. */
     GAP("gap"),

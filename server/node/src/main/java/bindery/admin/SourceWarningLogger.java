@@ -67,11 +67,7 @@ public final class SourceWarningLogger implements AutoCloseable {
     }
   }
 
-  /**
-   * Logs what has changed.
-   *
-   * @param nanos the current monotonic time
-   */
+  /** Logs what has changed, at this time of the monotonic clock. */
   void update(List<SourceWarning> warnings, long nanos) {
     Set<WarningKey> active = new HashSet<>();
     for (SourceWarning warning : warnings) {

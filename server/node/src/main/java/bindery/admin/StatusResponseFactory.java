@@ -18,10 +18,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeSet;
 
-/**
- * Builds the status for the API and the console, from the state of the node, its Raft group and its
- * store.
- */
+/** Builds the status of the node, its Raft group and its store, for the API and the console. */
 public record StatusResponseFactory(NodeInfo nodeInfo) {
   StatusResponse create(Replica replica) {
     try (StoreView view = replica.store().view()) {

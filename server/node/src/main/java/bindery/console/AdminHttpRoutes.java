@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Maps the paths of the admin HTTP server to their responses. May block on the store. Thread-safe.
- */
+/** Maps the admin HTTP server's paths to responses. May block on the store. Thread-safe. */
 final class AdminHttpRoutes implements PageProvider {
   private final Readiness readiness;
   private final PrometheusRegistry metrics;

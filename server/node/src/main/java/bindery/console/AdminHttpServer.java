@@ -25,12 +25,7 @@ public final class AdminHttpServer implements AutoCloseable {
     this.server = server;
   }
 
-  /**
-   * Starts listening.
-   *
-   * @throws IOException if the address cannot be bound; the message names the address and the
-   *     option
-   */
+  /** Starts listening. A failure to bind names the address and the option. */
   public static AdminHttpServer start(
       InetSocketAddress address,
       Readiness readiness,

@@ -48,11 +48,7 @@ public final class ConsoleAccess {
 
   private final Optional<CertificateAuthenticator> authenticator;
 
-  /**
-   * Creates the rules of one node.
-   *
-   * @param authenticator empty if the cluster does not use TLS
-   */
+  /** The authenticator is empty if the cluster does not use TLS. */
   public ConsoleAccess(Optional<CertificateAuthenticator> authenticator) {
     this.authenticator = authenticator;
   }

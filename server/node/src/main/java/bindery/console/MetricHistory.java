@@ -33,11 +33,7 @@ public final class MetricHistory implements AutoCloseable {
     this.series = List.copyOf(series);
   }
 
-  /**
-   * Starts sampling.
-   *
-   * @param series may read the store
-   */
+  /** Starts sampling the series, which may read the store. */
   public static MetricHistory start(List<Series> series) {
     MetricHistory history = new MetricHistory(series);
     var unused =

@@ -30,11 +30,7 @@ final class BatchSegment {
   long firstProposedNanos;
   @Nullable Commit commit;
 
-  /**
-   * Creates a segment.
-   *
-   * @param bytes the encoded size of the items within a group
-   */
+  /** Creates a segment whose items take {@code bytes} when encoded within a group. */
   BatchSegment(
       long firstSequence,
       List<Item> items,
@@ -48,12 +44,7 @@ final class BatchSegment {
     this.priority = priority;
   }
 
-  /**
-   * The outcome of a segment.
-   *
-   * @param result the result of the segment's group
-   * @param offset the index of the segment's first item in that group
-   */
+  /** The result of a segment's group, and the index of the segment's first item in it. */
   record Commit(long revision, GroupResult result, int offset) {}
 
   long firstSequence() {

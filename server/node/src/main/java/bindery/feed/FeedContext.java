@@ -3,10 +3,7 @@ package bindery.feed;
 import bindery.store.StoreView;
 import java.util.function.Supplier;
 
-/**
- * Holds the proposer, batcher, byte budget, limits, metrics, session registry and store that all
- * feed streams of a node share.
- */
+/** Holds what all feed streams of a node share. */
 record FeedContext(
     PriorityProposer proposer,
     ProposalBatcher batcher,

@@ -93,11 +93,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
 
   @GuardedBy("this") private boolean halfClosed;
 
-  /**
-   * Creates the handler of a new stream.
-   *
-   * @param onClose called once, when the stream closes
-   */
+  /** Creates the handler of a new stream, which calls {@code onClose} exactly once. */
   FeedSession(
       FeedContext context,
       ApiCaller caller,

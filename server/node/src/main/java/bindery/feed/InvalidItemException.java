@@ -2,9 +2,7 @@ package bindery.feed;
 
 import bindery.v1.RejectReason;
 
-/**
- * Thrown when a feed item fails a stateless check. The message states what was found and expected.
- */
+/** Reports a feed item that fails a stateless check, and what was expected. */
 final class InvalidItemException extends Exception {
   private static final long serialVersionUID = 1L;
 

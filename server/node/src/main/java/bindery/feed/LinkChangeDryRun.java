@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Applies link changes in memory, to find one that the state machine would refuse before any is
- * proposed. Not thread-safe.
- */
+/** Applies link changes in memory to find a refusal before proposing any. Not thread-safe. */
 final class LinkChangeDryRun {
   private final Map<String, Link> links = new HashMap<>();
   private final Map<SourceSubnet, Link> linkBySubnet = new HashMap<>();

@@ -42,10 +42,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves the calls that put, delete and list links. Does the stateless validation; the state
- * machine decides the rest.
- */
+/** Serves the link calls and does their stateless checks; the state machine does the rest. */
 public final class LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(LinkHandler.class);
   private static final Pattern NAME =
@@ -256,11 +253,7 @@ public final class LinkHandler {
         });
   }
 
-  /**
-   * Validates a link and converts it to its log form.
-   *
-   * @throws IllegalArgumentException naming the invalid field
-   */
+  /** Returns the log form, or throws an {@link IllegalArgumentException} that names the field. */
   public static bindery.log.v1.Link validate(Link link) {
     checkName(link.getName());
     int parts = link.getPrefixesCount() + link.getPoolsCount() + link.getAliasesCount();
@@ -342,11 +335,7 @@ public final class LinkHandler {
         .build();
   }
 
-  /**
-   * Validates a link name.
-   *
-   * @throws IllegalArgumentException if it is invalid
-   */
+  /** Throws {@link IllegalArgumentException} if the link name is invalid. */
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(

@@ -23,11 +23,7 @@ record MappedBatch(
   // Tag and length of an item within a group.
   private static final int ITEM_FRAME_BYTES = 5;
 
-  /**
-   * Maps a non-empty batch.
-   *
-   * @param filter may replace the mapped items, one for one
-   */
+  /** Maps a non-empty batch. The filter may replace the mapped items, one for one. */
   static MappedBatch map(Batch batch, ProposalPriority priority, UnaryOperator<List<Item>> filter) {
     List<ItemResult> rejects = new ArrayList<>();
     List<ItemWarning> warnings = new ArrayList<>();

@@ -39,12 +39,7 @@ public record ApiCaller(Optional<CertificatePrincipal> principal, Consumer<Strin
         .map(CertificatePrincipal::sources);
   }
 
-  /**
-   * Logs a denial and returns its status.
-   *
-   * @param action the action, to follow "is not allowed to"
-   * @param expected what would be allowed
-   */
+  /** Logs and returns a denial: the caller "is not allowed to" do the action. */
   public Status deny(String action, String expected) {
     String reason =
         principal.map(CertificatePrincipal::toString).orElse("an anonymous client")

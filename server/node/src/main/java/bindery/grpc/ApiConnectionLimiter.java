@@ -43,10 +43,7 @@ final class ApiConnectionLimiter {
     this.limit = limit;
   }
 
-  /**
-   * Returns the limit for a number of feed streams: each feeder may use a second connection for
-   * other calls, and commands need some.
-   */
+  /** Each feeder may use a second connection for other calls, and commands need some too. */
   static int limitFor(int streams) {
     return 2 * streams + COMMANDS_MAX;
   }

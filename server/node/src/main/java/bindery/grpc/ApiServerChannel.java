@@ -48,10 +48,7 @@ final class ApiServerChannel extends NioServerSocketChannel {
     return count;
   }
 
-  /**
-   * Waits for the first bytes, when the TLS handler is in the pipeline, and then observes the
-   * handshake.
-   */
+  /** Observes the handshake from the first bytes on, when the TLS handler is in the pipeline. */
   private static final class HandshakeObserver extends ChannelInboundHandlerAdapter {
     private final TlsRejectionLog refusals;
     private final Consumer<Channel> onHandshakeSuccess;

@@ -12,9 +12,6 @@ import java.util.concurrent.CompletableFuture;
  */
 @FunctionalInterface
 public interface Proposer {
-  /**
-   * Proposes a command without blocking. The future holds the result of applying it, or fails with
-   * a {@code ProposalException}.
-   */
+  /** Does not block. Completes with the applied result, or a {@code ProposalException}. */
   CompletableFuture<Result> propose(Command command);
 }

@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnaryProposal {
   private UnaryProposal() {}
 
-  /**
-   * Proposes the command and completes the call. Does not block.
-   *
-   * @param toResponse builds the response from a result that is not a refusal
-   */
+  /** Proposes without blocking, and completes the call with the refusal or the response. */
   public static <T> void propose(
       Proposer proposer,
       Command.Builder command,

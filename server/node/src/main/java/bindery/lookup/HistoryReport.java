@@ -31,9 +31,7 @@ final class HistoryReport {
   /** A requested time that is at most this far ahead is taken as the caller's "now". */
   private static final long CLOCK_SKEW_SECONDS = 5;
 
-  /**
-   * For these, the end that older levels recorded is the time at which the cluster learned of it.
-   */
+  /** For these, older levels recorded the time at which the cluster learned of the end. */
   private static final Set<HoldingPeriod.End> INFERRED_ENDS =
       Set.of(HoldingPeriod.End.REMOVED, HoldingPeriod.End.SWEPT, HoldingPeriod.End.SOURCE_REMOVED);
 
@@ -49,7 +47,6 @@ final class HistoryReport {
     this.snapshot = snapshot;
   }
 
-  /** Reads the timeline of a range. */
   interface TimelineSource {
     LeaseTimeline read(long from, long to);
   }
@@ -108,11 +105,7 @@ final class HistoryReport {
     return List.copyOf(ended.values());
   }
 
-  /**
-   * Answers the request, except for the fields that name its subject.
-   *
-   * @throws LookupException if it is invalid
-   */
+  /** Fills all fields but the subject's; throws {@link LookupException} for an invalid request. */
   LeaseHistoryResponse.Builder build(LeaseHistoryRequest request, TimelineSource source) {
     Range range = parseRange(request);
     LeaseTimeline timeline = source.read(range.from(), range.to());

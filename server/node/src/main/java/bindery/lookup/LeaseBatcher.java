@@ -113,7 +113,6 @@ final class LeaseBatcher {
     batch.addAllMatched(matched).addAllLastPeriods(lastPeriods);
   }
 
-  /** Sends the last response. */
   void finish(LookupSnapshot snapshot) {
     batch.setSummary(
         snapshot

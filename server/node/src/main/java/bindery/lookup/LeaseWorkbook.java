@@ -57,7 +57,6 @@ public final class LeaseWorkbook {
         found.getSummary());
   }
 
-  /** Returns a workbook with a history. */
   public static byte[] of(LeaseHistoryResponse history) throws IOException {
     return of(LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(history), history.getSummary());
   }

@@ -52,9 +52,7 @@ public final class LookupAudit {
     }
   }
 
-  /**
-   * Logs a request that the caller may not make. Anyone can send those, so their rate is limited.
-   */
+  /** Logs a forbidden request. Anyone can send those, so their rate is limited. */
   public static void refused(LookupCaller caller, String path, String query) {
     if (REFUSALS.admits()) {
       LOG.info(

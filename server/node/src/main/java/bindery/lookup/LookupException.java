@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class LookupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Classifies the failure. */
   public enum Kind {
     /** The request cannot be parsed. */
     INVALID,

@@ -39,10 +39,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements the gRPC service bindery.v1.Lookup by running each {@link LeaseLookup} call on its own
- * thread.
- */
+/** Implements the gRPC service bindery.v1.Lookup, and runs each call on its own thread. */
 public final class LookupService
     implements LookupGrpc.AsyncService, BindableService, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LookupService.class);

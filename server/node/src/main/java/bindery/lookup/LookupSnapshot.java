@@ -41,11 +41,7 @@ final class LookupSnapshot implements AutoCloseable {
     sources.forEach(source -> sourceNames.put(source.getId(), source.getName()));
   }
 
-  /**
-   * Waits for a read barrier and pins a snapshot, which the caller closes.
-   *
-   * @throws LookupException if the barrier fails
-   */
+  /** Pins a snapshot after a barrier, or throws {@link LookupException}. The caller closes it. */
   static LookupSnapshot open(LookupContext context) {
     return pin(context, await(context.barrier().barrier()).clusterTimeMillis());
   }

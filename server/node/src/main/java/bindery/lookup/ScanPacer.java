@@ -53,11 +53,7 @@ final class ScanPacer {
     void sleep(long nanos);
   }
 
-  /**
-   * Starts the timeout.
-   *
-   * @param checkCancelled throws if the lookup must stop
-   */
+  /** Starts the timeout. {@code checkCancelled} throws if the lookup must stop. */
   ScanPacer(
       Clock clock,
       Duration timeout,
@@ -97,7 +93,6 @@ final class ScanPacer {
     }
   }
 
-  /** Sets the estimated number of rows to read. */
   void expectRows(long estimate) {
     rowsTotal = estimate;
   }

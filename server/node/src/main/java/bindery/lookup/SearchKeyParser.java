@@ -16,10 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Parses what a person typed into every search key that it may mean. Methods throw {@link
- * LookupException} if there is none.
- */
+/** Parses text into every search key that it may mean, or throws {@link LookupException}. */
 final class SearchKeyParser {
   /** Enough for the longest remote-ID in hexadecimal with separators. */
   private static final int TEXT_LENGTH_MAX = 4_096;

@@ -55,11 +55,7 @@ final class TimeParser {
 
   private TimeParser() {}
 
-  /**
-   * Returns the time in seconds since 1970.
-   *
-   * @throws LookupException if the text is not a time with a zone
-   */
+  /** Parses a time with a zone into seconds since 1970, or throws {@link LookupException}. */
   static long parse(String typed, long now) {
     String text = IdentifierText.strip(typed).replaceFirst("^\\[(.*)]$", "$1");
     if (text.length() > LENGTH_MAX) {

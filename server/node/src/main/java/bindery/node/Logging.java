@@ -15,10 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/**
- * Sets up the process's log on stderr. Client commands log only warnings and errors; a node also
- * logs its INFO events.
- */
+/** Sets up the log on stderr: from WARN for client commands, and from INFO for a node. */
 public final class Logging {
   private static final Logger LOG = LoggerFactory.getLogger(Logging.class);
   private static final RecentLogEvents RECENT = new RecentLogEvents();
@@ -31,10 +28,7 @@ public final class Logging {
     SLF4JBridgeHandler.install();
   }
 
-  /**
-   * Enables a node's logging: INFO level, rate-limited repeats, a buffer of recent events, and
-   * logging of uncaught exceptions.
-   */
+  /** Logs INFO events and uncaught exceptions, limits repeats, and buffers recent events. */
   public static void enableNodeLogging(LogFormat format) {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) ->
@@ -102,10 +96,7 @@ public final class Logging {
     return encoder;
   }
 
-  /**
-   * Returns the buffer of recent events, which is filled once {@link #enableNodeLogging} has been
-   * called.
-   */
+  /** Returns the buffer that is filled after {@link #enableNodeLogging}. */
   static RecentLogEvents recentEvents() {
     return RECENT;
   }

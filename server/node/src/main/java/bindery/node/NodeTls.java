@@ -70,11 +70,7 @@ final class NodeTls implements AutoCloseable {
     }
   }
 
-  /**
-   * Reads the TLS files and starts polling them for changes.
-   *
-   * @throws IOException if {@link TlsConfig#problems} finds any
-   */
+  /** Reads and starts polling the TLS files; throws for any {@link TlsConfig#problems}. */
   static NodeTls start(TlsFiles files, String cluster, String node) throws IOException {
     List<String> problems = TlsConfig.problems(files, cluster, node);
     if (!problems.isEmpty()) {
@@ -92,11 +88,7 @@ final class NodeTls implements AutoCloseable {
     return tls;
   }
 
-  /**
-   * Starts accepting the certificates of nodes that are members.
-   *
-   * @param membership tests whether a node name is a member
-   */
+  /** Starts accepting the certificates of nodes whose names pass the test. */
   void setMembership(Predicate<String> membership) {
     isMember = membership;
   }
@@ -112,9 +104,7 @@ final class NodeTls implements AutoCloseable {
     return new ApiTls(authenticator());
   }
 
-  /**
-   * Returns client settings for this node's own API, verified by node name regardless of address.
-   */
+  /** Returns client settings for this node's own API, verified by node name, not by address. */
   ApiSecurity apiClientSecurity() {
     return ApiSecurity.verifyingNames(live, TlsConfig.requireNodeName(cluster, node));
   }

@@ -297,9 +297,7 @@ public final class ActiveAnswer implements AutoCloseable {
     isHeartbeatDue = false;
   }
 
-  /**
-   * Advances or restarts the scan for missed changes; returns false if there is nothing to scan.
-   */
+  /** Advances or restarts the scan for missed changes; returns false if none is needed. */
   private boolean scanForChanges() {
     OptionalLong overrunMillis = pending.takeOverrun();
     if (overrunMillis.isEmpty()) {
@@ -315,9 +313,7 @@ public final class ActiveAnswer implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Writes the catch-up status once all bindings found are sent; returns false if the page is full.
-   */
+  /** Writes the status once all bindings found are sent; returns false if the page is full. */
   private boolean writeCatchUpStatus(byte[] page) {
     Status catchUpStatus = isReporting() ? null : catchUp.statusToSend();
     if (catchUpStatus == null) {

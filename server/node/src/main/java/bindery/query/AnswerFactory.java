@@ -237,9 +237,7 @@ public final class AnswerFactory {
         withheld);
   }
 
-  /**
-   * Returns a QueryTerminated answer for a query that cannot run now (V-26). Blocks on the store.
-   */
+  /** Returns QueryTerminated for a query that cannot run now (V-26). Blocks on the store. */
   public Answer terminated(LeaseQuery query, String reason) {
     OptionalLong baseTime = baseTime(query.baseTimeRequested());
     return refusal(

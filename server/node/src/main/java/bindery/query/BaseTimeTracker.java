@@ -31,11 +31,7 @@ final class BaseTimeTracker {
     millis = Math.max(millis, reachedMillis);
   }
 
-  /**
-   * Returns the time from which to scan after an overrun.
-   *
-   * @param overrunMillis no change before this time was dropped
-   */
+  /** Returns where to rescan from, if no change before {@code overrunMillis} was dropped. */
   long rescanStart(long overrunMillis) {
     return isAllSent ? overrunMillis : Math.min(millis, overrunMillis);
   }

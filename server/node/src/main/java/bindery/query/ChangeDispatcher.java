@@ -47,19 +47,13 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
     thread = new DaemonThreads("active-leasequery").newThread(this::run);
   }
 
-  /**
-   * Starts the thread.
-   *
-   * @param timeMillis the cluster time already applied, in milliseconds since 1970
-   */
+  /** Starts the thread at the cluster time already applied, in milliseconds since 1970. */
   void start(long timeMillis) {
     advanceTo(timeMillis);
     thread.start();
   }
 
-  /**
-   * Returns the cluster time up to which all changes were dispatched, in milliseconds since 1970.
-   */
+  /** Returns the cluster time up to which all changes were dispatched, in Unix milliseconds. */
   long reachedMillis() {
     return reachedMillis;
   }
@@ -68,11 +62,7 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
     reachedMillis = Math.max(reachedMillis, timeMillis);
   }
 
-  /**
-   * Subscribes an answer.
-   *
-   * @return the cluster time after which it receives changes, in milliseconds since 1970
-   */
+  /** Subscribes an answer to the changes after the returned cluster time, in Unix milliseconds. */
   long add(ActiveAnswer answer, BindingSelector selector) {
     synchronized (dispatchLock) {
       index.add(answer, selector);

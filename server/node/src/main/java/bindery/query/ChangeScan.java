@@ -43,12 +43,7 @@ final class ChangeScan implements AutoCloseable {
   private @Nullable HistoryCursor history;
   private @Nullable String missingReason;
 
-  /**
-   * Starts a scan.
-   *
-   * @param view closed by this scan
-   * @param since seconds since 2000, inclusive
-   */
+  /** Takes ownership of the view. {@code since} is in seconds since 2000, inclusive. */
   ChangeScan(StoreView view, Subscription subscription, long since) {
     this.view = view;
     this.subscription = subscription;
@@ -89,11 +84,7 @@ final class ChangeScan implements AutoCloseable {
     return Optional.ofNullable(missingReason);
   }
 
-  /**
-   * Adds the next changes to the pending bindings.
-   *
-   * @return false when the scan is finished
-   */
+  /** Adds the next changes to the pending bindings; returns false when the scan is finished. */
   boolean next(PendingBindings found) {
     long expiredUntil = LeaseExpiryTracker.knownUntil(view);
     for (int rowCount = 0; rowCount < ROWS_PER_STEP && found.hasScanCapacity(); rowCount++) {

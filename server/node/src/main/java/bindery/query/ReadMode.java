@@ -26,11 +26,7 @@ public record ReadMode(Kind kind, Duration maxStaleness) {
 
   public static final ReadMode UNLIMITED = new ReadMode(Kind.UNLIMITED, Duration.ZERO);
 
-  /**
-   * Validates the bound.
-   *
-   * @throws IllegalArgumentException unless it is positive for BOUNDED, and only then
-   */
+  /** Checks that the bound is positive for BOUNDED, and only then. */
   public ReadMode {
     boolean hasBound = maxStaleness.compareTo(Duration.ZERO) > 0;
     if (hasBound != (kind == Kind.BOUNDED)) {

@@ -57,12 +57,7 @@ final class RequestedOptions {
     this.wantsRelayData = wantsRelayData;
   }
 
-  /**
-   * Creates the selection.
-   *
-   * @param requested the codes of the ORO, in any order, repeats allowed
-   * @param sensitive codes that are never returned
-   */
+  /** Selects the ORO's codes, which may be unordered and repeated, except sensitive ones. */
   static RequestedOptions of(Collection<Integer> requested, Set<Integer> sensitive) {
     BitSet codes = new BitSet();
     boolean wantsRelayData = false;
@@ -87,11 +82,7 @@ final class RequestedOptions {
     return !codes.isEmpty();
   }
 
-  /**
-   * Removes the unselected options in place and returns the remaining size in bytes.
-   *
-   * @param options consecutive encoded options, from the start of the array
-   */
+  /** Removes unselected encoded options from the array's start; returns the bytes that remain. */
   int filterInPlace(byte[] options, int size) {
     int kept = 0;
     int at = 0;

@@ -17,23 +17,13 @@ final class SubscriberCatchUp implements AutoCloseable {
   private @Nullable Status status;
   private int pendingBeforeStatus;
 
-  /**
-   * Starts the catch-up that the query's start-time requests.
-   *
-   * @param view closed by this object
-   * @param since seconds since 2000
-   */
+  /** Starts at the query's start-time, in seconds since 2000. Takes ownership of the view. */
   void start(StoreView view, Subscription subscription, long since) {
     isRequested = true;
     restart(view, subscription, since);
   }
 
-  /**
-   * Starts again after pending changes were dropped.
-   *
-   * @param view closed by this object
-   * @param since seconds since 2000
-   */
+  /** Like {@link #start}, after pending changes were dropped. */
   void restart(StoreView view, Subscription subscription, long since) {
     close();
     isRequested |= status != null && status.code().equals(StatusCode.CATCH_UP_COMPLETE);

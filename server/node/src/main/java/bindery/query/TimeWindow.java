@@ -11,10 +11,7 @@ record TimeWindow(long first, long last) {
     return new TimeWindow(start.orElse(Long.MIN_VALUE), end.orElse(Long.MAX_VALUE));
   }
 
-  /**
-   * Returns true if there is a start time, which implies that the requestor knows the earlier
-   * state.
-   */
+  /** A start time implies that the requestor knows the earlier state. */
   boolean hasStart() {
     return first != Long.MIN_VALUE;
   }

@@ -42,11 +42,7 @@ final class LeaseChangeBuffer implements ChangeListener {
     }
   }
 
-  /**
-   * The effect of one log entry on one lease.
-   *
-   * @param beforeMillis the cluster time of the previous revision, in Unix milliseconds
-   */
+  /** One entry's effect on a lease, with the previous revision's cluster time in Unix ms. */
   record Change(
       long revision,
       long beforeMillis,
@@ -190,11 +186,7 @@ final class LeaseChangeBuffer implements ChangeListener {
     return effective;
   }
 
-  /**
-   * Returns the position of the first change after a revision.
-   *
-   * @throws CompactedException if some of those changes are no longer buffered
-   */
+  /** Returns the position of the first change after a revision, if all are still buffered. */
   synchronized long positionAfter(long requested) throws CompactedException {
     if (requested < compactedTo) {
       throw new CompactedException(requested, compactedTo);

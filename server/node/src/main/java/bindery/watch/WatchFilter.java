@@ -13,15 +13,9 @@ import io.grpc.Status;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Selects the leases that a Watch call receives: all, or by client, relay-ID, remote-ID or link.
- */
+/** Selects the leases of a Watch call: all, or by client, relay-ID, remote-ID or link. */
 record WatchFilter(BindingSelector selector) {
-  /**
-   * Parses a request's filter.
-   *
-   * @throws io.grpc.StatusRuntimeException for an invalid ID or an unknown link
-   */
+  /** Parses a request's filter; throws a gRPC status for an invalid ID or an unknown link. */
   static WatchFilter of(WatchRequest request, Topology links) {
     return new WatchFilter(
         switch (request.getFilterCase()) {

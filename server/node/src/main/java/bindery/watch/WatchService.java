@@ -44,11 +44,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase implements AutoC
 
   @GuardedBy("this") private boolean isBuffering;
 
-  /**
-   * Creates the service.
-   *
-   * @param views pins a store snapshot, which the caller closes
-   */
+  /** Creates the service, which closes each snapshot that it gets from {@code views}. */
   public WatchService(ChangeSource changes, Supplier<StoreView> views) {
     this(changes, views, WatchTimeouts.DEFAULTS);
   }

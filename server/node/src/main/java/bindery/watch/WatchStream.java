@@ -25,10 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves one gRPC Watch call: sends the current leases if requested, then each change, with flow
- * control. Runs on its own thread.
- */
+/** Serves one Watch call on its own thread: current leases if requested, then each change. */
 final class WatchStream {
   private static final int CHANGES_PER_RESPONSE = 200;
   // Limits how long the pinned snapshot can block cleanup.
@@ -54,11 +51,7 @@ final class WatchStream {
     this.response = new BlockingResponseStream<>(response, timeouts.sendTimeout(), history::wake);
   }
 
-  /**
-   * Streams until the client disconnects.
-   *
-   * @throws io.grpc.StatusRuntimeException with the status that ends the stream
-   */
+  /** Streams until the client disconnects, or throws the gRPC status that ends the stream. */
   void run() throws InterruptedException {
     if (request.getHeld() && request.getAfterRevision() != 0) {
       throw Status.INVALID_ARGUMENT

@@ -48,11 +48,7 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
   /** An address of the client, and when its lease expires; see {@link Expiry}. */
   record LeasedAddress(Ipv6Address address, long expiry) {}
 
-  /**
-   * Extracts the location.
-   *
-   * @param relayIds the relay-IDs of this host
-   */
+  /** Extracts the location, given the relay-IDs of this host. */
   static ClientLocation of(ClientData data, List<Duid> relayIds, long now) {
     List<Hop> hops = data.relayData().map(relay -> hops(relay, relayIds)).orElse(List.of());
     return new ClientLocation(

@@ -184,7 +184,6 @@ final class CompactRouteMap {
         && table(row) == route.table();
   }
 
-  /** Sets the row's next hop, interface and table from a route. */
   void setTarget(int row, Route route) {
     nextHops[2 * row] = route.nextHop().high();
     nextHops[2 * row + 1] = route.nextHop().low();

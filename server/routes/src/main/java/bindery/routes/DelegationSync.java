@@ -90,11 +90,7 @@ final class DelegationSync implements AutoCloseable {
     }
   }
 
-  /**
-   * Queries all subjects once, without subscribing.
-   *
-   * @return empty if there is no subject
-   */
+  /** Queries all subjects once, without subscribing; returns empty if there are none. */
   Optional<Round> queryOnce() throws InterruptedException {
     return updateSubjects() ? Optional.of(query(subjects.all(), false)) : Optional.empty();
   }

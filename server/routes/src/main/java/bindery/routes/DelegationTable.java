@@ -73,12 +73,7 @@ final class DelegationTable {
   /** The last change of a prefix during a round; see {@link #isOutdated}. */
   private record Change(long holder, boolean isDecisive) {}
 
-  /**
-   * Creates an empty table.
-   *
-   * @param relayIds the relay-IDs of this host
-   * @param seconds the clock of the plan
-   */
+  /** Creates an empty table for this host's relay-IDs, on the clock of the plan. */
   DelegationTable(
       RoutePlan plan, RouteCalculator calculator, List<Duid> relayIds, IntSupplier seconds) {
     this.plan = plan;

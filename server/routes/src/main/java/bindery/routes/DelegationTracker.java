@@ -38,12 +38,7 @@ final class DelegationTracker implements DelegationReceiver {
 
   @GuardedBy("this") private long recomputedNanos;
 
-  /**
-   * Creates a tracker that has received nothing yet.
-   *
-   * @param onPlanChanged runs when the plan may have changed
-   * @param nanos a monotonic clock
-   */
+  /** Runs the callback whenever the plan may have changed. The clock must be monotonic. */
   DelegationTracker(
       RoutePlan plan, DelegationTable table, Runnable onPlanChanged, LongSupplier nanos) {
     this.plan = plan;

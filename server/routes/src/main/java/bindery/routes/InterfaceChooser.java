@@ -44,11 +44,7 @@ final class InterfaceChooser {
 
   record None(String reason) implements Choice {}
 
-  /**
-   * Creates the chooser for one client.
-   *
-   * @param isOwnHop true if this host added the hop; otherwise it is the one on the client's link
-   */
+  /** Takes the hop that this host added, or else the one on the client's link. */
   InterfaceChooser(InterfaceSnapshot host, Hop hop, boolean isOwnHop) {
     this.host = host;
     this.hop = hop;
@@ -94,11 +90,7 @@ final class InterfaceChooser {
     return new None("another relay serves it, and " + interfaces + " on the link of " + hop.link());
   }
 
-  /**
-   * Applies rows 3 to 10.
-   *
-   * @param lastExchange the second of the client's last exchange
-   */
+  /** Applies rows 3 to 10, given the second of the client's last exchange. */
   Choice choose(long lastExchange) {
     List<HostInterface> onLink = interfacesOnLink();
     if (!isOwnHop) {

@@ -41,12 +41,7 @@ final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
   private long confirmedNanos;
   private long listDurationNanos;
 
-  /**
-   * Creates an empty snapshot.
-   *
-   * @param fingerprint returns another number after most changes, cheaply
-   * @param nanos a monotonic clock
-   */
+  /** Starts empty. The fingerprint cheaply reveals most changes; the clock is monotonic. */
   InterfaceMonitor(
       Reader<List<HostInterface>> devices, Reader<Integer> fingerprint, LongSupplier nanos) {
     this.devices = devices;
@@ -66,11 +61,7 @@ final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
     return current;
   }
 
-  /**
-   * Lists the interfaces again if that is due, and returns whether they changed.
-   *
-   * @throws IOException if they cannot be listed; the snapshot stays as it is
-   */
+  /** Lists the interfaces if due, and returns whether they changed. A failure changes nothing. */
   boolean refresh() throws IOException {
     long now = nanos.getAsLong();
     if (isListed

@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds an immutable snapshot of this host's network interfaces, and finds the interface for a
- * name, an index or a link-address.
- */
+/** Holds this host's network interfaces, by name, index and link-address. Immutable. */
 final class InterfaceSnapshot {
   private final List<HostInterface> devices;
   private final Map<String, HostInterface> byName = new HashMap<>();
@@ -48,11 +45,7 @@ final class InterfaceSnapshot {
     }
   }
 
-  /**
-   * Creates the snapshot that follows another.
-   *
-   * @param second when the previous snapshot was last known to be current
-   */
+  /** Follows a snapshot that was last known to be current in that second. */
   InterfaceSnapshot(List<HostInterface> devices, InterfaceSnapshot previous, long second) {
     this(devices);
     previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
@@ -133,15 +126,11 @@ final class InterfaceSnapshot {
         : findByNameId(interfaceId).or(() -> findByIndexId(interfaceId));
   }
 
-  /** Returns the interface whose name is this Interface-ID. */
   Optional<HostInterface> findByNameId(Bytes interfaceId) {
     return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
   }
 
-  /**
-   * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
-   * it.
-   */
+  /** Reads the Interface-ID as an interface index in host byte order, as dhcrelay sends it. */
   private Optional<HostInterface> findByIndexId(Bytes interfaceId) {
     if (interfaceId.size() != Integer.BYTES) {
       return Optional.empty();
@@ -150,11 +139,7 @@ final class InterfaceSnapshot {
     return Optional.ofNullable(byIndex.get(index));
   }
 
-  /**
-   * Returns one address of each connected network, by which its link can be queried.
-   *
-   * @param only restricts the result to this interface; empty for all interfaces
-   */
+  /** Returns an address by which to query each network of one interface, or of all. */
   List<Ipv6Address> links(Optional<String> only) {
     Set<Ipv6Prefix> seen = new HashSet<>();
     return devices.stream()

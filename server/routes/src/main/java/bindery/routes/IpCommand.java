@@ -12,11 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs the {@code ip} command of iproute2 as a child process.
- *
- * @param commandPrefix the command line before the arguments
- */
+/** Runs iproute2's {@code ip} as a child process, with the arguments after the given prefix. */
 record IpCommand(List<String> commandPrefix) {
   static final IpCommand DEFAULT = new IpCommand(List.of("ip"));
 
@@ -89,11 +85,7 @@ record IpCommand(List<String> commandPrefix) {
     }
   }
 
-  /**
-   * Runs a listing command and parses its output.
-   *
-   * @param description names the listed objects in an error message
-   */
+  /** Runs a listing command and parses its output. Errors use the description of its objects. */
   void list(String description, Parser parser, String... arguments) throws IOException {
     Process process = start(arguments);
     CompletableFuture<IpBatchErrors> errors = readErrors(process);

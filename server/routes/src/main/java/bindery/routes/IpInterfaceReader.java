@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Reads this host's network interfaces from {@code ip}. Java's own API knows neither VRFs nor PPP.
- */
+/** Reads network interfaces from {@code ip}. Java's own API knows neither VRFs nor PPP. */
 final class IpInterfaceReader {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -49,7 +47,6 @@ final class IpInterfaceReader {
     }
   }
 
-  /** Collects the fields of one interface. */
   private static final class Link {
     private final List<HostInterface.Address> addresses = new ArrayList<>();
     private String name = "";

@@ -45,12 +45,7 @@ final class KernelRouteSync {
     warningLimit = new LineLimit(5, Duration.ofMinutes(10), nanos);
   }
 
-  /**
-   * Submits all pending changes to the kernel.
-   *
-   * @return false if that failed; a later call retries
-   * @throws RoutesForbiddenException if this process may not change routes
-   */
+  /** Submits all pending changes to the kernel. If it returns false, a later call retries. */
   boolean sync() throws RoutesForbiddenException {
     if (hasFailed && nanos.getAsLong() - readNanos < RETRY_NANOS) {
       return false;

@@ -10,11 +10,7 @@ import java.util.function.IntFunction;
 interface KernelRoutes {
   record Refusal(Ipv6Prefix prefix, String reason) {}
 
-  /**
-   * Reads all routes, including foreign ones.
-   *
-   * @throws IOException if that fails; the receiver may already have received some
-   */
+  /** Reads all routes, including foreign ones. A failure may come after some were received. */
   void read(Consumer<KernelRoute> receiver) throws IOException;
 
   /**
@@ -26,10 +22,6 @@ interface KernelRoutes {
    */
   List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException;
 
-  /**
-   * Returns the number of routes, as a cheap way to detect additions and removals.
-   *
-   * @throws IOException if the system does not report it
-   */
+  /** Counts the routes, to detect changes cheaply; throws if the system has no such count. */
   long count() throws IOException;
 }

@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Tracks the last bulk query result of each link or relay-ID, and which of them are due for a
- * query. Not thread-safe.
- */
+/** Tracks each link's or relay-ID's last query result, and which are due. Not thread-safe. */
 final class QuerySubjectStates {
   private Set<QuerySubject> all = Set.of();
   private final Set<QuerySubject> due = new HashSet<>();

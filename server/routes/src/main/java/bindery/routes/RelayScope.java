@@ -27,11 +27,7 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
     links = List.copyOf(links);
   }
 
-  /**
-   * Returns the subjects to query, in order.
-   *
-   * @param device the interface of all clients; empty if there are several
-   */
+  /** Returns the subjects to query, in order. The device is given if all clients share one. */
   Set<QuerySubject> subjects(InterfaceSnapshot host, Optional<String> device) {
     Set<QuerySubject> subjects = new LinkedHashSet<>();
     relays.forEach(relay -> subjects.add(QuerySubject.ofRelay(relay)));

@@ -62,11 +62,7 @@ final class RelaySubscriptions implements AutoCloseable {
 
   @GuardedBy("this") private boolean isClosed;
 
-  /**
-   * Creates an instance without subscriptions.
-   *
-   * @param servers at least one, in order of preference
-   */
+  /** Takes at least one server, in order of preference. Does not subscribe yet. */
   RelaySubscriptions(
       List<HostPort> servers,
       ClientOptions options,
@@ -129,11 +125,7 @@ final class RelaySubscriptions implements AutoCloseable {
     return found;
   }
 
-  /**
-   * Starts the missing subscriptions of subjects that were just queried.
-   *
-   * @param since the base-time of their answers
-   */
+  /** Starts the missing subscriptions of subjects just queried, from their answers' base-time. */
   synchronized void start(Set<QuerySubject> queried, long since) {
     if (isShared && !queried.containsAll(subjects)) {
       return;

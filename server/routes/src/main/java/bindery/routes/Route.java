@@ -3,12 +3,7 @@ package bindery.routes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 
-/**
- * Describes an IPv6 route to a prefix: next hop, interface and routing table.
- *
- * @param device the name of the outgoing interface
- * @param table the number of the routing table, 1..4294967295
- */
+/** Describes an IPv6 route: next hop, outgoing interface and routing table (1..4294967295). */
 public record Route(Ipv6Prefix prefix, Ipv6Address nextHop, String device, long table) {
   public static final long MAIN_TABLE = 254;
 

@@ -2,9 +2,7 @@ package bindery.routes;
 
 import java.io.IOException;
 
-/**
- * Thrown when this process lacks the permission to change kernel routes. Retrying does not help.
- */
+/** Thrown when this process may not change kernel routes. Retrying does not help. */
 public final class RoutesForbiddenException extends IOException {
   private static final long serialVersionUID = 1;
 

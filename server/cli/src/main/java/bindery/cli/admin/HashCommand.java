@@ -26,9 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery hash}, which checks that the nodes hold identical data at one revision.
- */
+/** Implements {@code bindery hash}, which checks that the nodes hold identical data. */
 @Command(
     name = "hash",
     description = {

@@ -23,10 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery health}, which checks that each node can commit a log entry and read
- * from its store.
- */
+/** Implements {@code bindery health}, which checks that each node can write and read. */
 @Command(
     name = "health",
     description = {

@@ -25,10 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery link import-kea}, which creates links from the subnets of a Kea
- * configuration.
- */
+/** Implements {@code bindery link import-kea}, which creates links from Kea's subnets. */
 @Command(
     name = "import-kea",
     description = {

@@ -15,12 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Base class of the {@code list} commands, which make one API call and print the response as a
- * table or JSON lines.
- *
- * @param <T> the response type
- */
+/** Makes one API call for a {@code list} command, and prints a table or JSON lines. */
 abstract class ListCommand<T> implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 

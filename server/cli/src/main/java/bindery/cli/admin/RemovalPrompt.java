@@ -24,11 +24,7 @@ import java.util.stream.Collectors;
 
 /** Shows what the removal of a source would delete, and asks the operator to confirm it. */
 record RemovalPrompt(ServerList servers, Duration timeout, String source) {
-  /**
-   * Blocks until the operator answers.
-   *
-   * @throws CommandException unless the operator agrees
-   */
+  /** Blocks until the operator answers, and throws unless the answer is yes. */
   void ask(InputStream in, PrintWriter err)
       throws CommandException, IOException, InterruptedException {
     SourceStatus status = fetchStatus();

@@ -2,9 +2,7 @@ package bindery.cli.admin;
 
 import picocli.CommandLine.Command;
 
-/**
- * Groups the {@code bindery snapshot} subcommands, which back up and restore the cluster's data.
- */
+/** Groups the {@code bindery snapshot} subcommands for backup and restore. */
 @Command(
     name = "snapshot",
     description = {

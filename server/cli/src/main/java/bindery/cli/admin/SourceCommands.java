@@ -20,10 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements the commands of {@code bindery source} that approve a held sweep, or remove a source
- * or a feeder.
- */
+/** Implements the {@code bindery source} subcommands that change a source. */
 public abstract sealed class SourceCommands implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -32,10 +29,7 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the source.")
   private Name name = new Name("");
 
-  /**
-   * Sends the request and returns the ID of the job that carries it out, or 0 if it is already
-   * done.
-   */
+  /** Sends the request and returns the ID of its job, or 0 if it is already done. */
   abstract long send(SourceClient client, String source) throws ApiException, InterruptedException;
 
   /** Returns normally if the request may be sent. */

@@ -2,10 +2,7 @@ package bindery.cli.admin;
 
 import picocli.CommandLine.Command;
 
-/**
- * Groups the {@code bindery source} subcommands, which list and manage the DHCPv6 servers that feed
- * the cluster.
- */
+/** Groups the {@code bindery source} subcommands. */
 @Command(
     name = "source",
     description = "Manages sources, the DHCPv6 servers whose leases are fed into the cluster.",

@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/**
- * Implements {@code bindery source list}, which prints each source with its feeders and resync
- * state.
- */
+/** Implements {@code bindery source list}, which prints each source's feeders and state. */
 @Command(
     name = "list",
     description = {

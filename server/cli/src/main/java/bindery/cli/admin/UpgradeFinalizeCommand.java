@@ -15,10 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery upgrade finalize}, which raises the cluster level after all nodes have
- * been upgraded.
- */
+/** Implements {@code bindery upgrade finalize}, which raises the cluster level. */
 @Command(
     name = "finalize",
     description = {

@@ -116,11 +116,7 @@ record CaDirectory(Path path) {
     return List.copyOf(issued);
   }
 
-  /**
-   * Reads the CRL, if there is one.
-   *
-   * @throws IOException if it is unreadable or was not signed by this CA
-   */
+  /** Reads the CRL, if there is one; throws if this CA did not sign it. */
   Optional<X509CRL> readCrl(CertificateAuthority ca) throws IOException {
     if (!Files.exists(crlFile())) {
       return Optional.empty();

@@ -8,10 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Holds the {@code --dir} option of the {@code cert} commands, and validates their names and
- * validity periods.
- */
+/** Holds {@code --dir} for the {@code cert} commands, and checks names and validity periods. */
 final class CertArguments {
   // Backdate certificates so that a node with a slow clock accepts them.
   private static final Duration BACKDATE = Duration.ofHours(1);
@@ -49,11 +46,7 @@ final class CertArguments {
     return text;
   }
 
-  /**
-   * Validates the base name of certificate files.
-   *
-   * @throws ParameterException if it is invalid or reserved for the CA
-   */
+  /** Rejects a base name for certificate files that is invalid or reserved for the CA. */
   static String checkFileName(String text, CommandLine command) {
     if (text.equals(CaDirectory.CA) || text.startsWith(".")) {
       throw new ParameterException(

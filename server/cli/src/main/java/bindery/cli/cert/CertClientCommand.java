@@ -20,10 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery cert client}, which issues a certificate for a feeder, operator,
- * viewer, relay or backup job.
- */
+/** Implements {@code bindery cert client}, which issues a certificate for a client role. */
 @Command(
     name = "client",
     description = {

@@ -18,10 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery cert renew}, which reissues certificates with new keys and the same
- * names.
- */
+/** Implements {@code bindery cert renew}, which reissues certificates with new keys. */
 @Command(
     name = "renew",
     description = {

@@ -23,10 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery cert show}, which prints certificates and CRLs and checks their
- * validity periods.
- */
+/** Implements {@code bindery cert show}, which prints and checks certificates and CRLs. */
 @Command(
     name = "show",
     description = {

@@ -83,11 +83,7 @@ final class CertificateAuthority {
     }
   }
 
-  /**
-   * Wraps an existing CA.
-   *
-   * @throws IOException if the certificate is not a CA certificate or names no cluster
-   */
+  /** Wraps an existing CA; throws if the certificate is not a CA's or names no cluster. */
   static CertificateAuthority of(CertificateAndKey credentials) throws IOException {
     Matcher matcher =
         ORGANIZATION.matcher(credentials.certificate().getSubjectX500Principal().getName());
@@ -112,11 +108,7 @@ final class CertificateAuthority {
     return cluster;
   }
 
-  /**
-   * Issues a certificate with a new key.
-   *
-   * @param notAfter capped at the expiry of the CA certificate
-   */
+  /** Issues a certificate with a new key. It expires no later than the CA. */
   CertificateAndKey sign(CertificateNames names, Instant notBefore, Instant notAfter)
       throws IOException {
     try {
@@ -152,13 +144,7 @@ final class CertificateAuthority {
     }
   }
 
-  /**
-   * Signs a CRL (RFC 5280 5).
-   *
-   * @param previous the previous CRL, whose entries are kept; empty for the first
-   * @param serials the serial numbers to add; those already listed are ignored
-   * @param nextUpdate the CRL's nextUpdate time
-   */
+  /** Signs a CRL (RFC 5280 5) with the previous entries and the serials not yet listed. */
   X509CRL signCrl(
       Optional<X509CRL> previous, Collection<BigInteger> serials, Instant now, Instant nextUpdate)
       throws IOException {

@@ -8,10 +8,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 
-/**
- * Issues a certificate from the CA and writes it with its key to the CA directory, for the {@code
- * cert} commands.
- */
+/** Issues a certificate from the CA and writes it with its key to the CA directory. */
 final class CertificateIssuer {
   private CertificateIssuer() {}
 

@@ -32,9 +32,7 @@ final class FeedArguments {
     return api;
   }
 
-  /**
-   * Returns the feeder identity with a new epoch, because these feeders cannot resume a session.
-   */
+  /** Returns the identity with a new epoch, because these feeders cannot resume a session. */
   FeederId feederId(String defaultSource, String defaultFeeder) {
     return new FeederId(
         source == null ? defaultSource : source.text(),

@@ -16,9 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery feed json}, which feeds lease updates from JSON lines into the cluster.
- */
+/** Implements {@code bindery feed json}, which feeds lease updates from JSON lines. */
 @Command(
     name = "json",
     description = {

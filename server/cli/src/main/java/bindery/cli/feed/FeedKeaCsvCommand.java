@@ -30,9 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery feed kea-csv}, which feeds Kea's memfile lease file into the cluster.
- */
+/** Implements {@code bindery feed kea-csv}, which feeds Kea's memfile lease file. */
 @Command(
     name = "kea-csv",
     description = {
@@ -144,12 +142,7 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
     return !givenFile.toString().isEmpty();
   }
 
-  /**
-   * Returns the file to feed.
-   *
-   * @param isChecked whether the checks will report a wrong file, so that a guess is better than an
-   *     exit
-   */
+  /** Finds the file. If the checks will report a wrong one, a guess is better than an exit. */
   private Path leaseFile(KeaSettingsReader reader, boolean isChecked)
       throws CommandException, InterruptedException {
     try {

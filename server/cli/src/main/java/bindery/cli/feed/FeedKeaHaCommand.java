@@ -49,10 +49,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery feed kea-ha}, which acts as Kea's HA backup server and feeds its lease
- * updates into the cluster.
- */
+/** Implements {@code bindery feed kea-ha}, which feeds updates as Kea's HA backup server. */
 @Command(
     name = "kea-ha",
     description = {

@@ -8,10 +8,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.OptionalDouble;
 
-/**
- * Shows the rate and the time left of a feed until closed: as a progress bar on a terminal, and
- * otherwise as an occasional line.
- */
+/** Shows a feed's rate and time left until closed, as a bar on a terminal or as log lines. */
 final class FeedProgress implements AutoCloseable {
   private static final int BAR_WIDTH = 20;
 
@@ -20,11 +17,7 @@ final class FeedProgress implements AutoCloseable {
   private final ProgressEstimate estimate;
   private final ProgressLine line;
 
-  /**
-   * Creates the display without starting it.
-   *
-   * @param startNanos when the feed began, by {@link System#nanoTime}
-   */
+  /** Creates a display, not yet started, for a feed that began at that {@link System#nanoTime}. */
   FeedProgress(
       PrintWriter err, boolean terminal, FeedInput input, FeedTracker tracker, long startNanos) {
     this.input = input;

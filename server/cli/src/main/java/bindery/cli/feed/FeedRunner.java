@@ -24,10 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Feeds one input into the cluster, waits for all acknowledgements and prints a summary. Not
- * thread-safe.
- */
+/** Feeds one input, waits for all acknowledgements and prints a summary. Not thread-safe. */
 final class FeedRunner {
   private final FeedInput input;
   private final FeederId feeder;
@@ -51,11 +48,7 @@ final class FeedRunner {
     INCOMPLETE
   }
 
-  /**
-   * Creates a runner.
-   *
-   * @param isSync whether to remove the source's leases that are missing from the input
-   */
+  /** With {@code isSync}, the source's leases that are missing from the input are removed. */
   FeedRunner(
       FeedInput input,
       FeederId feeder,

@@ -61,11 +61,7 @@ final class JsonFields {
     }
   }
 
-  /**
-   * Parses a required string.
-   *
-   * @param expected describes the value in the error for a missing key
-   */
+  /** Parses a required string; {@code expected} describes it if the key is missing. */
   <T> T get(String key, String expected, Function<String, T> parse) {
     return find(key, parse).orElseThrow(() -> missing(key, expected));
   }

@@ -7,10 +7,7 @@ import bindery.feeder.SweepCount;
 import bindery.v1.JobStatus;
 import java.time.Duration;
 
-/**
- * Waits briefly for the cluster to count the leases that a full resync will remove, and describes
- * the result in a sentence.
- */
+/** Waits briefly for the count of leases that a full resync removes, and describes it. */
 final class SweepSummary {
   static final String UNKNOWN =
       "Resync finished. Any leases that were not in the input are being removed; bindery source"
@@ -26,11 +23,7 @@ final class SweepSummary {
     this.source = source;
   }
 
-  /**
-   * Returns the summary of the source's latest resync.
-   *
-   * @param revision the revision at which the resync ended
-   */
+  /** Returns the summary of the resync that ended at this revision. */
   String await(long revision) throws InterruptedException {
     return SweepCount.await(admin, source, revision, TIMEOUT).map(this::format).orElse(UNKNOWN);
   }

@@ -39,7 +39,6 @@ abstract class LookupCommand implements Callable<Integer> {
     json
   }
 
-  /** Makes one API call. */
   interface Call<T> {
     T run(LookupClient client, Consumer<ScanProgress> onProgress)
         throws ApiException, InterruptedException;
@@ -82,11 +81,7 @@ abstract class LookupCommand implements Callable<Integer> {
     return new TableWriter(out(), List.of(headings), invocation.columns(), -1);
   }
 
-  /**
-   * Makes the call.
-   *
-   * @param showsProgress false if the call writes to the terminal meanwhile
-   */
+  /** Makes the call. One that writes to the terminal meanwhile must not show progress. */
   final <T> T request(boolean showsProgress, Call<T> call)
       throws CommandException, InterruptedException {
     AtomicReference<String> status = new AtomicReference<>("");

@@ -16,10 +16,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Implements {@code bindery relay list}, which prints the relays with their bindings, and each
- * requestor's last leasequery.
- */
+/** Implements {@code bindery relay list}, which prints relays and their last leasequeries. */
 @Command(
     name = "list",
     description = {

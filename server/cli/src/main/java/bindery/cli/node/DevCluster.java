@@ -205,10 +205,7 @@ final class DevCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits up to two minutes for the nodes to become ready, and prints each one's state and
-   * addresses.
-   */
+  /** Waits up to two minutes for the nodes to be ready; prints their states and addresses. */
   void awaitReady() throws InterruptedException {
     long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
     for (int node = 1; node <= layout.nodes(); node++) {

@@ -14,10 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery skip-entry}, which makes a stopped node skip a log entry that no member
- * can apply.
- */
+/** Implements {@code bindery skip-entry}, which skips a log entry that no member can apply. */
 @Command(
     name = "skip-entry",
     description = {

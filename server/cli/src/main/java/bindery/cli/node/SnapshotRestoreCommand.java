@@ -16,10 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery snapshot restore}, which creates the data directory of a new cluster's
- * first node from a snapshot.
- */
+/** Implements {@code bindery snapshot restore}, which creates a new cluster's first node. */
 @Command(
     name = "restore",
     description = {

@@ -15,10 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery snapshot verify}, which checks the integrity of a snapshot or of a
- * stopped node's store.
- */
+/** Implements {@code bindery snapshot verify}, which checks a snapshot or a stopped store. */
 @Command(
     name = "verify",
     description = {

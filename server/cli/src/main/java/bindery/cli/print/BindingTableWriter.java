@@ -9,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/**
- * Writes query results as a table with one row per lease. Relay data and options appear below the
- * binding's last lease.
- */
+/** Writes a table with one row per lease, and relay data and options below each binding. */
 public final class BindingTableWriter extends BindingWriter {
   private static final int CLIENT = 0;
 

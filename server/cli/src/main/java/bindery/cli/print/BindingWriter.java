@@ -36,11 +36,7 @@ public abstract class BindingWriter implements AutoCloseable {
     private static final long serialVersionUID = 1L;
   }
 
-  /**
-   * Writes a binding, or part of one.
-   *
-   * @throws OutputClosedException if the output was closed
-   */
+  /** Writes a binding or part of one, or throws {@link OutputClosedException}. */
   public final void writeBinding(Origin origin, ClientData data) {
     write(origin, data);
     bindings++;
@@ -58,10 +54,7 @@ public abstract class BindingWriter implements AutoCloseable {
 
   abstract void write(Origin origin, ClientData data);
 
-  /**
-   * Returns true if an interrupted answer may be written again from the start; see {@code
-   * AnswerReceiver.restarts}.
-   */
+  /** Returns true if an interrupted answer may be written again from the start. */
   public boolean allowsRestart() {
     return false;
   }

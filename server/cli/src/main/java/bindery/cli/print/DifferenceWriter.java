@@ -39,12 +39,7 @@ public final class DifferenceWriter implements AutoCloseable {
       new EnumMap<>(LeaseDifference.Kind.class);
   private long compared;
 
-  /**
-   * Creates a writer that leaves the target open.
-   *
-   * @param format table, json or csv
-   * @param countOnly whether to write only the totals
-   */
+  /** Writes a table, JSON or CSV, or only the totals. Leaves the target open. */
   public DifferenceWriter(
       PrintWriter target,
       QueryFormat format,

@@ -14,10 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Formats the contents of known DHCPv6 options as text. The result is always printable ASCII, so it
- * is safe for a terminal.
- */
+/** Formats known DHCPv6 options as printable ASCII, which is safe for a terminal. */
 final class OptionFormatter {
   private static final int LABEL_SIZE_MAX = 63;
 

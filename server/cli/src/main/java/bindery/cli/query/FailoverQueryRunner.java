@@ -10,9 +10,7 @@ import bindery.command.ProgressLine;
 import bindery.command.StopHook;
 import java.util.Optional;
 
-/**
- * Runs queries against the first server that can answer them and streams the results to the output.
- */
+/** Runs queries against the first server that can answer them, and streams the results. */
 final class FailoverQueryRunner {
   private final QueryPlan plan;
   private final QueryTotals totals;

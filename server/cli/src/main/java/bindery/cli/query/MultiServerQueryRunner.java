@@ -249,9 +249,7 @@ final class MultiServerQueryRunner {
     return exitCode;
   }
 
-  /**
-   * A merged answer is complete if each server answered every query whose link and type it knows.
-   */
+  /** The merge is complete if each server answered all queries whose link and type it knows. */
   private ExitCode exitCode(boolean isFound) {
     if (totals.stream().allMatch(QueryTotals::allAnsweredOrUnknown)) {
       BitSet unknownToAll = totals.get(0).unknownQueries();
@@ -267,10 +265,7 @@ final class MultiServerQueryRunner {
     return isFound ? ExitCode.INCOMPLETE : failureExitCode();
   }
 
-  /**
-   * Returns the exit code shared by all servers if they failed in the same way, otherwise
-   * INCOMPLETE.
-   */
+  /** Returns the servers' exit code if all failed in the same way, otherwise INCOMPLETE. */
   private ExitCode failureExitCode() {
     ExitCode first = totals.get(0).exitCode();
     return totals.stream()

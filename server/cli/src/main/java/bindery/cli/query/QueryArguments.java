@@ -19,10 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * Holds the options that refine a leasequery: requested options, time range, VPN and requestor
- * DUID.
- */
+/** Holds the options that refine a leasequery, such as its time range and VPN. */
 final class QueryArguments {
   @Option(
       names = "--relay-data",
@@ -122,11 +119,7 @@ final class QueryArguments {
     return OptionalLong.of(seconds);
   }
 
-  /**
-   * Returns the given requestor DUID, or else the stored one.
-   *
-   * @throws CommandException if the stored DUID is corrupt
-   */
+  /** Returns the given requestor DUID, or else the stored one; throws if that is corrupt. */
   Duid requestor(Invocation invocation, PrintWriter err) throws CommandException {
     return duid != null ? duid : RequestorDuid.loadOrCreate(invocation.stateDirectory(), err);
   }

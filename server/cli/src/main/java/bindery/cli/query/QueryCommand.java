@@ -86,11 +86,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
   /** Returns the key argument, or {@code -}. */
   abstract String key();
 
-  /**
-   * Builds the query for a key, without options.
-   *
-   * @throws IllegalArgumentException if the key is invalid for this query type
-   */
+  /** Builds the query without options; an invalid key is an {@link IllegalArgumentException}. */
   abstract LeaseQuery query(int transactionId, Duid requestor, String key);
 
   @Override

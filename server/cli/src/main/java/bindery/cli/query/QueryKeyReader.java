@@ -26,11 +26,7 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
 
   @FunctionalInterface
   interface QueryFactory {
-    /**
-     * Builds the query for a key.
-     *
-     * @throws IllegalArgumentException if the key is invalid
-     */
+    /** Throws {@link IllegalArgumentException} if the key is invalid. */
     LeaseQuery create(int transactionId, String key);
   }
 
@@ -47,22 +43,13 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
     this.queryFactory = queryFactory;
   }
 
-  /**
-   * Creates a reader for a single key.
-   *
-   * @throws IllegalArgumentException if the key is invalid
-   */
+  /** Reads a single key, and throws {@link IllegalArgumentException} if it is invalid. */
   QueryKeyReader(QueryFactory queryFactory, String key) {
     this(InputStream.nullInputStream(), queryFactory);
     this.nextQuery = Optional.of(queryFactory.create(0, key));
   }
 
-  /**
-   * Reads ahead to the next key.
-   *
-   * @throws BadKeyException if that key is invalid
-   * @throws UncheckedIOException if reading fails
-   */
+  /** Reads ahead, so it may throw {@link BadKeyException} or {@link UncheckedIOException}. */
   @Override
   public boolean hasNext() {
     while (nextQuery.isEmpty()) {

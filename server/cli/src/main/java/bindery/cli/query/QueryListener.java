@@ -13,10 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Receives leasequery answers, adds them to the totals and passes each binding straight to the
- * output writer.
- */
+/** Adds leasequery answers to the totals, and passes each binding straight to the writer. */
 final class QueryListener implements AnswerReceiver {
   private final QueryTotals totals;
   private final Optional<BindingWriter> writer;

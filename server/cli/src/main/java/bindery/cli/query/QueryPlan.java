@@ -45,11 +45,7 @@ record QueryPlan(
   /** The time to write received data after a signal; generous, for a busy machine. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Creates the writer for the selected format.
-   *
-   * @param merged whether bindings come from several servers
-   */
+  /** Creates the format's writer; {@code merged} means that there are several servers. */
   BindingWriter newWriter(QueryTotals totals, boolean merged) {
     if (output.count()) {
       return new CountWriter(out, output.format(), totals);
@@ -63,10 +59,7 @@ record QueryPlan(
     };
   }
 
-  /**
-   * Returns a hook that stops the queries on a signal and delays the exit until the received data
-   * is written.
-   */
+  /** Returns a hook that stops the queries on a signal and waits until the output is written. */
   StopHook stopHook(Runnable stop) {
     return new StopHook(
         stop,
@@ -94,11 +87,7 @@ record QueryPlan(
         : Optional.empty();
   }
 
-  /**
-   * Returns true if there is a terminal and progress would not interleave with data on it.
-   *
-   * @param isOutputDeferred whether data is written only at the end
-   */
+  /** Returns true if there is a terminal and progress would not interleave with data on it. */
   boolean drawsProgress(boolean isOutputDeferred) {
     return invocation.terminal()
         && (isOutputDeferred || output.count() || invocation.columns().isEmpty());

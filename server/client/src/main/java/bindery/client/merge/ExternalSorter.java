@@ -42,12 +42,7 @@ final class ExternalSorter implements Closeable {
   // The size of the rows in memory.
   private long bytes;
 
-  /**
-   * Creates an empty sorter.
-   *
-   * @param directory the directory for temporary files; it must exist before rows are added
-   * @param bytesMax the bytes of rows to keep in memory
-   */
+  /** Keeps {@code bytesMax} of rows in memory, and the rest in an existing directory. */
   ExternalSorter(Path directory, long bytesMax) {
     this.directory = directory;
     this.bytesMax = bytesMax;
@@ -67,11 +62,7 @@ final class ExternalSorter implements Closeable {
     return (row[0] & 0xff) << 8 | (row[1] & 0xff);
   }
 
-  /**
-   * Adds a row, which the caller must not modify afterwards.
-   *
-   * @throws IOException if a file cannot be written
-   */
+  /** Adds a row, which the caller must not modify afterwards. */
   void put(byte[] row) throws IOException {
     rows.add(row);
     bytes += row.length + ROW_OVERHEAD;
@@ -128,12 +119,7 @@ final class ExternalSorter implements Closeable {
     return opened;
   }
 
-  /**
-   * Returns all rows in order. Call it once, after the last {@link #put}.
-   *
-   * @return a cursor that is valid until {@link #close}
-   * @throws IOException if a file cannot be read
-   */
+  /** Call once, after the last {@link #put}. The cursor is valid until {@link #close}. */
   Cursor sorted() throws IOException {
     rows.sort(ExternalSorter::compareKeys);
     List<Cursor> all = open(files);

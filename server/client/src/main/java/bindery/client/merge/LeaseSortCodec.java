@@ -99,11 +99,7 @@ final class LeaseSortCodec {
     out.write(bytes.toArray());
   }
 
-  /**
-   * Decodes either kind of row.
-   *
-   * @throws IOException if the row is truncated, which indicates a damaged file
-   */
+  /** Decodes either kind of row; throws if it is truncated, which indicates a damaged file. */
   static ToldLease read(byte[] row) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(row));
     in.skipNBytes(in.readUnsignedShort());

@@ -7,10 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs file writes in order on a background thread, so that a slow disk does not delay responses to
- * Kea. Thread-safe.
- */
+/** Writes files in order on its own thread, so a slow disk does not delay Kea. Thread-safe. */
 final class AsyncFileWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AsyncFileWriter.class);
   static final int CLOSE_TIMEOUT_SECONDS = 1;

@@ -24,11 +24,7 @@ public record BasicAuthCredentials(String user, String password) {
     }
   }
 
-  /**
-   * Reads the password from a file.
-   *
-   * @throws IOException if the file is unreadable or empty; the message names it
-   */
+  /** Reads the password; throws, naming the file, if it is unreadable or empty. */
   public static BasicAuthCredentials read(String user, Path passwordFile) throws IOException {
     String expected = " (expected a file that contains the password of user " + user + ")";
     try {

@@ -34,12 +34,7 @@ record BulkApplyRequest(
     return leaseCount - invalidLeases.size();
   }
 
-  /**
-   * A lease that could not be parsed.
-   *
-   * @param isDeleted whether it was listed in {@code deleted-leases}
-   * @param address as Kea sent it
-   */
+  /** An entry of {@code leases} or {@code deleted-leases} that is invalid, as Kea sent it. */
   record InvalidLease(boolean isDeleted, String type, String address, String reason) {}
 
   static BulkApplyRequest parse(JsonNode arguments) throws MalformedLeaseException {

@@ -40,10 +40,7 @@ final class EndedLeaseBuffer {
     return () -> encodedItems.stream().map(EndedLeaseBuffer::parse).iterator();
   }
 
-  /**
-   * Returns an item that ends the lease and carries no other client data; empty if its client is
-   * invalid.
-   */
+  /** Returns an item that only ends the lease; empty if its client is invalid. */
   static Optional<Item> toEndItem(KeaLease lease) {
     try {
       return Optional.of(Item.newBuilder().setExchange(lease.toRemoval()).build());

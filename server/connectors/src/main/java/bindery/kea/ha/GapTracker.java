@@ -173,17 +173,12 @@ final class GapTracker implements AutoCloseable {
     return next;
   }
 
-  /**
-   * Returns the number of causes so far. Read it before a reconciliation and pass it to {@link
-   * #closeIfReconciled}.
-   */
+  /** Read this before a reconciliation and pass it to {@link #closeIfReconciled}. */
   synchronized long causeCount() {
     return causeCount;
   }
 
-  /**
-   * Closes the gap after a successful reconciliation, unless a new cause arose since it started.
-   */
+  /** Closes the gap after a successful reconciliation, unless a new cause arose during it. */
   synchronized void closeIfReconciled(long causeCountAtStart) {
     Gap closed = current;
     if (closed == null || causeCount != causeCountAtStart) {

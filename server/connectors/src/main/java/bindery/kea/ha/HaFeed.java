@@ -133,18 +133,12 @@ final class HaFeed implements AutoCloseable {
     }
   }
 
-  /**
-   * Queues an item without waiting for its commit; returns false if the window is full or no stream
-   * is open.
-   */
+  /** Queues an item without waiting; returns false if the window is full or no stream is open. */
   synchronized boolean trySend(Item item) {
     return offer(List.of(item), false) != null;
   }
 
-  /**
-   * Queues items in order. The result completes when they are committed, or when they cannot be,
-   * however long that takes.
-   */
+  /** Queues items in order. Completes, without a timeout, once they are committed or fail. */
   synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
     PendingItems entry = offer(items, false);
     if (entry == null) {
@@ -258,11 +252,7 @@ final class HaFeed implements AutoCloseable {
     return generation;
   }
 
-  /**
-   * Queues a resync item, blocking while too many are in flight.
-   *
-   * @param onResult receives the result; must not block
-   */
+  /** Queues a resync item, blocking while too many are in flight. The callback must not block. */
   void putSyncItem(long syncGeneration, Item item, Consumer<DeliveryResult> onResult)
       throws SyncAbortedException, InterruptedException {
     PendingItems entry = null;

@@ -32,10 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Handles the HTTP requests of one connection from Kea, strictly one at a time. Also serves the
- * {@link HaPages}.
- */
+/** Handles the HTTP requests of one connection, from Kea or for a page, one at a time. */
 // Nothing needs to wait for a channel to close.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {

@@ -167,7 +167,6 @@ final class HaMetrics {
     reconciliations.labelValues(outcome.name().toLowerCase(Locale.ROOT)).inc();
   }
 
-  /** Records how many leases the last reconciliation removed. */
   void recordRemoved(long count) {
     lastCorrected.labelValues(REMOVED).set((double) count);
     corrected.labelValues(REMOVED).inc(count);

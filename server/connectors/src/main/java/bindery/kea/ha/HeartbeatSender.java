@@ -34,10 +34,7 @@ final class HeartbeatSender {
     this.intervalSource = intervalSource;
   }
 
-  /**
-   * Sends a heartbeat if one is due; call only while Kea is serving. May block for a few seconds to
-   * fetch the interval.
-   */
+  /** Call only while Kea is serving. May block for a few seconds to fetch the interval. */
   void sendIfDue() throws InterruptedException {
     boolean isDue =
         lastSentNanos == null || System.nanoTime() - lastSentNanos >= interval.toNanos();

@@ -22,11 +22,7 @@ final class KeaClock implements InstantSource {
     this.localClock = localClock;
   }
 
-  /**
-   * Updates the offset from a time that Kea reported between two local times.
-   *
-   * @return how far Kea's clock is ahead, in milliseconds
-   */
+  /** Takes a time that Kea reported between two local ones; returns its lead in milliseconds. */
   long update(Instant keaTime, long sentMillis, long receivedMillis) {
     long lowest = keaTime.toEpochMilli() - receivedMillis;
     long highest = keaTime.toEpochMilli() + 1_000 - sentMillis; // Kea truncates to seconds

@@ -235,11 +235,7 @@ final class KeaHaClient {
     }
   }
 
-  /**
-   * Returns the lease for an address or prefix, or empty if Kea has none.
-   *
-   * @throws IOException if the call fails or the absence of the lease cannot be established
-   */
+  /** Returns empty only if Kea certainly has no such lease, and throws if that is unknown. */
   Optional<JsonNode> fetchLease(LeaseKey key) throws IOException, InterruptedException {
     Ipv6Address address = key.prefix().address();
     if (supportsLeaseGet) {

@@ -38,11 +38,7 @@ final class KeaServerMonitor {
     return lastResult;
   }
 
-  /**
-   * Polls every server, blocking until all have responded or failed.
-   *
-   * @return whether something changed, so that a failed reconciliation may now succeed
-   */
+  /** Blocks to poll every server. Returns whether a failed reconciliation may now succeed. */
   boolean poll() throws InterruptedException {
     lastResult = poller.poll();
     lastResult.changes().forEach(gaps::open);

@@ -96,11 +96,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
     }
   }
 
-  /**
-   * An end reported by Kea that the cluster considered stale.
-   *
-   * @param dueNanos the time by which both servers have the update
-   */
+  /** An end that the cluster considered stale, and the time by which both servers have it. */
   private record StaleEnd(Exchange end, long dueNanos) {}
 
   /** Loads the file of an earlier run; unreadable content is ignored. */

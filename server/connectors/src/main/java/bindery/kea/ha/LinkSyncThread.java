@@ -4,10 +4,7 @@ import bindery.kea.KeaLinkSync;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs {@link KeaLinkSync} periodically on a background thread, to keep the cluster's links in sync
- * with Kea's configuration.
- */
+/** Runs {@link KeaLinkSync} periodically on a background thread. */
 final class LinkSyncThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSyncThread.class);
   private static final long POLL_MILLIS = 5_000;
@@ -33,10 +30,7 @@ final class LinkSyncThread implements AutoCloseable {
     isDone = false;
   }
 
-  /**
-   * Returns whether the import has succeeded or failed, so that leases need not wait for it any
-   * longer.
-   */
+  /** Returns whether the import has succeeded or failed, so that leases need not wait for it. */
   boolean isDone() {
     return isDone;
   }

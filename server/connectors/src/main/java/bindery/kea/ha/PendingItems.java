@@ -15,10 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Tracks the items of one {@link HaFeed} submission until they are committed, and collects their
- * results. Guarded by the feed's lock.
- */
+/** Collects the results of one {@link HaFeed} submission. Guarded by the feed's lock. */
 final class PendingItems {
   final long firstSequence;
   final long lastSequence;
@@ -72,10 +69,7 @@ final class PendingItems {
         new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit));
   }
 
-  /**
-   * Returns the probe for a resync item whose acknowledgement was lost; empty if the outcome is
-   * known or does not matter.
-   */
+  /** Returns a probe for a resync item whose acknowledgement was lost, if one is needed. */
   Optional<Item> probe() {
     return isSyncItem && isSeenBefore ? LostAckProbe.of(items.get(0)) : Optional.empty();
   }

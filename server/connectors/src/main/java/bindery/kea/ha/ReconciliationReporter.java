@@ -53,11 +53,7 @@ final class ReconciliationReporter implements AutoCloseable {
     this.sweeps = sweeps;
   }
 
-  /**
-   * Reports a reconciliation that has just ended.
-   *
-   * @param updated the number of leases that the cluster lacked or had in an older state
-   */
+  /** Reports a reconciliation's end, and how many leases were missing or old in the cluster. */
   synchronized void report(Outcome outcome, long updated) {
     stopWaiting(); // a new sweep replaces the previous one
     Result result = new Result(outcome, Instant.now(), updated);

@@ -61,11 +61,7 @@ final class StaleLeaseProbe {
 
   @GuardedBy("this") private boolean isClockAhead;
 
-  /**
-   * Loads the file of an earlier run; an unreadable file is ignored.
-   *
-   * @param capacity the number of leases probed per reconciliation
-   */
+  /** Loads an earlier run's file, if readable. The capacity is in leases per reconciliation. */
   StaleLeaseProbe(Path directory, int capacity) {
     this.capacity = capacity;
     file = directory.resolve("looked-into");
@@ -83,12 +79,7 @@ final class StaleLeaseProbe {
     }
   }
 
-  /**
-   * Resets the state for a new reconciliation.
-   *
-   * @param aheadSeconds seconds that a server's clock is ahead
-   * @param now seconds since 1970
-   */
+  /** Starts a reconciliation at a time in Unix seconds, with a server's clock that far ahead. */
   synchronized void begin(long aheadSeconds, long now) {
     aheadUntil = aheadSeconds > 0 ? now + aheadSeconds + POLL_MARGIN_SECONDS : aheadUntil;
     isClockAhead = now < aheadUntil;
@@ -125,9 +116,7 @@ final class StaleLeaseProbe {
     }
   }
 
-  /**
-   * Returns whether the caller must read all leases again and pass each to {@link #recordActive}.
-   */
+  /** Returns whether the caller must reread all leases and pass each to {@link #recordActive}. */
   synchronized boolean hasSuspects() {
     return !suspects.isEmpty();
   }
@@ -150,9 +139,7 @@ final class StaleLeaseProbe {
     return items;
   }
 
-  /**
-   * Marks the servers as probed after a complete reconciliation, unless the capacity was exceeded.
-   */
+  /** Marks the servers as probed after a complete reconciliation that fit the capacity. */
   synchronized void end(Collection<KeaHaClient> servers) {
     boolean isChanged = false;
     for (KeaHaClient kea : servers) {

@@ -67,11 +67,7 @@ public final class AccessList {
     }
   }
 
-  /**
-   * Validates a prefix such as {@code 2001:db8::/32} or {@code 192.0.2.0/24}, or a single address.
-   *
-   * @throws IllegalArgumentException if it is invalid
-   */
+  /** Throws {@link IllegalArgumentException} unless this is an IPv4 or IPv6 prefix or address. */
   static void validatePrefix(String prefix) {
     var unused = filter(prefix);
   }

@@ -52,9 +52,7 @@ public record LeasequeryLimits(
   /** Larger pages cost memory without a measurable gain. */
   public static final int PAGE_BYTES_MAX = 256 << 10;
 
-  /**
-   * The shortest data timeout in any specification of the protocol; a shorter one causes a warning.
-   */
+  /** The shortest data timeout in any specification; a shorter one causes a warning. */
   public static final Duration DATA_TIMEOUT_RECOMMENDED_MIN = Duration.ofSeconds(30);
 
   /** The upper bound of every count except queries per connection. */

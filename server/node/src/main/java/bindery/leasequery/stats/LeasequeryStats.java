@@ -17,10 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * Declares and holds the metrics of the leasequery server. Each field is exported as {@code
- * bindery_leasequery_NAME}. Thread-safe.
- */
+/** Holds the metrics that are exported as {@code bindery_leasequery_NAME}. Thread-safe. */
 public final class LeasequeryStats {
   private static final int TYPE_MAX = QueryType.Assigned.CODE_MAX;
 
@@ -148,11 +145,7 @@ public final class LeasequeryStats {
     return answers.stream().map(Supplier::get).toList();
   }
 
-  /**
-   * Exports all metrics.
-   *
-   * @param staleReads counts the reads served without a quorum
-   */
+  /** Exports all metrics, including the count of reads served without a quorum. */
   public void register(
       PrometheusRegistry registry, WithheldAnswerCounter withheld, LongSupplier staleReads) {
     CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_leasequery_");

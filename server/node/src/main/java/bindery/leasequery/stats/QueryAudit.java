@@ -56,11 +56,7 @@ public final class QueryAudit {
     this.summary = summary;
   }
 
-  /**
-   * Creates the audit record of a valid or refused query.
-   *
-   * @throws IllegalArgumentException for any other message
-   */
+  /** Takes a valid or refused query; any other message is an {@link IllegalArgumentException}. */
   public static QueryAudit of(Transport transport, InetSocketAddress from, Incoming incoming) {
     if (incoming instanceof Incoming.Query request) {
       return of(transport, from, request.query());

@@ -21,10 +21,7 @@ public record Requestor(InetSocketAddress socketAddress, @Nullable InetSocketAdd
     return socketAddress.getAddress();
   }
 
-  /**
-   * Returns the text that follows {@code from=} in log lines, such as {@code [2001:db8::1]:49152
-   * proxy=192.0.2.1:40000}.
-   */
+  /** Formats the log's {@code from=} value: {@code [2001:db8::1]:49152 proxy=192.0.2.1:40000}. */
   @Override
   public String toString() {
     String own = NetUtil.toSocketAddressString(socketAddress);

@@ -33,12 +33,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
   private final Supplier<ProxyList> proxies;
   private final TlsMode tlsMode;
 
-  /**
-   * Holds the TLS settings of one listener.
-   *
-   * @param tls empty if TLS is not offered
-   * @param isImplicit true if TLS starts with the connection, false if it starts on STARTTLS
-   */
+  /** A listener's TLS, if offered. It starts with the connection if implicit, else on STARTTLS. */
   public record TlsMode(Optional<LeasequeryTls> tls, boolean isImplicit) {}
 
   public ConnectionAcceptor(

@@ -80,11 +80,7 @@ final class ConnectionSlot {
     advance();
   }
 
-  /**
-   * Requests the slot for reading a large message, and keeps it until {@link #endReservation}.
-   *
-   * @return whether the connection has it now
-   */
+  /** Reserves the slot for a large message until {@link #endReservation}; false if it must wait. */
   boolean reserve() {
     isReservationWanted = !isReserved;
     advance();

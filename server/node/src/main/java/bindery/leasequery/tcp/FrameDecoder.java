@@ -51,10 +51,7 @@ public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     return bufferedBytes + missingBytes;
   }
 
-  /**
-   * Returns the bytes still missing from the size prefix or, after it, from the message; at least
-   * 1.
-   */
+  /** Returns the bytes missing from the size prefix or, after it, the message; at least 1. */
   int missingBytes() {
     return missingBytes;
   }

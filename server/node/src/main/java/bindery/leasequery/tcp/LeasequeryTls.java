@@ -72,9 +72,7 @@ public final class LeasequeryTls {
             });
   }
 
-  /**
-   * Creates the handler for one connection, which is closed if its client certificate is revoked.
-   */
+  /** Creates the handler for a connection, which is closed if its certificate is revoked. */
   SslHandler newHandler(Channel channel, Requestor requestor) {
     channel.attr(REQUESTOR).set(requestor);
     SslHandler handler = context.newHandler(channel.alloc());

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the flags (by option key), environment and optional file of a node's configuration, so that
- * it can be reloaded.
- */
+/** Holds a node's flags (by option key), environment and optional file, for reloading. */
 public record ConfigSource(
     Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
   public ConfigSource {

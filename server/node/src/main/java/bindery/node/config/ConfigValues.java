@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the parsed value of every node option. A flag takes precedence over the environment, then
- * the file, then the default.
- */
+/** Holds each node option's value: from its flag, else the environment, file or default. */
 final class ConfigValues {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> origins = new HashMap<>();
@@ -59,11 +56,7 @@ final class ConfigValues {
     }
   }
 
-  /**
-   * Returns the value of an option that has a default.
-   *
-   * @throws IllegalStateException if the option has no value
-   */
+  /** Returns the value of an option that has a default, or throws {@link IllegalStateException}. */
   <T> T get(Setting<T> setting) {
     T value = find(setting);
     if (value == null) {

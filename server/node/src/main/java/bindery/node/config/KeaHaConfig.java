@@ -113,12 +113,7 @@ public record KeaHaConfig(
     return warnings;
   }
 
-  /**
-   * Reads the credential files and builds the connector's options.
-   *
-   * @param data the node's data directory
-   * @param problems receives every problem with the files
-   */
+  /** Builds the connector's options, and adds the problems of its credential files. */
   public HaOptions options(String node, Path data, List<String> problems) {
     return new HaOptions(
         source,

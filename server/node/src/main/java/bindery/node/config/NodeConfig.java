@@ -31,12 +31,7 @@ public final class NodeConfig {
     identity = readIdentity(values, environment);
   }
 
-  /**
-   * Holds the cluster-wide settings that affect stored data.
-   *
-   * @param initial the values for cluster bootstrap; all fields are set
-   * @param explicit only the fields that were configured explicitly
-   */
+  /** The cluster-wide settings: all initial values, and those that are configured explicitly. */
   public record Feed(bindery.log.v1.Settings initial, bindery.log.v1.Settings explicit) {
     private static Feed of(ConfigValues values) {
       var initial =
@@ -153,9 +148,7 @@ public final class NodeConfig {
             .anyMatch(each -> !RELOADED.contains(each) && !find(each).equals(other.find(each)));
   }
 
-  /**
-   * Reads the TLS and credential files and returns one sentence per problem that prevents startup.
-   */
+  /** Reads the TLS and credential files, and describes each problem that prevents startup. */
   public List<String> fileProblems() {
     List<String> problems = new ArrayList<>();
     tls()

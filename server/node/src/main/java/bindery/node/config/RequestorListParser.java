@@ -66,11 +66,7 @@ final class RequestorListParser {
 
   private RequestorListParser() {}
 
-  /**
-   * Parses the list.
-   *
-   * @throws IllegalArgumentException listing every error and what was expected
-   */
+  /** Parses the list, or throws an {@link IllegalArgumentException} that lists every error. */
   static List<RequestorRule> parse(String text) {
     List<RequestorRule> rules = new ArrayList<>();
     ConfigProblems errors = new ConfigProblems();
@@ -97,11 +93,7 @@ final class RequestorListParser {
     return rules;
   }
 
-  /**
-   * Parses comma-separated addresses or prefixes of proxies, by the same rules.
-   *
-   * @throws IllegalArgumentException listing every error and what was expected
-   */
+  /** Parses comma-separated addresses or prefixes of proxies, with the same rules and errors. */
   static List<String> parseProxies(String text) {
     List<RequestorRule> rules = new ArrayList<>();
     ConfigProblems.readList(text, part -> rules.add(proxy(part.strip())));

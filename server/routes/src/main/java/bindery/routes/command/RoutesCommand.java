@@ -39,10 +39,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * Implements {@code bindery routes}, which keeps a Linux relay's kernel routes in sync with the
- * delegated prefixes.
- */
+/** Implements {@code bindery routes}, which routes delegated prefixes on a Linux relay. */
 @Command(
     name = "routes",
     description = {
