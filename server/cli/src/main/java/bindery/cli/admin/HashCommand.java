@@ -6,6 +6,7 @@ import bindery.apiclient.ServerList;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.TableWriter;
@@ -19,12 +20,9 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery hash}, which checks that the nodes hold identical data. */
 @Command(
@@ -37,8 +35,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery hash --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
-public final class HashCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class HashCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -47,11 +44,9 @@ public final class HashCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, InterruptedException {
     if (api.addresses().stream().distinct().count() < 2) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "Warning: only one node is given, so nothing is compared; add the other nodes with"
-                  + " --server");
+      printMessage(
+          "Warning: only one node is given, so nothing is compared; add the other nodes with"
+              + " --server");
     }
     BeginHashResponse beginResponse;
     try (ServerList servers = api.servers()) {
@@ -66,7 +61,7 @@ public final class HashCommand implements Callable<Integer> {
   }
 
   private void write(List<Reply<HashResponse>> nodes) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     switch (output.format()) {
       case table -> {
         try (TableWriter table =
@@ -111,13 +106,12 @@ public final class HashCommand implements Callable<Integer> {
   }
 
   private ExitCode compareHashes(List<Reply<HashResponse>> nodes, long revision) {
-    PrintWriter err = spec.commandLine().getErr();
     ExitCode worst = ExitCode.OK;
     for (Reply<HashResponse> node : nodes) {
       ApiException failure = node.failure();
       if (failure != null) {
-        err.println("Error: " + failure.getMessage());
-        worst = worseExitCode(worst, exitCode(failure));
+        printMessage("Error: " + failure.getMessage());
+        worst = worst == ExitCode.UNREACHABLE ? worst : exitCode(failure);
       }
     }
     Map<String, List<String>> nodesByHash = new LinkedHashMap<>();
@@ -130,7 +124,7 @@ public final class HashCommand implements Callable<Integer> {
       }
     }
     if (nodesByHash.size() > 1) {
-      err.println(
+      printMessage(
           "Error: THE NODES DIFFER at revision "
               + revision
               + ": "
@@ -142,7 +136,6 @@ public final class HashCommand implements Callable<Integer> {
               + " rebuilds its store");
       worst = ExitCode.ERROR;
     }
-    err.flush();
     return worst;
   }
 
@@ -151,9 +144,5 @@ public final class HashCommand implements Callable<Integer> {
     return failure.kind() == ApiException.Kind.NOT_FOUND
         ? ExitCode.INCOMPLETE
         : ApiErrors.of(failure).exitCode();
-  }
-
-  private static ExitCode worseExitCode(ExitCode first, ExitCode second) {
-    return first == ExitCode.UNREACHABLE ? first : second;
   }
 }

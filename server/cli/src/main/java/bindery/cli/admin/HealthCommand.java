@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
+import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
@@ -17,11 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery health}, which checks that each node can write and read. */
 @Command(
@@ -34,10 +32,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
-public final class HealthCommand implements Callable<Integer> {
+public final class HealthCommand extends BaseCommand {
   private static final double MICROS_PER_MILLI = 1e3;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -52,14 +48,14 @@ public final class HealthCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     ClusterSummary.print(
         replies.stream()
             .flatMap(reply -> reply.findResponse().stream())
             .map(ProveResponse::getClusterStatus)
             .toList(),
         isTerminal,
-        spec.commandLine().getErr());
+        err());
     switch (output.format()) {
       case table -> printTable(replies, out);
       case json -> replies.forEach(reply -> out.println(json(reply)));
@@ -129,7 +125,6 @@ public final class HealthCommand implements Callable<Integer> {
 
   /** Prints errors and warnings, and returns true if there are no errors. */
   private boolean reportProblems(List<Reply<ProveResponse>> replies) {
-    PrintWriter err = spec.commandLine().getErr();
     boolean isHealthy = true;
     Set<String> uncheckedMembers = new TreeSet<>();
     for (Reply<ProveResponse> reply : replies) {
@@ -137,38 +132,34 @@ public final class HealthCommand implements Callable<Integer> {
       ApiException failure = reply.failure();
       if (response == null) {
         isHealthy = false;
-        err.println("Error: " + (failure == null ? reply.server() : failure.getMessage()));
+        printMessage("Error: " + (failure == null ? reply.server() : failure.getMessage()));
         continue;
       }
       isHealthy &= isHealthy(response);
       String prefix = reply.server() + ": node " + response.getNode() + ": ";
       if (!response.getFault().isEmpty()) {
-        err.println("Error: " + prefix + response.getFault());
+        printMessage("Error: " + prefix + response.getFault());
       }
       for (CheckStatus check : response.getChecksList()) {
         String message = prefix + check.getName() + ": " + check.getText();
         switch (check.getVerdict()) {
-          case FAILED -> err.println("Error: " + message);
-          case WARNING -> err.println("Warning: " + message);
+          case FAILED -> printMessage("Error: " + message);
+          case WARNING -> printMessage("Warning: " + message);
           case OK, VERDICT_UNSPECIFIED, UNRECOGNIZED -> {}
         }
       }
       uncheckedMembers.addAll(response.getMembersList());
     }
     for (Reply<ProveResponse> reply : replies) {
-      ProveResponse response = reply.response();
-      if (response != null) {
-        uncheckedMembers.remove(response.getNode());
-      }
+      reply.findResponse().map(ProveResponse::getNode).ifPresent(uncheckedMembers::remove);
     }
     if (!uncheckedMembers.isEmpty()
         && replies.stream().allMatch(reply -> reply.response() != null)) {
-      err.println(
+      printMessage(
           "Warning: members not checked: "
               + String.join(", ", uncheckedMembers)
               + " (give each member's API address with --server)");
     }
-    err.flush();
     return isHealthy;
   }
 }

@@ -5,19 +5,16 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.v1.DeleteLinkResponse;
-import java.io.PrintWriter;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery link delete}, which removes a link. */
 @Command(
@@ -29,8 +26,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery link delete access-7"},
     mixinStandardHelpOptions = true)
-public final class LinkDeleteCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class LinkDeleteCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -53,13 +49,11 @@ public final class LinkDeleteCommand implements Callable<Integer> {
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+    printMessage(
         "link "
             + name
             + ": deleted, "
             + LinkFormatter.describeMoved(response.getBindingsMoved(), response.getJob()));
-    err.flush();
     return ExitCode.OK.number();
   }
 }

@@ -6,6 +6,7 @@ import bindery.apiclient.ServerList;
 import bindery.argument.ArgumentConverters.Name;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.kea.KeaConfigLinks;
@@ -17,13 +18,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery link import-kea}, which creates links from Kea's subnets. */
 @Command(
@@ -45,8 +43,7 @@ import picocli.CommandLine.Spec;
       "Example: bindery link import-kea /etc/kea/kea-dhcp6.conf --source kea1 --server n1"
     },
     mixinStandardHelpOptions = true)
-public final class LinkImportKeaCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class LinkImportKeaCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -65,7 +62,7 @@ public final class LinkImportKeaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter err = err();
     KeaConfigLinks links;
     try {
       links = KeaConfigReader.read(file, source.text());

@@ -5,6 +5,7 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.model.Ipv6Address;
@@ -15,21 +16,17 @@ import bindery.v1.PutLinkResponse;
 import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
 import com.google.protobuf.ByteString;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery link put}, which creates or replaces a link. */
 @Command(
@@ -45,12 +42,10 @@ import picocli.CommandLine.Spec;
           + " --subnet kea:1024"
     },
     mixinStandardHelpOptions = true)
-public final class LinkPutCommand implements Callable<Integer> {
+public final class LinkPutCommand extends BaseCommand {
   private static final Pattern SUBNET = Pattern.compile("(.+):([0-9]{1,10})");
   private static final Pattern INTERFACE_ID =
       Pattern.compile("([^:]+):(?:0x((?:\\p{XDigit}{2})++)|((?!0x).+))");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -116,8 +111,7 @@ public final class LinkPutCommand implements Callable<Integer> {
     subnets.forEach(subnet -> link.addSubnets(parseSubnet(subnet)));
     interfaceIds.forEach(id -> link.addInterfaceIds(parseInterfaceId(id)));
     if (prefixes.isEmpty() && pools.isEmpty() && aliases.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "the link has no prefix or address (expected a prefix, --pool or --alias, such as:"
               + " bindery link put access-7 2001:db8:a::/64)");
     }
@@ -129,15 +123,13 @@ public final class LinkPutCommand implements Callable<Integer> {
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+    printMessage(
         "link "
             + name
             + ": version "
             + response.getLink().getVersion()
             + ", "
             + LinkFormatter.describeMoved(response.getBindingsMoved(), response.getJob()));
-    err.flush();
     return ExitCode.OK.number();
   }
 
@@ -145,15 +137,14 @@ public final class LinkPutCommand implements Callable<Integer> {
     try {
       return Ipv6Prefix.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "PREFIX: " + e.getMessage(), e);
+      throw new ParameterException(commandLine(), "PREFIX: " + e.getMessage(), e);
     }
   }
 
   private SourceInterfaceId parseInterfaceId(String text) {
     Matcher matcher = INTERFACE_ID.matcher(text);
     if (!matcher.matches()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--interface-id " + text + " (expected SOURCE:ID, such as kea:vlan5 or kea:0x0005)");
     }
     return SourceInterfaceId.newBuilder()
@@ -168,8 +159,7 @@ public final class LinkPutCommand implements Callable<Integer> {
   private SourceSubnet parseSubnet(String text) {
     Matcher matcher = SUBNET.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(2)) > UpdateLimits.SUBNET_ID_MAX) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--subnet "
               + text
               + " (expected SOURCE:ID, such as kea:1024; ids are 0.."

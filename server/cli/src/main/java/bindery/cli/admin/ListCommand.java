@@ -4,20 +4,17 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Makes one API call for a {@code list} command, and prints a table or JSON lines. */
-abstract class ListCommand<T> implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+abstract class ListCommand<T> extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -42,16 +39,14 @@ abstract class ListCommand<T> implements Callable<Integer> {
     } catch (ApiException e) {
       throw ApiErrors.of(e);
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     switch (output.format()) {
       case table -> printTable(response, out);
       case json -> toJsonLines(response).forEach(out::println);
     }
     out.flush();
     if (output.format() == OutputFormat.table) {
-      PrintWriter err = spec.commandLine().getErr();
-      notes(response).forEach(err::println);
-      err.flush();
+      notes(response).forEach(this::printMessage);
     }
     return ExitCode.OK.number();
   }

@@ -7,27 +7,23 @@ import bindery.argument.ArgumentConverters.Name;
 import bindery.argument.ArgumentConverters.RaftEndpoint;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.v1.ChangeMembersRequest;
 import bindery.v1.MemberAddress;
 import bindery.v1.ReplaceMember;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements the commands that add, promote, remove or replace a cluster member, or transfer
  * leadership.
  */
-public abstract sealed class MemberCommands implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public abstract sealed class MemberCommands extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -45,16 +41,14 @@ public abstract sealed class MemberCommands implements Callable<Integer> {
 
   @Override
   public final Integer call() throws CommandException, InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
     try (ServerList servers = api.servers()) {
       AdminClient admin = new AdminClient(servers, api.timeout());
       beforeChange(admin);
       var unused = admin.changeMembers(request());
-      err.println(successMessage(admin));
+      printMessage(successMessage(admin));
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery member list");
     }
-    err.flush();
     return ExitCode.OK.number();
   }
 

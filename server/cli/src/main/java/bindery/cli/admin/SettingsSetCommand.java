@@ -5,21 +5,17 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.model.Quantity;
 import bindery.v1.SetSettingsRequest;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery settings set}, which changes cluster-wide settings. */
 @Command(
@@ -31,8 +27,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery settings set --sweep-limit 20%% --server n1"},
     mixinStandardHelpOptions = true)
-public final class SettingsSetCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SettingsSetCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -67,14 +62,12 @@ public final class SettingsSetCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, InterruptedException {
     SetSettingsRequest request = request();
-    PrintWriter err = spec.commandLine().getErr();
     try (ServerList servers = api.servers()) {
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
-      err.println("settings changed at revision " + revision);
+      printMessage("settings changed at revision " + revision);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery status");
     }
-    err.flush();
     return ExitCode.OK.number();
   }
 
@@ -112,9 +105,5 @@ public final class SettingsSetCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw usageError("--sweep-limit: " + e.getMessage());
     }
-  }
-
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 }

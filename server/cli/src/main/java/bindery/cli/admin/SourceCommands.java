@@ -6,23 +6,20 @@ import bindery.apiclient.SourceClient;
 import bindery.argument.ArgumentConverters.Name;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements the {@code bindery source} subcommands that change a source. */
-public abstract sealed class SourceCommands implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public abstract sealed class SourceCommands extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -40,17 +37,15 @@ public abstract sealed class SourceCommands implements Callable<Integer> {
   public final Integer call() throws CommandException, IOException, InterruptedException {
     long job;
     try (ServerList servers = api.servers()) {
-      confirm(servers, api.timeout(), name.text(), spec.commandLine().getErr());
+      confirm(servers, api.timeout(), name.text(), err());
       job = send(new SourceClient(servers, api.timeout()), name.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery source list");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+    printMessage(
         "source "
             + name.text()
             + (job == 0 ? ": done" : ": started; bindery status shows the progress"));
-    err.flush();
     return ExitCode.OK.number();
   }
 

@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
+import bindery.command.BaseCommand;
 import bindery.command.Durations;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -14,11 +15,8 @@ import bindery.v1.StatusResponse;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery status}, which prints each node's view of itself and the cluster. */
 @Command(
@@ -30,11 +28,9 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery status --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends BaseCommand {
   /** A member without a heartbeat for this long counts as unreachable. */
   private static final long HEARTBEAT_TIMEOUT_MILLIS = 10_000;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -48,8 +44,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter out = out();
     List<Reply<StatusResponse>> replies = ApiFanOut.callAll(api, AdminClient::status);
     List<String> errors = new ArrayList<>();
     for (Reply<StatusResponse> reply : replies) {
@@ -66,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
             .map(StatusResponse::getClusterStatus)
             .toList(),
         isTerminal,
-        err);
+        err());
     switch (output.format()) {
       case table -> {
         if (anyReached) {
@@ -77,41 +72,34 @@ public final class StatusCommand implements Callable<Integer> {
     }
     out.flush();
     for (Reply<StatusResponse> reply : replies) {
-      reply
-          .findResponse()
-          .ifPresent(
-              status ->
-                  status
-                      .getWarningsList()
-                      .forEach(
-                          warning -> err.println("Warning: " + name(status) + ": " + warning)));
+      StatusResponse status = reply.response();
+      if (status != null) {
+        for (String warning : status.getWarningsList()) {
+          printMessage("Warning: " + status.getNode() + ": " + warning);
+        }
+      }
     }
-    errors.forEach(error -> err.println("Error: " + error));
-    err.flush();
+    errors.forEach(error -> printMessage("Error: " + error));
     if (!anyReached) {
       return ExitCode.UNREACHABLE.number();
     }
     return (errors.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
-  private static String name(StatusResponse status) {
-    return status.getNode();
-  }
-
   private static List<String> findErrors(HostPort server, StatusResponse status) {
     List<String> errors = new ArrayList<>();
     if (status.getLeader().isEmpty()) {
-      errors.add(server + ": node " + name(status) + " has no leader");
+      errors.add(server + ": node " + status.getNode() + " has no leader");
     }
     if (status.getRole() == Role.NOT_SERVING) {
-      errors.add(server + ": node " + name(status) + " is starting or stopping");
+      errors.add(server + ": node " + status.getNode() + " is starting or stopping");
     }
     for (MemberStatus member : status.getMembersList()) {
       if (!isReachable(member)) {
         errors.add(
             server
                 + ": node "
-                + name(status)
+                + status.getNode()
                 + " "
                 + describeLastSeen(member)
                 + " from member "

@@ -5,15 +5,12 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.v1.FinalizeUpgradeResponse;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery upgrade finalize}, which raises the cluster level. */
 @Command(
@@ -27,8 +24,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery upgrade finalize --server n1"},
     mixinStandardHelpOptions = true)
-public final class UpgradeFinalizeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class UpgradeFinalizeCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -40,9 +36,7 @@ public final class UpgradeFinalizeCommand implements Callable<Integer> {
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery status");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(describe(response));
-    err.flush();
+    printMessage(describe(response));
     return ExitCode.OK.number();
   }
 

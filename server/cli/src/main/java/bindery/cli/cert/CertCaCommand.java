@@ -1,5 +1,6 @@
 package bindery.cli.cert;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
@@ -7,12 +8,9 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert ca}, which creates a cluster's CA and an empty CRL. */
 @Command(
@@ -23,8 +21,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery cert ca --cluster edge-north"},
     mixinStandardHelpOptions = true)
-final class CertCaCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class CertCaCommand extends BaseCommand {
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -46,9 +43,9 @@ final class CertCaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    String name = CertArguments.checkName("--cluster", cluster, spec.commandLine());
+    String name = CertArguments.checkName("--cluster", cluster, commandLine());
     CaDirectory directory = arguments.caDirectory();
-    var notAfter = CertArguments.notAfter(days, spec.commandLine());
+    var notAfter = CertArguments.notAfter(days, commandLine());
     if (directory.contains(CaDirectory.CA)) {
       throw new CommandException(
           ExitCode.ERROR,
@@ -60,13 +57,12 @@ final class CertCaCommand implements Callable<Integer> {
         CertificateAuthority.create(name, CertArguments.notBefore(), notAfter);
     directory.write(CaDirectory.CA, ca.credentials());
     directory.write(ca.signCrl(Optional.empty(), List.of(), Instant.now(), ca.expiry()));
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.println(directory.certificateFile(CaDirectory.CA));
     out.println(directory.keyFile(CaDirectory.CA));
     out.println(directory.crlFile());
     out.flush();
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+    printMessage(
         "created the CA of cluster "
             + name
             + ", valid until "
@@ -74,7 +70,6 @@ final class CertCaCommand implements Callable<Integer> {
             + ". Copy "
             + directory.certificateFile(CaDirectory.CA).getFileName()
             + " to every node and client; keep the CA key here.");
-    err.flush();
     return ExitCode.OK.number();
   }
 }

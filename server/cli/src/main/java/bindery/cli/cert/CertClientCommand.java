@@ -1,24 +1,20 @@
 package bindery.cli.cert;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.Role;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert client}, which issues a certificate for a client role. */
 @Command(
@@ -36,8 +32,7 @@ import picocli.CommandLine.Spec;
       "         bindery cert client backup-1 --role backup"
     },
     mixinStandardHelpOptions = true)
-final class CertClientCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class CertClientCommand extends BaseCommand {
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -65,7 +60,7 @@ final class CertClientCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    String name = CertArguments.checkFileName(client, spec.commandLine());
+    String name = CertArguments.checkFileName(client, commandLine());
     if (role == Role.NODE) {
       throw usageError(
           "--role node (expected feeder, operator, viewer, relay or backup; for nodes: bindery cert node)");
@@ -80,15 +75,13 @@ final class CertClientCommand implements Callable<Integer> {
     }
     Set<String> sourceNames = new LinkedHashSet<>();
     for (String source : sources) {
-      sourceNames.add(CertArguments.checkName("--source", source, spec.commandLine()));
+      sourceNames.add(CertArguments.checkName("--source", source, commandLine()));
     }
     Instant notAfter = validity.notAfter();
     CertificatePrincipal principal = new CertificatePrincipal(role, name, sourceNames);
     CertificateIssuer.Issued issued =
-        CertificateIssuer.issue(
-            arguments.caDirectory(), principal, List.of(), notAfter, spec.commandLine().getOut());
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+        CertificateIssuer.issue(arguments.caDirectory(), principal, List.of(), notAfter, out());
+    printMessage(
         "issued a certificate for "
             + principal
             + " in cluster "
@@ -100,11 +93,6 @@ final class CertClientCommand implements Callable<Integer> {
             + ".crt --key "
             + name
             + ".key, or set BINDERY_CA, BINDERY_CERT and BINDERY_KEY.");
-    err.flush();
     return ExitCode.OK.number();
-  }
-
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.cli.cert;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.model.Ipv6Address;
@@ -12,15 +13,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert node}, which issues a certificate for a cluster member. */
 @Command(
@@ -32,15 +29,13 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery cert node n1 --address 10.0.0.1 --address n1.example.net"},
     mixinStandardHelpOptions = true)
-final class CertNodeCommand implements Callable<Integer> {
+final class CertNodeCommand extends BaseCommand {
   // Commands run on the node itself connect to loopback by default.
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
   private static final Pattern IPV4 =
       Pattern.compile("((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}");
   private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
   private static final Pattern DNS = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -61,15 +56,14 @@ final class CertNodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    String name = CertArguments.checkFileName(node, spec.commandLine());
+    String name = CertArguments.checkFileName(node, commandLine());
     Set<String> hosts = new LinkedHashSet<>();
     if (DNS.matcher(name).matches()) {
       hosts.add(name);
     }
     for (String address : addresses) {
       if (!isHost(address)) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "--address \""
                 + address
                 + "\" (expected a name or an address without a port or brackets, such as"
@@ -85,8 +79,8 @@ final class CertNodeCommand implements Callable<Integer> {
             new CertificatePrincipal(Role.NODE, name, Set.of()),
             List.copyOf(hosts),
             notAfter,
-            spec.commandLine().getOut());
-    PrintWriter err = spec.commandLine().getErr();
+            out());
+    PrintWriter err = err();
     err.printf(
 """
 issued a certificate for node %s of cluster %s, valid until %s. Copy both files, ca.crt and ca.crl to the node, and add this to its configuration:

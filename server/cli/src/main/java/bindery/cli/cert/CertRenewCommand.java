@@ -1,22 +1,18 @@
 package bindery.cli.cert;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.tls.CertificateSubject;
 import bindery.tls.PemFile;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert renew}, which reissues certificates with new keys. */
 @Command(
@@ -28,8 +24,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery cert renew n1 n2 n3", "         bindery cert renew --all"},
     mixinStandardHelpOptions = true)
-final class CertRenewCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class CertRenewCommand extends BaseCommand {
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -47,8 +42,7 @@ final class CertRenewCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, IOException {
     if (isAll != names.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "specify which certificates to renew (expected either one or more NAMEs, or --all)");
     }
     Instant notAfter = validity.notAfter();
@@ -56,7 +50,7 @@ final class CertRenewCommand implements Callable<Integer> {
     CertificateAuthority ca = directory.loadCa();
     List<String> renewed = isAll ? directory.names() : names;
     for (String name : renewed) {
-      if (!directory.contains(CertArguments.checkFileName(name, spec.commandLine()))) {
+      if (!directory.contains(CertArguments.checkFileName(name, commandLine()))) {
         throw new CommandException(
             ExitCode.ERROR,
             directory.certificateFile(name)
@@ -65,7 +59,6 @@ final class CertRenewCommand implements Callable<Integer> {
                 + ")");
       }
     }
-    PrintWriter err = spec.commandLine().getErr();
     for (String name : renewed) {
       CertificateSubject details =
           CertificateSubject.of(
@@ -75,10 +68,9 @@ final class CertRenewCommand implements Callable<Integer> {
               new CertificateNames(details.commonName(), details.hosts(), details.uris()),
               CertArguments.notBefore(),
               notAfter);
-      CertificateIssuer.write(directory, name, issued, spec.commandLine().getOut());
-      err.println(name + ": valid until " + CaDirectory.formatExpiry(issued.certificate()));
+      CertificateIssuer.write(directory, name, issued, out());
+      printMessage(name + ": valid until " + CaDirectory.formatExpiry(issued.certificate()));
     }
-    err.flush();
     return ExitCode.OK.number();
   }
 }

@@ -1,6 +1,7 @@
 package bindery.cli.cert;
 
 import bindery.base.Plural;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
@@ -15,14 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert revoke}, which adds certificates to the CA's CRL. */
 @Command(
@@ -38,11 +36,9 @@ import picocli.CommandLine.Spec;
       "         bindery cert revoke 5d51e05ec9fc10a0e48cd7cbf3b9441d"
     },
     mixinStandardHelpOptions = true)
-final class CertRevokeCommand implements Callable<Integer> {
+final class CertRevokeCommand extends BaseCommand {
   // Long enough that a mistyped name is not taken for a serial number.
   private static final Pattern SERIAL = Pattern.compile("[0-9A-Fa-f]{16,40}");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -70,12 +66,11 @@ final class CertRevokeCommand implements Callable<Integer> {
             serialsByName.values().stream().flatMap(Set::stream).toList(),
             Instant.now(),
             ca.expiry()));
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.println(directory.crlFile());
     out.flush();
-    PrintWriter err = spec.commandLine().getErr();
     if (previousCrl.isEmpty()) {
-      err.println(
+      printMessage(
           "Warning: "
               + directory.crlFile()
               + " did not exist, so a new CRL was created. If you revoked certificates before,"
@@ -90,25 +85,24 @@ final class CertRevokeCommand implements Callable<Integer> {
                           previousCrl.isPresent()
                               && previousCrl.get().getRevokedCertificate(serial) != null)
                   .count();
-          err.println(
+          printMessage(
               name
                   + ": "
                   + (alreadyRevoked == serials.size()
                       ? "already revoked"
                       : "revoked " + Plural.of(serials.size() - alreadyRevoked, "certificate")));
         });
-    err.println(
+    printMessage(
         "Copy "
             + directory.crlFile().getFileName()
             + " to every node, replacing the file set in tls.crl.");
-    err.flush();
     return ExitCode.OK.number();
   }
 
   private Set<BigInteger> findSerials(CaDirectory directory, String name)
       throws CommandException, IOException {
     List<X509Certificate> issued =
-        directory.issued(CertArguments.checkFileName(name, spec.commandLine()));
+        directory.issued(CertArguments.checkFileName(name, commandLine()));
     if (!issued.isEmpty()) {
       return issued.stream().map(X509Certificate::getSerialNumber).collect(Collectors.toSet());
     }

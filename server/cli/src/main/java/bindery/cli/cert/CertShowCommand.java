@@ -1,6 +1,7 @@
 package bindery.cli.cert;
 
 import bindery.base.Plural;
+import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.tls.CertificateSubject;
 import bindery.tls.PemFile;
@@ -16,12 +17,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery cert show}, which prints and checks certificates and CRLs. */
 @Command(
@@ -32,8 +30,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example: bindery cert show /etc/bindery/tls/n1.crt --within 30"},
     mixinStandardHelpOptions = true)
-final class CertShowCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class CertShowCommand extends BaseCommand {
 
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "PEM files.")
   private List<Path> files = new ArrayList<>();
@@ -66,15 +63,13 @@ final class CertShowCommand implements Callable<Integer> {
         allValid &= isValid(file, crl.getThisUpdate().toInstant(), nextUpdate(crl));
       }
     }
-    spec.commandLine().getOut().flush();
-    spec.commandLine().getErr().flush();
+    out().flush();
     return (allValid ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
   private void show(Path file, X509Certificate certificate) {
     CertificateSubject details = CertificateSubject.of(certificate);
-    spec.commandLine()
-        .getOut()
+    out()
         .printf(
             """
             %s
@@ -97,7 +92,7 @@ final class CertShowCommand implements Callable<Integer> {
   }
 
   private void show(Path file, X509CRL crl) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates(); // null if empty
     List<X509CRLEntry> revoked = entries == null ? List.of() : List.copyOf(entries);
     out.printf("%s%n  revoked    %d certificates%n", file, revoked.size());
@@ -128,18 +123,16 @@ final class CertShowCommand implements Callable<Integer> {
     if (!now.isBefore(from) && !now.plus(Duration.ofDays(withinDays)).isAfter(until)) {
       return true;
     }
-    spec.commandLine()
-        .getErr()
-        .println(
-            "Warning: "
-                + file
-                + ": valid from "
-                + from
-                + " until "
-                + until
-                + " (expected to be valid now"
-                + (withinDays > 0 ? " and for the next " + Plural.of(withinDays, "day") : "")
-                + ")");
+    printMessage(
+        "Warning: "
+            + file
+            + ": valid from "
+            + from
+            + " until "
+            + until
+            + " (expected to be valid now"
+            + (withinDays > 0 ? " and for the next " + Plural.of(withinDays, "day") : "")
+            + ")");
     return false;
   }
 }

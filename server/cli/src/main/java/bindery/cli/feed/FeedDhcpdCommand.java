@@ -1,5 +1,6 @@
 package bindery.cli.feed;
 
+import bindery.command.BaseCommand;
 import bindery.command.Invocation;
 import bindery.dhcpd.DhcpdLeaseFileReader;
 import bindery.dhcpd.DhcpdLeaseJournal;
@@ -7,14 +8,11 @@ import bindery.feeder.FeederId;
 import bindery.feeder.LeaseFileTailer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery feed dhcpd}, which feeds an ISC dhcpd lease file into the cluster. */
 @Command(
@@ -38,10 +36,8 @@ import picocli.CommandLine.Spec;
           + " n2"
     },
     mixinStandardHelpOptions = true)
-public final class FeedDhcpdCommand implements Callable<Integer> {
+public final class FeedDhcpdCommand extends BaseCommand {
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
@@ -59,7 +55,7 @@ public final class FeedDhcpdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    CommandLine command = spec.commandLine();
+    CommandLine command = commandLine();
     boolean isFollowing = followArguments.isFollowing(command);
     FeederId feeder =
         arguments.feederId("dhcpd", FollowArguments.defaultFeederName("dhcpd", isFollowing));

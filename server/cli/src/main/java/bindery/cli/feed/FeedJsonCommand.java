@@ -1,5 +1,6 @@
 package bindery.cli.feed;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -8,13 +9,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery feed json}, which feeds lease updates from JSON lines. */
 @Command(
@@ -49,10 +47,8 @@ import picocli.CommandLine.Spec;
           + "\"cltt\":1764000000}' | bindery feed json -"
     },
     mixinStandardHelpOptions = true)
-public final class FeedJsonCommand implements Callable<Integer> {
+public final class FeedJsonCommand extends BaseCommand {
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
@@ -83,7 +79,7 @@ public final class FeedJsonCommand implements Callable<Integer> {
               updates,
               arguments.feederId("json", "json"),
               arguments.api(),
-              spec.commandLine().getErr(),
+              err(),
               invocation.terminal(),
               isSync);
       ExitCode code = runner.run();

@@ -1,6 +1,7 @@
 package bindery.cli.feed;
 
 import bindery.apiclient.ServerList;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -19,16 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery feed kea-csv}, which feeds Kea's memfile lease file. */
 @Command(
@@ -46,10 +44,8 @@ import picocli.CommandLine.Spec;
           + " --server n2"
     },
     mixinStandardHelpOptions = true)
-public final class FeedKeaCsvCommand implements Callable<Integer> {
+public final class FeedKeaCsvCommand extends BaseCommand {
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
@@ -95,7 +91,7 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    CommandLine command = spec.commandLine();
+    CommandLine command = commandLine();
     Set<KeaRequirement> accepted = CheckArguments.parseAccepted(command, acceptedNames);
     KeaSettingsReader reader =
         check.reader(
@@ -156,18 +152,13 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
           followArguments
               .lastLeaseFile()
               .orElse(LeaseFileChecks.defaultFile(invocation.environment()));
-      warn(problem + "; assuming " + guess);
+      printMessage("Warning: " + problem + "; assuming " + guess);
       return guess;
     }
   }
 
-  private void warn(String text) {
-    spec.commandLine().getErr().println("Warning: " + text);
-    spec.commandLine().getErr().flush();
-  }
-
   private int follow(Path file, FeederId feeder, KeaChecker checker) throws Exception {
-    CommandLine command = spec.commandLine();
+    CommandLine command = commandLine();
     FileTailRunner runner =
         new FileTailRunner(
             followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
@@ -182,7 +173,8 @@ public final class FeedKeaCsvCommand implements Callable<Integer> {
             arguments.api(),
             command.getErr());
     if (keaConfig == null && controlSocket == null) {
-      warn("Kea's settings are not checked without --kea-config or --control-socket");
+      printMessage(
+          "Warning: Kea's settings are not checked without --kea-config or --control-socket");
     }
     try (ServerList servers = arguments.api().servers();
         FindingReporter findings =

@@ -3,6 +3,7 @@ package bindery.cli.feed;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
@@ -24,7 +25,6 @@ import bindery.model.HostPort;
 import bindery.model.ListenAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,7 +34,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +42,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery feed kea-ha}, which feeds updates as Kea's HA backup server. */
 @Command(
@@ -66,15 +62,13 @@ import picocli.CommandLine.Spec;
           + " n2 --server n3"
     },
     mixinStandardHelpOptions = true)
-public final class FeedKeaHaCommand implements Callable<Integer> {
+public final class FeedKeaHaCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(FeedKeaHaCommand.class);
 
   /** The shutdown timeout; longer than the connector waits for in-flight updates. */
   private static final Duration STOP_TIMEOUT = HaConnector.CLOSE_TIMEOUT.plusSeconds(2);
 
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
@@ -134,7 +128,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   }
 
   private <T> Optional<T> find(KeaHaOption option, Class<T> type) {
-    Object value = spec.findOption(option.flag()).getValue();
+    Object value = commandLine().getCommandSpec().findOption(option.flag()).getValue();
     return Optional.ofNullable(type.cast(value));
   }
 
@@ -148,7 +142,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
       return runCheck();
     }
     if (list(KeaHaOption.KEA).isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "Missing required option: '--kea=URL'");
+      throw usageError("Missing required option: '--kea=URL'");
     }
     HaOptions options = options();
     Optional<InetSocketAddress> httpAddress = Optional.ofNullable(http).map(this::httpAddress);
@@ -157,14 +151,13 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
           "event=kea_listener_remote --listen is not a loopback address; {}",
           HaOptions.REMOTE_RISK);
     }
-    PrintWriter err = spec.commandLine().getErr();
     CompletableFuture<Optional<ApiException>> termination = new CompletableFuture<>();
     return LongRunningCommand.run(
-        () -> runConnector(options, httpAddress, termination, err),
+        () -> runConnector(options, httpAddress, termination),
         () -> termination.complete(Optional.empty()),
         () -> Optional.ofNullable(runningConnector).ifPresent(HaConnector::requestReconciliation),
         STOP_TIMEOUT,
-        err);
+        err());
   }
 
   private int runCheck() throws InterruptedException {
@@ -172,10 +165,10 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
     HaPeerChecks checks =
         new HaPeerChecks(listenAddress(true, problems).getPort(), keaUrls(problems), () -> 0);
     if (!problems.isEmpty()) {
-      throw new InvalidOptionsException(spec.commandLine(), problems);
+      throw new InvalidOptionsException(commandLine(), problems);
     }
     return CheckArguments.run(
-        spec.commandLine(),
+        commandLine(),
         check.reader(
             find(KeaHaOption.CONTROL_SOCKET, Path.class),
             find(KeaHaOption.CONFIGURATION, Path.class),
@@ -187,8 +180,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   private Integer runConnector(
       HaOptions options,
       Optional<InetSocketAddress> httpAddress,
-      CompletableFuture<Optional<ApiException>> termination,
-      PrintWriter err)
+      CompletableFuture<Optional<ApiException>> termination)
       throws CommandException, IOException, InterruptedException, ExecutionException {
     Optional<ApiException> failure;
     try (ServerList servers = arguments.api().servers();
@@ -206,14 +198,14 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
       findings.start();
       watchdog.start(invocation.environment());
       Closeable pages = httpAddress.isEmpty() ? () -> {} : servePages(connector, httpAddress.get());
-      err.println(
+      printMessage(
           "listening for Kea on "
               + connector.address().getAddress().getHostAddress()
               + " port "
               + connector.address().getPort()
               + "; feeding source "
               + options.source());
-      err.flush();
+
       try (pages) {
         SystemdNotifier.of(invocation.environment()).notifyReady();
         failure = termination.get();
@@ -239,7 +231,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
     try {
       return ListenAddress.of(HostPort.parse(text));
     } catch (IllegalArgumentException e) {
-      throw new InvalidOptionsException(spec.commandLine(), List.of("--http: " + e.getMessage()));
+      throw new InvalidOptionsException(commandLine(), List.of("--http: " + e.getMessage()));
     }
   }
 
@@ -296,7 +288,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    throw new InvalidOptionsException(spec.commandLine(), problems);
+    throw new InvalidOptionsException(commandLine(), problems);
   }
 
   private List<String> list(KeaHaOption option) {
@@ -304,7 +296,7 @@ public final class FeedKeaHaCommand implements Callable<Integer> {
   }
 
   private Set<KeaRequirement> accepted() {
-    return CheckArguments.parseAccepted(spec.commandLine(), list(KeaHaOption.ACCEPT));
+    return CheckArguments.parseAccepted(commandLine(), list(KeaHaOption.ACCEPT));
   }
 
   private List<URI> keaUrls(List<String> problems) {

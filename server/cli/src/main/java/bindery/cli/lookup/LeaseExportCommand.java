@@ -213,17 +213,16 @@ final class LeaseExportCommand extends LookupCommand {
   }
 
   private ExitCode report(LookupSummary summary) {
-    err()
-        .println(
-            "exported "
-                + Plural.of(summary.getResults(), "lease")
-                + " as of "
-                + LeaseFields.time(summary.getTime())
-                + " (revision "
-                + summary.getRevision()
-                + ", node "
-                + summary.getNode()
-                + ")");
+    printMessage(
+        "exported "
+            + Plural.of(summary.getResults(), "lease")
+            + " as of "
+            + LeaseFields.time(summary.getTime())
+            + " (revision "
+            + summary.getRevision()
+            + ", node "
+            + summary.getNode()
+            + ")");
     printWarnings(summary);
     return summary.getWarningsCount() > 0 ? ExitCode.INCOMPLETE : ExitCode.OK;
   }

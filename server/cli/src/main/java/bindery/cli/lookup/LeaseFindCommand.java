@@ -128,22 +128,20 @@ final class LeaseFindCommand extends SearchCommand {
     String none = found.getLastPeriodsCount() > 0 ? "no current lease" : "nothing";
     boolean isEmpty = summary.getResults() == 0;
     boolean isUncertain = isEmpty && summary.getWarningsCount() > 0;
-    err()
-        .println(
-            (isEmpty ? none : Plural.of(summary.getResults(), "lease"))
-                + " found for "
-                + subject(found.getInterpretationsList(), found.getMatchedList())
-                + (isUncertain ? ", but the cluster's data is incomplete" : ""));
+    printMessage(
+        (isEmpty ? none : Plural.of(summary.getResults(), "lease"))
+            + " found for "
+            + subject(found.getInterpretationsList(), found.getMatchedList())
+            + (isUncertain ? ", but the cluster's data is incomplete" : ""));
     if (summary.getExpiredOmitted() > found.getLastPeriodsCount()) {
-      err()
-          .println(
-              "omitted "
-                  + Plural.of(summary.getExpiredOmitted(), "expired lease")
-                  + "; add --expired to show expired leases");
+      printMessage(
+          "omitted "
+              + Plural.of(summary.getExpiredOmitted(), "expired lease")
+              + "; add --expired to show expired leases");
     }
     printWarnings(summary);
     if (summary.getTruncated()) {
-      err().println("Warning: more leases match; raise --limit, or use bindery lease export");
+      printMessage("Warning: more leases match; raise --limit, or use bindery lease export");
     }
     if (isUncertain || summary.getTruncated()) {
       return ExitCode.INCOMPLETE;

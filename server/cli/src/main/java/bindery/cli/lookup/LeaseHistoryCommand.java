@@ -109,31 +109,28 @@ final class LeaseHistoryCommand extends SearchCommand {
     boolean hasUnknown = history.getUnknownCount() > 0;
     ExitCode exitCode;
     if (history.getPeriodsList().stream().anyMatch(period -> !period.getUncertain())) {
-      err()
-          .println(
-              Plural.of(history.getPeriodsCount(), "period")
-                  + " found for "
-                  + subject
-                  + (hasUnknown ? "; the records are incomplete where marked unknown" : ""));
+      printMessage(
+          Plural.of(history.getPeriodsCount(), "period")
+              + " found for "
+              + subject
+              + (hasUnknown ? "; the records are incomplete where marked unknown" : ""));
       exitCode = ExitCode.OK;
     } else if (hasUnknown || history.getSummary().getTruncated()) {
-      err()
-          .println(
-              "the cluster does not know "
-                  + (isSubscriber ? "the leases of " : "who held ")
-                  + subject
-                  + (history.getVacantCount() > 0 ? " where marked unknown" : "")
-                  + (history.getPeriodsCount() > 0 ? "; only the last known holder is shown" : ""));
+      printMessage(
+          "the cluster does not know "
+              + (isSubscriber ? "the leases of " : "who held ")
+              + subject
+              + (history.getVacantCount() > 0 ? " where marked unknown" : "")
+              + (history.getPeriodsCount() > 0 ? "; only the last known holder is shown" : ""));
       exitCode = ExitCode.INCOMPLETE;
     } else {
-      err().println((isSubscriber ? "no lease for " : "nobody held ") + subject);
+      printMessage((isSubscriber ? "no lease for " : "nobody held ") + subject);
       exitCode = ExitCode.NOTHING_FOUND;
     }
     printWarnings(history.getSummary());
     if (history.getSummary().getTruncated()) {
-      err()
-          .println(
-              "Warning: periods are missing, because there are too many; narrow the range with --from and --to");
+      printMessage(
+          "Warning: periods are missing, because there are too many; narrow the range with --from and --to");
       return ExitCode.INCOMPLETE;
     }
     return exitCode;

@@ -5,6 +5,7 @@ import bindery.apiclient.LookupClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -13,22 +14,16 @@ import bindery.command.TableWriter;
 import bindery.v1.LookupSummary;
 import bindery.v1.ScanProgress;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Base class of the lookup commands: connects, shows the progress of a scan, and maps errors. */
 @Command(mixinStandardHelpOptions = true, abbreviateSynopsis = true)
-abstract class LookupCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+abstract class LookupCommand extends BaseCommand {
   @Mixin private ApiArguments api = new ApiArguments();
 
   private final Invocation invocation;
@@ -58,18 +53,6 @@ abstract class LookupCommand implements Callable<Integer> {
       out().flush();
       err().flush();
     }
-  }
-
-  final PrintWriter out() {
-    return spec.commandLine().getOut();
-  }
-
-  final PrintWriter err() {
-    return spec.commandLine().getErr();
-  }
-
-  final ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 
   final boolean isOutputTerminal() {
@@ -115,6 +98,6 @@ abstract class LookupCommand implements Callable<Integer> {
   }
 
   final void printWarnings(LookupSummary summary) {
-    summary.getWarningsList().forEach(warning -> err().println("Warning: " + warning));
+    summary.getWarningsList().forEach(warning -> printMessage("Warning: " + warning));
   }
 }

@@ -51,33 +51,31 @@ final class RelayListCommand extends LookupCommand {
     }
     out().flush();
     if (response.getRelaysCount() == 0) {
-      err().println("no binding came through a relay");
+      printMessage("no binding came through a relay");
     }
     if (response.getLastQueriesCount() == 0 && response.getUnreachableNodesCount() == 0) {
-      err().println("no leasequery has ended since the nodes started");
+      printMessage("no leasequery has ended since the nodes started");
     }
     if (format == ReportFormat.table && response.getBindings() > 0) {
-      err()
-          .println(
-              "relay data is stored for "
-                  + response.getBindingsWithRelayData()
-                  + " of "
-                  + Plural.of(response.getBindings(), "binding")
-                  + (response.getBindingsWithRelayData() < response.getBindings()
-                      ? "; routers get no next hop for the others (Kea: store-extended-info, from each client's next renewal)"
-                      : ""));
+      printMessage(
+          "relay data is stored for "
+              + response.getBindingsWithRelayData()
+              + " of "
+              + Plural.of(response.getBindings(), "binding")
+              + (response.getBindingsWithRelayData() < response.getBindings()
+                  ? "; routers get no next hop for the others (Kea: store-extended-info, from each client's next renewal)"
+                  : ""));
     }
     printWarnings(response.getSummary());
     if (response.getSummary().getTruncated()) {
-      err().println("Warning: there are too many relays or links, so some are not listed");
+      printMessage("Warning: there are too many relays or links, so some are not listed");
     }
     for (UnreachableNode node : response.getUnreachableNodesList()) {
-      err()
-          .println(
-              "Warning: the queries at node "
-                  + node.getNode()
-                  + " are missing, because it could not be reached: "
-                  + node.getReason());
+      printMessage(
+          "Warning: the queries at node "
+              + node.getNode()
+              + " are missing, because it could not be reached: "
+              + node.getReason());
     }
     return response.getUnreachableNodesCount() > 0 || response.getSummary().getTruncated()
         ? ExitCode.INCOMPLETE

@@ -99,7 +99,7 @@ abstract class SearchCommand extends LookupCommand {
 
   final void printInterpretations(List<String> interpretations) {
     if (isVerbose) {
-      interpretations.forEach(text -> err().println("searched for " + VisibleText.of(text)));
+      interpretations.forEach(text -> printMessage("searched for " + VisibleText.of(text)));
     }
   }
 

@@ -2,17 +2,13 @@ package bindery.cli.node;
 
 import bindery.base.DevPorts;
 import bindery.base.StateDirectory;
+import bindery.command.BaseCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery dev}, which runs a local cluster with one process per node. */
 @Command(
@@ -27,8 +23,7 @@ import picocli.CommandLine.Spec;
       "To restart a node: bindery node --config DIR/nI/bindery.yaml"
     },
     mixinStandardHelpOptions = true)
-public final class DevCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class DevCommand extends BaseCommand {
 
   @Option(
       names = "--nodes",
@@ -60,27 +55,24 @@ public final class DevCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (nodes < 1 || nodes > DevPorts.NODES_MAX) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--nodes " + nodes + " (expected 1.." + DevPorts.NODES_MAX + ", such as --nodes 3)");
     }
     Path directory =
         dir == null ? StateDirectory.of(System.getenv()).resolve("dev") : dir.toAbsolutePath();
     DevLayout layout = new DevLayout(directory.normalize(), nodes, basePort);
     if (basePort < 1 || layout.highestPort() > 65_535) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--base-port "
               + basePort
               + " (expected a value that keeps all node ports within 1..65535)");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    try (DevCluster cluster = DevCluster.start(mainClass, layout, err)) {
+    try (DevCluster cluster = DevCluster.start(mainClass, layout, err())) {
       cluster.awaitReady();
       return cluster.awaitExit();
     } catch (IOException e) {
-      err.println("Error: " + e.getMessage());
-      err.flush();
+      printMessage("Error: " + e.getMessage());
+
       return CommandLine.ExitCode.SOFTWARE;
     }
   }

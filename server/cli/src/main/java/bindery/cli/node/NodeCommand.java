@@ -1,6 +1,7 @@
 package bindery.cli.node;
 
 import bindery.base.DaemonThreads;
+import bindery.command.BaseCommand;
 import bindery.command.ReloadSignal;
 import bindery.command.SystemdNotifier;
 import bindery.node.ComponentOptions;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery node}, which runs one node until it is stopped. */
 @Command(
@@ -55,10 +54,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
-public final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(names = "--config", paramLabel = "FILE", description = "Configuration file (YAML).")
   private @Nullable Path config;
@@ -99,8 +96,8 @@ public final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (printSample) {
-      spec.commandLine().getOut().print(SampleConfig.generate());
-      spec.commandLine().getOut().flush();
+      out().print(SampleConfig.generate());
+      out().flush();
       return 0;
     }
     NodeConfig loaded;
@@ -108,35 +105,30 @@ public final class NodeCommand implements Callable<Integer> {
     try {
       loaded = source.load();
     } catch (ConfigException e) {
-      e.problems().forEach(problem -> spec.commandLine().getErr().println("Error: " + problem));
-      spec.commandLine().getErr().flush();
+      e.problems().forEach(problem -> printMessage("Error: " + problem));
       return CommandLine.ExitCode.USAGE;
     }
     List<String> fileProblems = loaded.fileProblems();
     if (!fileProblems.isEmpty()) {
-      fileProblems.forEach(
-          fileProblem -> spec.commandLine().getErr().println("Error: " + fileProblem));
-      spec.commandLine().getErr().flush();
+      fileProblems.forEach(fileProblem -> printMessage("Error: " + fileProblem));
       return CommandLine.ExitCode.USAGE;
     }
     Optional<String> memoryError =
         DirectMemoryCheck.findError(
             DirectMemoryCheck.maxDirectMemory(), ComponentOptions.limits(loaded));
     if (check) {
-      loaded.warnings().forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
-      LoopbackWarnings.of(loaded)
-          .forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
+      loaded.warnings().forEach(w -> printMessage("Warning: " + w));
+      LoopbackWarnings.of(loaded).forEach(w -> printMessage("Warning: " + w));
       // Only a warning: the node may be started with other JVM options than this check.
-      memoryError.ifPresent(w -> spec.commandLine().getErr().println("Warning: " + w));
+      memoryError.ifPresent(w -> printMessage("Warning: " + w));
       MemberDnsCheck.findUnresolved(loaded.identity().members())
-          .forEach(w -> spec.commandLine().getErr().println("Warning: " + w));
-      spec.commandLine().getOut().println("OK");
-      spec.commandLine().getOut().flush();
+          .forEach(w -> printMessage("Warning: " + w));
+      out().println("OK");
+      out().flush();
       return 0;
     }
     if (memoryError.isPresent()) {
-      spec.commandLine().getErr().println("Error: " + memoryError.get());
-      spec.commandLine().getErr().flush();
+      printMessage("Error: " + memoryError.get());
       return CommandLine.ExitCode.USAGE;
     }
     return run(source, loaded);
@@ -170,8 +162,7 @@ public final class NodeCommand implements Callable<Integer> {
     } catch (NodeStartException e) {
       LOG.error(
           "event=start_failed {}; the node could not start and exits with code 1", e.getMessage());
-      spec.commandLine().getErr().println("Error: " + e.getMessage());
-      spec.commandLine().getErr().flush();
+      printMessage("Error: " + e.getMessage());
       return CommandLine.ExitCode.SOFTWARE;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -189,7 +180,7 @@ public final class NodeCommand implements Callable<Integer> {
   private Map<String, String> flags() {
     Map<String, String> flags = new HashMap<>();
     for (Setting<?> setting : NodeSettings.all()) {
-      String text = spec.findOption(setting.flag()).getValue();
+      String text = commandLine().getCommandSpec().findOption(setting.flag()).getValue();
       if (text != null) {
         flags.put(setting.key(), text);
       }

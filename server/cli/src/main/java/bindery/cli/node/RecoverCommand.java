@@ -1,5 +1,6 @@
 package bindery.cli.node;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.node.config.SettingType;
@@ -11,14 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code bindery recover}, which creates a new cluster from a surviving member's data
@@ -38,8 +37,7 @@ import picocli.CommandLine.Spec;
       "Example: bindery recover /var/lib/bindery --into /var/lib/bindery-new --node m1 --lost n2,n3"
     },
     mixinStandardHelpOptions = true)
-public final class RecoverCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class RecoverCommand extends BaseCommand {
 
   @Parameters(
       index = "0",
@@ -79,14 +77,11 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException, IOException {
-    String clusterName = cluster;
     QuorumLossRecovery.Target target =
         new QuorumLossRecovery.Target(
             into,
-            clusterName == null
-                ? Optional.empty()
-                : Optional.of(parseName(spec, "--cluster", clusterName)),
-            parseName(spec, "--node", node));
+            Optional.ofNullable(cluster).map(text -> parseName(commandLine(), "--cluster", text)),
+            parseName(commandLine(), "--node", node));
     QuorumLossRecovery.RecoveryResult recovered;
     try {
       recovered = QuorumLossRecovery.recover(data, Set.copyOf(lost), target);
@@ -110,7 +105,7 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private void printResult(QuorumLossRecovery.RecoveryResult recovered) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     SnapshotVerifyCommand.printReport(recovered.report(), out);
     out.println("flushed " + recovered.flushedIndex());
     out.println("from-log " + recovered.replayedEntries());
@@ -121,22 +116,21 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private void printNextSteps(QuorumLossRecovery.RecoveryResult recovered) {
-    PrintWriter err = spec.commandLine().getErr();
-    recovered.warnings().forEach(warning -> err.println("Warning: " + warning));
-    err.println(
+    recovered.warnings().forEach(warning -> printMessage("Warning: " + warning));
+    printMessage(
         "created "
             + into
             + " for node "
             + node
             + ", up to revision "
             + recovered.report().revision());
-    err.println("The last entries recovered from the Raft log may never have been acknowledged.");
-    err.println("Updates that only the lost members had are missing until the feeders resync.");
-    err.println("Next:");
-    err.println(
+    printMessage("The last entries recovered from the Raft log may never have been acknowledged.");
+    printMessage("Updates that only the lost members had are missing until the feeders resync.");
+    printMessage("Next:");
+    printMessage(
         "1. Make sure that no node of the old cluster ever runs again: both clusters use the same"
             + " DUID.");
-    err.println(
+    printMessage(
         "2. Move "
             + data
             + " away and keep it unchanged. Move "
@@ -144,24 +138,21 @@ public final class RecoverCommand implements Callable<Integer> {
             + " to its place, and make the node's user its owner (chown -R). Start "
             + node
             + " with itself as the only member.");
-    err.println(
+    printMessage(
         "3. Point every feeder at the new node. Each feeder resyncs automatically; bindery source"
             + " list shows the progress.");
-    err.println(
+    printMessage(
         "4. Start each further node with an empty data directory, a new name and join: true; then"
             + " run bindery member add and bindery member promote.");
-    err.flush();
   }
 
   /** Validates a node or cluster name that was given as that option. */
-  static String parseName(CommandSpec spec, String option, String text) {
+  static String parseName(CommandLine command, String option, String text) {
     try {
       return SettingType.NAME.parser().apply(text);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
-          spec.commandLine(),
-          option + ": \"" + text + "\" (expected " + SettingType.NAME.expected() + ")",
-          e);
+          command, option + ": \"" + text + "\" (expected " + SettingType.NAME.expected() + ")", e);
     }
   }
 }

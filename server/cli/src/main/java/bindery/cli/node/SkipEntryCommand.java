@@ -1,5 +1,6 @@
 package bindery.cli.node;
 
+import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.raft.storage.OfflineEntrySkipper;
 import bindery.raft.storage.OfflineEntrySkipper.Candidates;
@@ -7,12 +8,9 @@ import bindery.raft.storage.OfflineEntrySkipper.LoggedEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery skip-entry}, which skips a log entry that no member can apply. */
 @Command(
@@ -31,8 +29,7 @@ import picocli.CommandLine.Spec;
       "         bindery skip-entry /var/lib/bindery 4711"
     },
     mixinStandardHelpOptions = true)
-public final class SkipEntryCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SkipEntryCommand extends BaseCommand {
 
   @Parameters(index = "0", paramLabel = "DATA", description = "Data directory of the node.")
   private Path data = Path.of("");
@@ -47,23 +44,21 @@ public final class SkipEntryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter out = out();
     String entryName = entry;
     if (entryName == null) {
       Candidates candidates = OfflineEntrySkipper.candidates(data);
       candidates.entries().forEach(candidate -> out.println(describe(candidate)));
       candidates
           .damage()
-          .ifPresent(damage -> err.println("Warning: the Raft log is damaged: " + damage));
+          .ifPresent(damage -> printMessage("Warning: the Raft log is damaged: " + damage));
     } else {
       out.println("skipped " + OfflineEntrySkipper.skip(data, entryName));
-      err.println(
+      printMessage(
           "This node will skip the entry from its next start. Run the same command on every other"
               + " member before you start any of them.");
     }
     out.flush();
-    err.flush();
     return ExitCode.OK.number();
   }
 

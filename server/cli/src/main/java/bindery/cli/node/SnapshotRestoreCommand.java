@@ -1,20 +1,17 @@
 package bindery.cli.node;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.raft.storage.SnapshotRestore;
 import bindery.store.model.StoreException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery snapshot restore}, which creates a new cluster's first node. */
 @Command(
@@ -31,8 +28,7 @@ import picocli.CommandLine.Spec;
       "Example: bindery snapshot restore bindery.snapshot --data /var/lib/bindery --node n1"
     },
     mixinStandardHelpOptions = true)
-public final class SnapshotRestoreCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SnapshotRestoreCommand extends BaseCommand {
 
   @Parameters(index = "0", paramLabel = "FILE", description = "Snapshot file.")
   private Path file = Path.of("");
@@ -64,16 +60,14 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
               file,
               data,
               Optional.ofNullable(cluster)
-                  .map(text -> RecoverCommand.parseName(spec, "--cluster", text)),
-              RecoverCommand.parseName(spec, "--node", node));
-      SnapshotVerifyCommand.printReport(restored.report(), spec.commandLine().getOut());
+                  .map(text -> RecoverCommand.parseName(commandLine(), "--cluster", text)),
+              RecoverCommand.parseName(commandLine(), "--node", node));
+      SnapshotVerifyCommand.printReport(restored.report(), out());
     } catch (StoreException e) {
       throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
+    printMessage(
         "restored into " + data + " for node " + node + " of cluster " + restored.cluster());
-    err.flush();
     return ExitCode.OK.number();
   }
 }

@@ -7,6 +7,7 @@ import bindery.base.DurableFiles;
 import bindery.base.Plural;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -16,7 +17,6 @@ import bindery.store.tool.StoreVerifier;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,15 +25,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code bindery snapshot save}, which downloads a snapshot of a node's store to a file.
@@ -51,8 +47,7 @@ import picocli.CommandLine.Spec;
       "         bindery snapshot save /srv/backups --keep 7 --server n1,n2,n3"
     },
     mixinStandardHelpOptions = true)
-public final class SnapshotSaveCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SnapshotSaveCommand extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -136,18 +131,8 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
     return file.toString().equals("-");
   }
 
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
-  }
-
-  private void report(String line) {
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(line);
-    err.flush();
-  }
-
   private void reportSaved(long revision, Path saved) throws IOException {
-    report(
+    printMessage(
         "saved revision "
             + revision
             + " to "
@@ -176,7 +161,8 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
     try {
       BackupMetricsFile.write(metricsFile, file, hasFailed, Instant.now());
     } catch (IOException e) {
-      report("Warning: cannot write " + metricsFile + " (expected a writable directory): " + e);
+      printMessage(
+          "Warning: cannot write " + metricsFile + " (expected a writable directory): " + e);
     }
   }
 
@@ -190,7 +176,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
     List<ServerList> nodes = api.individualServers();
     try (BackupDirectory directory = BackupDirectory.open(file)) {
       Path saved = saveFromAnyNode(nodes, directory);
-      directory.rotate(saved, count).forEach(old -> report("deleted " + old));
+      directory.rotate(saved, count).forEach(old -> printMessage("deleted " + old));
     } finally {
       nodes.forEach(ServerList::close);
     }
@@ -208,7 +194,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
           var unused = download(node, out);
         }
         long revision = verify(download, node).revision();
-        problems.forEach(problem -> report("Warning: " + problem));
+        problems.forEach(problem -> printMessage("Warning: " + problem));
         Path saved = directory.add(download, Instant.now());
         reportSaved(revision, saved);
         return saved;
@@ -244,7 +230,7 @@ public final class SnapshotSaveCommand implements Callable<Integer> {
     try {
       long revision = download(invocation.out());
       invocation.out().flush();
-      report("saved revision " + revision + " to standard output");
+      printMessage("saved revision " + revision + " to standard output");
     } catch (IOException e) {
       // StandardOutput has recorded the failure; CommandRunner reports it and sets the exit code.
     }

@@ -1,5 +1,6 @@
 package bindery.cli.node;
 
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.raft.storage.SnapshotRestore;
@@ -9,11 +10,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery snapshot verify}, which checks a snapshot or a stopped store. */
 @Command(
@@ -29,8 +27,7 @@ import picocli.CommandLine.Spec;
       "         bindery snapshot verify /var/lib/bindery"
     },
     mixinStandardHelpOptions = true)
-public final class SnapshotVerifyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SnapshotVerifyCommand extends BaseCommand {
 
   @Parameters(
       index = "0",
@@ -49,7 +46,7 @@ public final class SnapshotVerifyCommand implements Callable<Integer> {
     } catch (StoreException e) {
       throw new CommandException(ExitCode.UNHEALTHY, String.valueOf(e.getMessage()), e);
     }
-    printReport(report, spec.commandLine().getOut());
+    printReport(report, out());
     return report.errors().isEmpty() ? ExitCode.OK.number() : ExitCode.UNHEALTHY.number();
   }
 

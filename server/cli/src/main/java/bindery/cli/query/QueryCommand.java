@@ -4,6 +4,7 @@ import bindery.argument.ArgumentConverters;
 import bindery.argument.ServerArguments;
 import bindery.argument.ServerArguments.Mode;
 import bindery.cli.print.QueryFormat;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.CommandSuggester;
 import bindery.command.ExitCode;
@@ -19,15 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements the {@code bindery query} subcommands: validates the options, runs the leasequery and
@@ -47,13 +45,11 @@ import picocli.CommandLine.Spec;
       "7:No server was reachable.",
       "141:The output pipe was closed."
     })
-public abstract sealed class QueryCommand implements Callable<Integer> {
+public abstract sealed class QueryCommand extends BaseCommand {
   /** The key that means "read keys from standard input". */
   private static final String STANDARD_INPUT = "-";
 
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private QueryArguments arguments = new QueryArguments();
 
@@ -91,7 +87,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws CommandException, InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter err = err();
     try {
       ExitCode exitCode = run(err);
       if (exitCode == ExitCode.UNREACHABLE) {
@@ -129,7 +125,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         case DIFF -> new MultiServerQueryRunner(plan).compare();
       };
     } catch (IllegalArgumentException | QueryKeyReader.BadKeyException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+      throw new ParameterException(commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -163,7 +159,7 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
         multipleQueries,
         output,
         servers.slack(),
-        spec.commandLine().getOut(),
+        out(),
         err);
   }
 
@@ -190,7 +186,9 @@ public abstract sealed class QueryCommand implements Callable<Integer> {
               + CommandSuggester.suggestForKey(key)
                   .filter(
                       suggestion ->
-                          !(suggestion + " ").contains(spec.qualifiedName() + " " + key + " "))
+                          !(suggestion + " ")
+                              .contains(
+                                  commandLine().getCommandSpec().qualifiedName() + " " + key + " "))
                   .map(suggestion -> "; did you mean: " + suggestion + "?")
                   .orElse(""),
           e);

@@ -9,6 +9,7 @@ import bindery.argument.TlsLayer;
 import bindery.client.ClientOptions;
 import bindery.client.QueryResult;
 import bindery.client.Requestor;
+import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
@@ -31,13 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code bindery routes}, which routes delegated prefixes on a Linux relay. */
 @Command(
@@ -64,13 +62,11 @@ import picocli.CommandLine.Spec;
       "6:With --dry-run: the answer is incomplete.",
       "7:With --dry-run: no server is reachable."
     })
-public final class RoutesCommand implements Callable<Integer> {
+public final class RoutesCommand extends BaseCommand {
   /** The shutdown timeout; long enough for a running {@code ip} command to finish. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final Invocation invocation;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--server",
@@ -209,8 +205,7 @@ public final class RoutesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    PrintWriter err = spec.commandLine().getErr();
-    try (RouteService service = new RouteService(options(err))) {
+    try (RouteService service = new RouteService(options(err()))) {
       if (isDryRun) {
         return dryRun(service).number();
       }
@@ -222,13 +217,13 @@ public final class RoutesCommand implements Callable<Integer> {
           service::close,
           service::requestResync,
           STOP_TIMEOUT,
-          err);
+          err());
     }
   }
 
   private ExitCode dryRun(RouteService service)
       throws CommandException, IOException, InterruptedException {
-    Optional<QueryResult> failure = service.print(spec.commandLine().getOut());
+    Optional<QueryResult> failure = service.print(out());
     if (failure.isEmpty()) {
       return ExitCode.OK;
     }
@@ -291,7 +286,7 @@ public final class RoutesCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    throw new InvalidOptionsException(spec.commandLine(), problems);
+    throw new InvalidOptionsException(commandLine(), problems);
   }
 
   private static InetSocketAddress httpAddress(String text) {
