@@ -4,8 +4,6 @@ import io.grpc.Status;
 
 /** Thrown when a call to a node's gRPC API fails, is refused or gets no response. */
 public final class ApiException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   public enum Kind {
     /** No server was reachable, or none had a leader, within the timeout. */
     UNREACHABLE,

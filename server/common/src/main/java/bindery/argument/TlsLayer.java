@@ -75,8 +75,6 @@ public final class TlsLayer implements SocketLayer {
 
   /** Thrown when the node closes without giving a reason, as it also does if it has no TLS. */
   private static final class ClosedBeforeHandshakeException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     ClosedBeforeHandshakeException() {
       super(LeasequeryClient.CLOSED_AT_ONCE);
     }

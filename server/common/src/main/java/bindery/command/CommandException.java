@@ -4,11 +4,8 @@ import java.util.List;
 
 /** Carries the exit code and the messages of a failure that the user can act on. */
 public final class CommandException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final ExitCode exitCode;
 
-  @SuppressWarnings("serial") // never serialized
   private final List<String> problems;
 
   public CommandException(ExitCode exitCode, String message) {

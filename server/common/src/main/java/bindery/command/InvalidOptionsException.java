@@ -6,9 +6,6 @@ import picocli.CommandLine.ParameterException;
 
 /** Reports several invalid command-line options at once, each on its own line. */
 public final class InvalidOptionsException extends ParameterException {
-  private static final long serialVersionUID = 1L;
-
-  @SuppressWarnings("serial") // never serialized
   private final List<String> problems;
 
   public InvalidOptionsException(CommandLine command, List<String> problems) {

@@ -8,16 +8,7 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 
 /** Exposes a {@link Timings} as a Prometheus histogram, read at scrape time. */
-final class TimingsCollector implements Collector {
-  private final String name;
-  private final String help;
-  private final Timings timings;
-
-  TimingsCollector(String name, String help, Timings timings) {
-    this.name = name;
-    this.help = help;
-    this.timings = timings;
-  }
+record TimingsCollector(String name, String help, Timings timings) implements Collector {
 
   @Override
   public MetricSnapshot collect() {

@@ -30,10 +30,9 @@ public final class TlsRejectionLog {
   private final LongSupplier nanos;
   private final LineLimit lines;
 
-  @GuardedBy("this") private final Map<String, Rejection> known =
+  @GuardedBy("this")
+  private final Map<String, Rejection> known =
       new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Rejection> eldest) {
           return size() > KNOWN_MAX;

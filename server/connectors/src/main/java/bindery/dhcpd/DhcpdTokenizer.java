@@ -259,7 +259,5 @@ final class DhcpdTokenizer implements Closeable {
     in.close();
   }
 
-  static final class UnterminatedStringException extends Exception {
-    private static final long serialVersionUID = 1L;
-  }
+  static final class UnterminatedStringException extends Exception {}
 }

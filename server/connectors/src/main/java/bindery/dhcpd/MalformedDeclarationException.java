@@ -2,8 +2,6 @@ package bindery.dhcpd;
 
 /** Reports an invalid declaration in a dhcpd lease file, and what was expected. */
 final class MalformedDeclarationException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   MalformedDeclarationException(String message) {
     super(message);
   }

@@ -2,8 +2,6 @@ package bindery.feeder;
 
 /** Thrown when a tailer may have missed rows of a lease file, so that a full resync is required. */
 public final class GapException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   public GapException(String message) {
     super(message);
   }

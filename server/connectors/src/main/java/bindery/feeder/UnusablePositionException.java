@@ -2,8 +2,6 @@ package bindery.feeder;
 
 /** Thrown when a saved position is damaged or belongs to another tailer. */
 final class UnusablePositionException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   UnusablePositionException(String message) {
     super(message);
   }

@@ -7,8 +7,6 @@ import bindery.feeder.FeedEntry.Skipped;
  * and still counts as complete; see {@link Skipped}.
  */
 public final class InvalidClientException extends MalformedLeaseException {
-  private static final long serialVersionUID = 1L;
-
   InvalidClientException(int duidSize) {
     super(Skipped.invalidDuid(duidSize));
   }

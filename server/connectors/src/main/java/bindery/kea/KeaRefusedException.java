@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Reports an error result from Kea, with the server and the command. */
 public final class KeaRefusedException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   // Kea's result codes for an unknown command and for one that this peer may not send.
   private static final int UNSUPPORTED = 2;
   private static final int FORBIDDEN = 403;

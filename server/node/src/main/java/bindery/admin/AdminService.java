@@ -4,7 +4,6 @@ import bindery.grpc.GrpcErrors;
 import bindery.grpc.UnaryProposal;
 import bindery.log.v1.Command;
 import bindery.log.v1.SetCluster;
-import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.MemberChange;
 import bindery.store.StoreView;
@@ -67,10 +66,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
     response.onCompleted();
   }
 
-  private static ByteString toByteString(Bytes bytes) {
-    return ByteString.copyFrom(bytes.toArray());
-  }
-
   @Override
   public void prove(ProveRequest request, StreamObserver<ProveResponse> response) {
     probe.submit(response);
@@ -116,22 +111,20 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
     }
     try (StoreView view = replica.store().view()) {
       StoreVerifier.Report report = StoreVerifier.verify(view);
-      report
-          .errors()
-          .forEach(
-              error ->
-                  LOG.error(
-                      "event=store_fault {}; verification found this inconsistency in the store;"
-                          + " stop the node and rebuild the store (see store_fault in"
-                          + " docs/logs.md)",
-                      error));
+      for (String error : report.errors()) {
+        LOG.error(
+            "event=store_fault {}; verification found this inconsistency in the store;"
+                + " stop the node and rebuild the store (see store_fault in"
+                + " docs/logs.md)",
+            error);
+      }
       response.onNext(
           VerifyResponse.newBuilder()
               .setRevision(Math.max(0, report.revision()))
               .setBindings(report.bindings())
               .setLeases(report.leases())
               .addAllFaults(report.errors())
-              .setContentHash(toByteString(report.contentHash()))
+              .setContentHash(ByteString.copyFrom(report.contentHash().toArray()))
               .build());
       response.onCompleted();
     } catch (StoreException e) {

@@ -6,7 +6,6 @@ import bindery.admin.StatusResponseFactory;
 import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;
-import bindery.log.v1.Prefix;
 import bindery.model.HostPort;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
@@ -222,7 +221,7 @@ public final class StatusPageJson {
             ArrayNode prefixes = json.putArray("prefixes");
             link.getPrefixesList().stream()
                 .limit(PREFIXES_SHOWN_MAX)
-                .forEach(prefix -> prefixes.add(formatPrefix(prefix)));
+                .forEach(prefix -> prefixes.add(Topology.of(prefix).toString()));
           }
         });
     putGroups(
@@ -230,10 +229,6 @@ public final class StatusPageJson {
         "relays",
         bindingCensus.byRelay(),
         (relay, json) -> json.put("name", relay.toString()));
-  }
-
-  private static String formatPrefix(Prefix prefix) {
-    return Topology.of(prefix).toString();
   }
 
   private static <K> void putGroups(

@@ -4,8 +4,6 @@ import bindery.v1.RejectReason;
 
 /** Reports a feed item that fails a stateless check, and what was expected. */
 final class InvalidItemException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final RejectReason reason;
 
   InvalidItemException(RejectReason reason, String message) {

@@ -38,7 +38,7 @@ final class ApiServerChannel extends NioServerSocketChannel {
     for (Object each : incoming) {
       Channel connection = (Channel) each;
       if (connections.admit(connection)) {
-        connection.pipeline().addFirst(new HandshakeObserver(refusals, onHandshakeSuccess));
+        connection.pipeline().addFirst(new HandshakeObserver());
         accepted.add(connection);
       } else {
         // Not registered with an event loop yet.
@@ -49,14 +49,7 @@ final class ApiServerChannel extends NioServerSocketChannel {
   }
 
   /** Observes the handshake from the first bytes on, when the TLS handler is in the pipeline. */
-  private static final class HandshakeObserver extends ChannelInboundHandlerAdapter {
-    private final TlsRejectionLog refusals;
-    private final Consumer<Channel> onHandshakeSuccess;
-
-    HandshakeObserver(TlsRejectionLog refusals, Consumer<Channel> onHandshakeSuccess) {
-      this.refusals = refusals;
-      this.onHandshakeSuccess = onHandshakeSuccess;
-    }
+  private final class HandshakeObserver extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {

@@ -48,13 +48,9 @@ final class AuthorizationInterceptor implements ServerInterceptor {
       }
       return Contexts.interceptCall(caller.attachTo(Context.current()), call, headers, next);
     } catch (CertificateException e) {
-      return refuse(call, Status.UNAUTHENTICATED.withDescription(e.getMessage()));
+      refusals.write(clientAddress(call), String.valueOf(e.getMessage()));
+      return close(call, Status.UNAUTHENTICATED.withDescription(e.getMessage()));
     }
-  }
-
-  private <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status status) {
-    refusals.write(clientAddress(call), String.valueOf(status.getDescription()));
-    return close(call, status);
   }
 
   private static String clientAddress(ServerCall<?, ?> call) {

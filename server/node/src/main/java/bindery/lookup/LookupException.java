@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
  * unchecked because it aborts scans from within callbacks.
  */
 public final class LookupException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public enum Kind {
     /** The request cannot be parsed. */
     INVALID,

@@ -5,8 +5,6 @@ package bindery.query;
  * QueryTerminated with this exception's message (RFC 5460 5.5).
  */
 public final class ReadRefusedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public ReadRefusedException(String reason, Throwable cause) {
     super(reason, cause);
   }

@@ -4,7 +4,6 @@ import bindery.metric.CallbackMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
 
 /** Registers the {@code bindery_routes_*} Prometheus metrics of a relay's route service. */
 final class RouteMetrics {
@@ -17,21 +16,20 @@ final class RouteMetrics {
       DoubleSupplier subscribedCount,
       BooleanSupplier isKernelFailing) {
     CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_routes_");
-    Function<Function<RoutePlan.Stats, Number>, Double> read =
-        stat -> stat.apply(plan.stats()).doubleValue();
+
     metrics.gauge(
         "kept",
         "Routes to delegated prefixes that are installed in the kernel.",
-        () -> read.apply(RoutePlan.Stats::routes));
+        () -> plan.stats().routes());
     metrics.gauge(
         "wanted",
         "Routes to delegated prefixes that should be installed in the kernel.",
-        () -> read.apply(RoutePlan.Stats::wanted));
+        () -> plan.stats().wanted());
     metrics.gauge(
         "taken",
         "Delegated prefixes with a conflicting route that was added manually or by another"
             + " program.",
-        () -> read.apply(RoutePlan.Stats::conflicts));
+        () -> plan.stats().conflicts());
     metrics.gauge(
         "left_out",
         "Delegated prefixes that get no route; the log has the reasons.",
@@ -39,24 +37,21 @@ final class RouteMetrics {
     metrics.gauge(
         "failing",
         "Routes that are missing because the kernel refused to install them.",
-        () -> read.apply(RoutePlan.Stats::failing));
+        () -> plan.stats().failing());
     metrics.gauge(
         "held_back",
         "Routes that were missing from the last full answer, but are kept because removing them"
             + " would exceed --remove-limit.",
-        () -> read.apply(RoutePlan.Stats::heldBack));
-    metrics.counter(
-        "added", "Routes added to the kernel.", () -> read.apply(RoutePlan.Stats::added));
+        () -> plan.stats().heldBack());
+    metrics.counter("added", "Routes added to the kernel.", () -> (double) plan.stats().added());
     metrics.counter(
         "replaced",
         "Routes whose next hop, interface or expiry time was changed.",
-        () -> read.apply(RoutePlan.Stats::replaced));
+        () -> (double) plan.stats().replaced());
     metrics.counter(
-        "removed", "Routes removed from the kernel.", () -> read.apply(RoutePlan.Stats::removed));
+        "removed", "Routes removed from the kernel.", () -> (double) plan.stats().removed());
     metrics.counter(
-        "refused",
-        "Route changes that the kernel refused.",
-        () -> read.apply(RoutePlan.Stats::refused));
+        "refused", "Route changes that the kernel refused.", () -> (double) plan.stats().refused());
     metrics.gauge(
         "answered",
         "1 if a leasequery server answers this relay's queries, 0 otherwise.",

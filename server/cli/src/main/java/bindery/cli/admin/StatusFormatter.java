@@ -3,6 +3,7 @@ package bindery.cli.admin;
 import bindery.base.Plural;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.command.TableWriter;
+import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;
 import bindery.v1.SourceStatus;
@@ -237,18 +238,16 @@ final class StatusFormatter {
     ArrayNode sources = object.putArray("sources");
     status.getSourcesList().forEach(source -> put(sources.addObject(), source));
     ArrayNode jobs = object.putArray("jobs");
-    status
-        .getJobsList()
-        .forEach(
-            job ->
-                jobs.addObject()
-                    .put("id", job.getId())
-                    .put("kind", job.getKind().toString().toLowerCase(Locale.ROOT))
-                    .put("source", job.getSource())
-                    .put("visited", job.getVisited())
-                    .put("changed", job.getChanged())
-                    .put("live", job.getLive())
-                    .put("going", job.getGoing()));
+    for (JobStatus job : status.getJobsList()) {
+      jobs.addObject()
+          .put("id", job.getId())
+          .put("kind", job.getKind().toString().toLowerCase(Locale.ROOT))
+          .put("source", job.getSource())
+          .put("visited", job.getVisited())
+          .put("changed", job.getChanged())
+          .put("live", job.getLive())
+          .put("going", job.getGoing());
+    }
     ObjectNode settings = object.putObject("settings");
     status.getSettingsMap().forEach(settings::put);
     status.getWarningsList().forEach(object.putArray("warnings")::add);
@@ -297,16 +296,14 @@ final class StatusFormatter {
     }
     source.getWarningsList().forEach(object.putArray("warnings")::add);
     ArrayNode feeders = object.putArray("feeders");
-    source
-        .getFeedersList()
-        .forEach(
-            feeder ->
-                feeders
-                    .addObject()
-                    .put("name", feeder.getName())
-                    .put("epoch", feeder.getEpoch())
-                    .put("session", feeder.getSession())
-                    .put("last_sequence", feeder.getLastSequence())
-                    .put("sync_open", feeder.getSyncOpen()));
+    for (FeederStatus feeder : source.getFeedersList()) {
+      feeders
+          .addObject()
+          .put("name", feeder.getName())
+          .put("epoch", feeder.getEpoch())
+          .put("session", feeder.getSession())
+          .put("last_sequence", feeder.getLastSequence())
+          .put("sync_open", feeder.getSyncOpen());
+    }
   }
 }

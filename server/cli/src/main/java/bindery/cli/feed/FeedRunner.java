@@ -107,10 +107,8 @@ final class FeedRunner {
         feed.beginSync(input::shareRead);
       }
       try {
-        FeedEntry entry = input.next();
-        while (entry != null) {
+        for (FeedEntry entry = input.next(); entry != null; entry = input.next()) {
           put(feed, entry);
-          entry = input.next();
         }
       } catch (IOException e) {
         finish(stream, feed, false); // feed what was read before the error

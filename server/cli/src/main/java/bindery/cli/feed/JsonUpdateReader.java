@@ -159,7 +159,7 @@ final class JsonUpdateReader implements FeedInput {
 
   private static final class PendingExchange {
     private final Exchange.Builder exchange = Exchange.newBuilder();
-    private final Set<Object> leases = new HashSet<>();
+    private final Set<Key> leases = new HashSet<>();
     private final long firstLine;
     private long lastLine;
     private int count;
@@ -192,7 +192,7 @@ final class JsonUpdateReader implements FeedInput {
       return incoming.isEmpty() || current.isEmpty() || incoming.equals(current);
     }
 
-    private static Object key(LeaseUpdate lease) {
+    private static Key key(LeaseUpdate lease) {
       return new Key(lease.getKindValue(), lease.getAddress(), lease.getPrefixLength());
     }
 

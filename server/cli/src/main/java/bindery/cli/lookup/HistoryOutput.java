@@ -4,6 +4,7 @@ import bindery.command.TableWriter;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
+import bindery.v1.VacantInterval;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
@@ -38,19 +39,11 @@ final class HistoryOutput {
                 row.reasons().stream().distinct().forEach(reason -> table.detail(List.of(reason)));
               }));
     }
-    history
-        .getVacantList()
-        .forEach(
-            vacant ->
-                lines.add(
-                    new Line<>(
-                        vacant.getFrom(),
-                        () ->
-                            table.row(
-                                cells(
-                                    history.getInterpretationsCount() > 0 ? "no lease" : "nobody",
-                                    vacant.getFrom(),
-                                    vacant.getUntil())))));
+    String nobody = history.getInterpretationsCount() > 0 ? "no lease" : "nobody";
+    for (VacantInterval vacant : history.getVacantList()) {
+      List<String> cells = cells(nobody, vacant.getFrom(), vacant.getUntil());
+      lines.add(new Line<>(vacant.getFrom(), () -> table.row(cells)));
+    }
     sorted(lines).forEach(Runnable::run);
   }
 
@@ -167,14 +160,10 @@ final class HistoryOutput {
     history
         .getUnknownList()
         .forEach(unknown -> lines.add(new Line<>(unknown.getFrom(), json(unknown))));
-    history
-        .getVacantList()
-        .forEach(
-            vacant ->
-                lines.add(
-                    new Line<>(
-                        vacant.getFrom(),
-                        json("nobody", vacant.getFrom(), LeaseFields.time(vacant.getUntil())))));
+    for (VacantInterval vacant : history.getVacantList()) {
+      ObjectNode json = json("nobody", vacant.getFrom(), LeaseFields.time(vacant.getUntil()));
+      lines.add(new Line<>(vacant.getFrom(), json));
+    }
     return sorted(lines);
   }
 

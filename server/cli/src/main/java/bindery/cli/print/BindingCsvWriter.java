@@ -90,7 +90,7 @@ public final class BindingCsvWriter extends BindingWriter {
                                   option ->
                                       OptionNames.nameOf(option.code()) + "=" + optionText(option))
                               .collect(Collectors.joining(";"))),
-                      QueryName.of(origin.query()),
+                      origin.query().words(),
                       origin.server())));
     }
   }

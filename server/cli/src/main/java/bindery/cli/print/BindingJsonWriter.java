@@ -65,7 +65,7 @@ public final class BindingJsonWriter extends BindingWriter {
     }
     origin.baseTime().ifPresent(time -> object.put("base_time", DhcpTime.toUnixSeconds(time)));
     if (includeQuery) {
-      object.put("query", QueryName.of(origin.query()));
+      object.put("query", origin.query().words());
     }
     if (!origin.server().isEmpty()) {
       object.put("server", origin.server());

@@ -43,7 +43,7 @@ public final class BindingTableWriter extends BindingWriter {
       cells.add(Durations.formatLifetime(lease.validLifetime()));
       cells.add(Durations.format(data.cltAge()) + " ago");
       if (includeQuery) {
-        cells.add(QueryName.of(origin.query()));
+        cells.add(origin.query().words());
       }
       if (includeServer) {
         cells.add(origin.server());

@@ -32,9 +32,7 @@ public abstract class BindingWriter implements AutoCloseable {
   }
 
   /** Thrown when the reader of standard output, such as {@code head}, has closed it. */
-  public static final class OutputClosedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
+  public static final class OutputClosedException extends RuntimeException {}
 
   /** Writes a binding or part of one, or throws {@link OutputClosedException}. */
   public final void writeBinding(Origin origin, ClientData data) {

@@ -101,11 +101,7 @@ final class OptionFormatter {
     if (data.size() < 3) {
       return Optional.empty();
     }
-    StringBuilder text = new StringBuilder();
-    for (int i = 2; i < data.size(); i++) {
-      text.append(i == 2 ? "" : ":").append(String.format("%02x", data.at(i)));
-    }
-    return Optional.of(text.toString());
+    return Optional.of(HexFormat.ofDelimiter(":").formatHex(data.toArray(), 2, data.size()));
   }
 
   private static long number(Bytes data) {

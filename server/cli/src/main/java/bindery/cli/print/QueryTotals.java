@@ -35,25 +35,34 @@ public final class QueryTotals {
 
   private final boolean multipleQueries;
 
-  @GuardedBy("this") private final Map<Integer, Counts> open = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Counts> open = new HashMap<>();
 
   /** Counts of interrupted answers, subtracted as soon as the retry returns something. */
-  @GuardedBy("this") private final Map<Integer, Counts> superseded = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Counts> superseded = new HashMap<>();
 
-  @GuardedBy("this") private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+  @GuardedBy("this")
+  private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
 
-  @GuardedBy("this") private final List<String> errors = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<String> errors = new ArrayList<>();
 
-  @GuardedBy("this") private final TreeSet<String> servers = new TreeSet<>();
+  @GuardedBy("this")
+  private final TreeSet<String> servers = new TreeSet<>();
 
-  @GuardedBy("this") private Counts counts = Counts.NONE;
+  @GuardedBy("this")
+  private Counts counts = Counts.NONE;
 
   /** The first few prefixes for which no route could be built. */
-  @GuardedBy("this") private final Map<LeaseKey, UnroutedPrefix> unrouted = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<LeaseKey, UnroutedPrefix> unrouted = new LinkedHashMap<>();
 
-  @GuardedBy("this") private final BitSet unknownQueries = new BitSet();
+  @GuardedBy("this")
+  private final BitSet unknownQueries = new BitSet();
 
-  @GuardedBy("this") private long errorCount;
+  @GuardedBy("this")
+  private long errorCount;
 
   /**
    * The amount of data received.
@@ -127,7 +136,8 @@ public final class QueryTotals {
         .toList();
   }
 
-  @GuardedBy("this") private void count(LeaseQuery query, Counts queryCounts) {
+  @GuardedBy("this")
+  private void count(LeaseQuery query, Counts queryCounts) {
     open.merge(query.transactionId(), queryCounts, Counts::plus);
     counts = counts.plus(queryCounts);
   }
@@ -140,7 +150,8 @@ public final class QueryTotals {
     }
   }
 
-  @GuardedBy("this") private void subtractSuperseded(LeaseQuery query) {
+  @GuardedBy("this")
+  private void subtractSuperseded(LeaseQuery query) {
     Counts queryCounts = superseded.remove(query.transactionId());
     if (queryCounts != null) {
       counts = counts.minus(queryCounts);
@@ -166,7 +177,7 @@ public final class QueryTotals {
     if (!error.isEmpty()) {
       errorCount++;
       if (errors.size() < ERRORS_MAX) {
-        errors.add(multipleQueries ? QueryName.of(query) + ": " + error : error);
+        errors.add(multipleQueries ? query.words() + ": " + error : error);
       }
     }
   }
@@ -192,7 +203,8 @@ public final class QueryTotals {
     return !servers.isEmpty();
   }
 
-  @GuardedBy("this") private long outcomeCount(Outcome outcome) {
+  @GuardedBy("this")
+  private long outcomeCount(Outcome outcome) {
     return outcomes.getOrDefault(outcome, 0L);
   }
 

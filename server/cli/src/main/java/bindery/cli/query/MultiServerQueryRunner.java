@@ -139,7 +139,9 @@ final class MultiServerQueryRunner {
         if (totals.get(i).anyServerReached()) {
           plan.err().println(totals.get(i).summary(System.nanoTime() - startNanos));
         }
-        printErrors(i);
+        for (String error : totals.get(i).errors()) {
+          plan.err().println("Error: " + plan.servers().get(i) + ": " + error);
+        }
       }
       plan.warnAboutStrayMessages(strayMessages);
       return processor.run(answers);
@@ -156,14 +158,6 @@ final class MultiServerQueryRunner {
       all = all.plus(serverTotals.counts());
     }
     return QueryTotals.formatProgress(all, System.nanoTime() - startNanos);
-  }
-
-  private void printErrors(int server) {
-    totals
-        .get(server)
-        .errors()
-        .forEach(
-            error -> plan.err().println("Error: " + plan.servers().get(server) + ": " + error));
   }
 
   /**

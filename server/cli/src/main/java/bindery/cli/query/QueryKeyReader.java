@@ -31,8 +31,6 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
   }
 
   static final class BadKeyException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     BadKeyException(String message) {
       super(message);
     }

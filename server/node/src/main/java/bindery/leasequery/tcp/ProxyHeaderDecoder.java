@@ -26,9 +26,7 @@ final class ProxyHeaderDecoder extends HAProxyMessageDecoder {
   private static final int V2_FIXED_BYTES = 16;
 
   /** Signals that the connection starts with something other than a PROXY header. */
-  static final class MissingHeaderException extends DecoderException {
-    private static final long serialVersionUID = 1L;
-  }
+  static final class MissingHeaderException extends DecoderException {}
 
   private int missingBytes = HEADER_BYTES_MIN;
 

@@ -4,8 +4,6 @@ import java.util.List;
 
 /** Thrown when a configuration is invalid; lists every problem found. */
 public final class ConfigException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final transient List<String> problems;
 
   ConfigException(List<String> problems) {

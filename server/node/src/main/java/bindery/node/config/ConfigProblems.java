@@ -9,8 +9,6 @@ import java.util.function.Supplier;
 final class ConfigProblems {
   /** Thrown for a value with invalid parts; each error states what was expected. */
   static final class InvalidValueException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     private final transient List<String> errors;
 
     private InvalidValueException(List<String> errors) {

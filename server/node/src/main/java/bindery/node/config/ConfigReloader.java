@@ -69,14 +69,13 @@ public final class ConfigReloader implements AutoCloseable {
     try {
       apply(source.load());
     } catch (ConfigException e) {
-      e.problems()
-          .forEach(
-              problem ->
-                  LOG.error(
-                      "event=config_refused the changed configuration file is invalid;"
-                          + " keeping the current settings: {}; fix it before the next restart,"
-                          + " and check it with bindery node --check --config FILE",
-                      problem));
+      for (String problem : e.problems()) {
+        LOG.error(
+            "event=config_refused the changed configuration file is invalid;"
+                + " keeping the current settings: {}; fix it before the next restart,"
+                + " and check it with bindery node --check --config FILE",
+            problem);
+      }
     } catch (RuntimeException e) {
       LOG.error(
           "event=config_refused cannot reload the configuration file; keeping the current"
