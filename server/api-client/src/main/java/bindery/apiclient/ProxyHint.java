@@ -21,13 +21,10 @@ final class ProxyHint {
       URI uri = new URI("https", null, server.host(), server.port(), null, null, null);
       Proxy proxy = selector.select(uri).get(0);
       return proxy.address() instanceof InetSocketAddress address
-          ? " (Java is configured to use the proxy "
-              + address.getHostString()
-              + ":"
-              + address.getPort()
-              + "; to bypass it, set BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts="
-              + uri.getHost()
-              + ")"
+          ? String.format(
+              " (Java is configured to use the proxy %s:%s; to bypass it, set"
+                  + " BINDERY_JAVA_OPTS=-Dhttp.nonProxyHosts=%s)",
+              address.getHostString(), address.getPort(), uri.getHost())
           : "";
     } catch (URISyntaxException e) {
       return ""; // gRPC then connects directly

@@ -56,12 +56,8 @@ record BenchData(int clients, int clientsPerRelay) {
     int minPerRelay = (clients + RELAYS_MAX - 1) / RELAYS_MAX;
     if (clientsPerRelay < minPerRelay || clientsPerRelay > CLIENTS_PER_RELAY) {
       throw new IllegalArgumentException(
-          Plural.of(clientsPerRelay, "client")
-              + " per relay (expected "
-              + minPerRelay
-              + ".."
-              + CLIENTS_PER_RELAY
-              + ")");
+          "%s per relay (expected %s..%s)"
+              .formatted(Plural.of(clientsPerRelay, "client"), minPerRelay, CLIENTS_PER_RELAY));
     }
   }
 

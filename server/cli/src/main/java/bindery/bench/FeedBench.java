@@ -125,11 +125,8 @@ final class FeedBench implements Callable<Integer> {
     if (feeders < 1 || feeders > FEEDERS_MAX || renewals < 0) {
       throw new ParameterException(
           spec.commandLine(),
-          "--feeders "
-              + feeders
-              + ", --renew "
-              + renewals
-              + " (expected --feeders 1..1000 and --renew 0 or more)");
+          "--feeders %s, --renew %s (expected --feeders 1..1000 and --renew 0 or more)"
+              .formatted(feeders, renewals));
     }
     BenchData data = data();
     ApiSecurity security = tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);

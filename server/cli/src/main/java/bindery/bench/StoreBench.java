@@ -68,11 +68,8 @@ final class StoreBench implements Callable<Integer> {
     }
     if (perEntry < 1 || renewals < 0) {
       throw usageError(
-          "--entry "
-              + perEntry
-              + ", --renewals "
-              + renewals
-              + " (expected --entry 1 or more and --renewals 0 or more)");
+          "--entry %s, --renewals %s (expected --entry 1 or more and --renewals 0 or more)"
+              .formatted(perEntry, renewals));
     }
     BenchData data = clients.dataWithOffset(0);
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {

@@ -69,12 +69,10 @@ public final class ArgumentConverters {
       return Duid.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not a DUID: \""
-              + text
-              + "\""
-              + oddDigitsHint(text)
-              + " (expected 3 to 130 octets, for example 0003000102005e1000aa or"
-              + " 00:03:00:01:02:00:5e:10:00:aa)",
+          String.format(
+              "not a DUID: \"%s\"%s (expected 3 to 130 octets, for example"
+                  + " 0003000102005e1000aa or 00:03:00:01:02:00:5e:10:00:aa)",
+              text, oddDigitsHint(text)),
           e);
     }
   }
@@ -89,12 +87,10 @@ public final class ArgumentConverters {
       return RemoteId.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not a remote-ID: \""
-              + text
-              + "\""
-              + oddDigitsHint(text.substring(text.indexOf(':') + 1))
-              + " (expected an enterprise number, a colon and hexadecimal octets, for example"
-              + " 32473:706f72742d3137)",
+          String.format(
+              "not a remote-ID: \"%s\"%s (expected an enterprise number, a colon and"
+                  + " hexadecimal octets, for example 32473:706f72742d3137)",
+              text, oddDigitsHint(text.substring(text.indexOf(':') + 1))),
           e);
     }
   }

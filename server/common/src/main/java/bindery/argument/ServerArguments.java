@@ -147,11 +147,8 @@ public final class ServerArguments {
   public Mode mode() {
     if (servers.size() > Requestor.SERVERS_MAX) {
       throw new IllegalArgumentException(
-          "too many servers: "
-              + servers.size()
-              + " (expected at most "
-              + Requestor.SERVERS_MAX
-              + ")");
+          "too many servers: %s (expected at most %s)"
+              .formatted(servers.size(), Requestor.SERVERS_MAX));
     }
     if ((first ? 1 : 0) + (all ? 1 : 0) + (diff ? 1 : 0) > 1) {
       throw new IllegalArgumentException(

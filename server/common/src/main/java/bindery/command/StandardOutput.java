@@ -46,8 +46,7 @@ public final class StandardOutput extends FilterOutputStream {
     return failure != null && String.valueOf(failure.getMessage()).equals(brokenPipeMessage());
   }
 
-  // The JDK has no exception type for EPIPE and the message is localized, so break a pipe to learn
-  // it.
+  // The JDK has no exception type for EPIPE and localizes its message, so break a pipe to see it.
   private static String brokenPipeMessage() {
     try {
       Pipe pipe = Pipe.open();

@@ -44,10 +44,8 @@ public record CertificateAuthenticator(
     }
     if (principal.role() == Role.NODE && !isMember.test(principal.name())) {
       throw new CertificateException(
-          principal
-              + " is not a member of cluster "
-              + cluster
-              + " (expected the certificate of a member or an operator)");
+          "%s is not a member of cluster %s (expected the certificate of a member or an operator)"
+              .formatted(principal, cluster));
     }
     return principal;
   }

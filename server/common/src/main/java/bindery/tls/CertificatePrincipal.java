@@ -69,12 +69,10 @@ public record CertificatePrincipal(Role role, String name, Set<String> sources) 
       Optional<Role> found = Role.find(matcher.group(2));
       if (found.isEmpty() || role.isPresent()) {
         throw new NoPrincipalException(
-            describe(certificate)
-                + " has an unknown role or several roles: "
-                + String.join(", ", uris)
-                + " (expected one role in cluster "
-                + cluster
-                + ": node, feeder, operator, viewer, relay or backup)");
+            String.format(
+                "%s has an unknown role or several roles: %s (expected one role in"
+                    + " cluster %s: node, feeder, operator, viewer, relay or backup)",
+                describe(certificate), String.join(", ", uris), cluster));
       }
       role = found;
       name = matcher.group(3);

@@ -58,17 +58,15 @@ public final class HandshakeDiagnoser {
         alert(text)
             .map(
                 alert ->
-                    "the node rejected the client certificate ("
-                        + alert
-                        + "): "
-                        + own.files().certificate()
-                        + ", "
-                        + CertificatePrincipal.describe(own.certificate())
-                        + " signed by "
-                        + own.certificate().getIssuerX500Principal().getName()
-                        + ", valid until "
-                        + own.expiry()
-                        + "; for the reason, see event=tls_refused in the node's log")
+                    String.format(
+                        "the node rejected the client certificate (%s): %s, %s signed by"
+                            + " %s, valid until %s; for the reason, see event=tls_refused in the"
+                            + " node's log",
+                        alert,
+                        own.files().certificate(),
+                        CertificatePrincipal.describe(own.certificate()),
+                        own.certificate().getIssuerX500Principal().getName(),
+                        own.expiry()))
             .orElse("TLS failed: " + text));
   }
 

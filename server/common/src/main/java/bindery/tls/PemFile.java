@@ -127,12 +127,10 @@ public final class PemFile {
             throw encryptedKeyError();
           }
           throw new IOException(
-              file
-                  + ": the key has the legacy format \""
-                  + block.group(1)
-                  + "\" (expected PKCS #8; convert it with: openssl pkcs8 -topk8 -nocrypt -in "
-                  + file
-                  + " -out NEW)");
+              String.format(
+                  "%s: the key has the legacy format \"%s\" (expected PKCS #8; convert it"
+                      + " with: openssl pkcs8 -topk8 -nocrypt -in %s -out NEW)",
+                  file, block.group(1), file));
         }
         default -> {
           // A certificate, or parameters of the key.
@@ -168,9 +166,7 @@ public final class PemFile {
       throw new IOException(file + ": cannot parse the private key", e);
     }
     throw new IOException(
-        file
-            + ": the private key is damaged or uses an unsupported algorithm (expected one of "
-            + ALGORITHMS
-            + ")");
+        "%s: the private key is damaged or uses an unsupported algorithm (expected one of %s)"
+            .formatted(file, ALGORITHMS));
   }
 }

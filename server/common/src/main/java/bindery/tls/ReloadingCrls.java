@@ -102,12 +102,10 @@ final class ReloadingCrls {
   }
 
   private String overdueMessage(Path from) {
-    return "the CRL in "
-        + from
-        + " was due for an update on "
-        + lists().nextUpdate()
-        + "; it stays in force, but certificates revoked after it was issued are still accepted"
-        + " (expected the CA's latest CRL)";
+    return String.format(
+        "the CRL in %s was due for an update on %s; it stays in force, but certificates"
+            + " revoked after it was issued are still accepted (expected the CA's latest CRL)",
+        from, lists().nextUpdate());
   }
 
   /** Returns the current warnings, including one if the local certificate is revoked. */

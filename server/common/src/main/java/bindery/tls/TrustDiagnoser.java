@@ -28,10 +28,8 @@ final class TrustDiagnoser {
         one.checkValidity();
       } catch (CertificateExpiredException e) {
         throw error(
-            CertificatePrincipal.describe(one)
-                + " expired on "
-                + one.getNotAfter().toInstant()
-                + " (expected a valid certificate: bindery cert renew)",
+            "%s expired on %s (expected a valid certificate: bindery cert renew)"
+                .formatted(CertificatePrincipal.describe(one), one.getNotAfter().toInstant()),
             BasicReason.EXPIRED);
       } catch (CertificateNotYetValidException e) {
         throw error(

@@ -170,12 +170,8 @@ final class DeclarationConverter {
       case "big-endian" -> ByteOrder.BIG_ENDIAN;
       default ->
           throw new IOException(
-              name
-                  + ":"
-                  + declaration.firstLine()
-                  + ": invalid authoring-byte-order '"
-                  + value
-                  + "' (expected little-endian or big-endian)");
+              "%s:%s: invalid authoring-byte-order '%s' (expected little-endian or big-endian)"
+                  .formatted(name, declaration.firstLine(), value));
     };
   }
 

@@ -75,14 +75,11 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
       }
     }
     throw new GapException(
-        base
-            + ": cannot resume, because neither this file nor "
-            + backupPath(base).getFileName()
-            + " contains the entry last read ("
-            + position
-            + " of "
-            + position.file()
-            + "); dhcpd has rewritten the file more than once since, or the file was replaced");
+        String.format(
+            "%s: cannot resume, because neither this file nor %s contains the entry last"
+                + " read (%s of %s); dhcpd has rewritten the file more than once since, or the"
+                + " file was replaced",
+            base, backupPath(base).getFileName(), position, position.file()));
   }
 
   private static Path backupPath(Path base) {

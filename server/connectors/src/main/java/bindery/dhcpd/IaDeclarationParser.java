@@ -300,12 +300,6 @@ final class IaDeclarationParser {
 
   private static MalformedDeclarationException unexpected(Token token, String expected) {
     return new MalformedDeclarationException(
-        "unexpected '"
-            + token.text()
-            + "' at line "
-            + token.line()
-            + " (expected "
-            + expected
-            + ")");
+        "unexpected '%s' at line %s (expected %s)".formatted(token.text(), token.line(), expected));
   }
 }

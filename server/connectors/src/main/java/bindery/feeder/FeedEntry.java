@@ -33,13 +33,8 @@ public sealed interface FeedEntry {
    */
   record Skipped(LineRange lines, String reason) implements FeedEntry {
     public static String invalidDuid(int size) {
-      return "invalid DUID length of "
-          + Plural.of(size, "octet")
-          + " (expected "
-          + Duid.SIZE_MIN
-          + ".."
-          + Duid.SIZE_MAX
-          + ")";
+      return "invalid DUID length of %s (expected %s..%s)"
+          .formatted(Plural.of(size, "octet"), Duid.SIZE_MIN, Duid.SIZE_MAX);
     }
   }
 

@@ -50,11 +50,8 @@ public final class FeedEntryWriter {
           new Malformed(
               update.lines(),
               FeedTracker.firstLease(update),
-              "the lease update is too large: "
-                  + bytes
-                  + " bytes (expected at most "
-                  + FeedStream.ITEM_BYTES_MAX
-                  + ")"),
+              "the lease update is too large: %s bytes (expected at most %s)"
+                  .formatted(bytes, FeedStream.ITEM_BYTES_MAX)),
           location);
     }
     return recordMalformed((Malformed) entry, location);

@@ -39,11 +39,8 @@ public record FeedOptions(
   public FeedOptions {
     if (windowItems < 1 || windowBytes < 1) {
       throw new IllegalArgumentException(
-          "invalid feed window of "
-              + Plural.of(windowItems, "item")
-              + " and "
-              + Plural.of(windowBytes, "byte")
-              + " (expected each >= 1)");
+          "invalid feed window of %s and %s (expected each >= 1)"
+              .formatted(Plural.of(windowItems, "item"), Plural.of(windowBytes, "byte")));
     }
     for (Duration time : new Duration[] {openTimeout, ackTimeout, giveUpAfter}) {
       if (time.isNegative() || time.isZero()) {

@@ -15,13 +15,10 @@ public record FilePosition(FileIdentity file, long offset, long line, long rowBy
   public FilePosition {
     if (rowBytes < 1 || offset <= rowBytes || line < 2) {
       throw new IllegalArgumentException(
-          "invalid position: a row of "
-              + Plural.of(rowBytes, "byte")
-              + " that ends at offset "
-              + offset
-              + " on line "
-              + line
-              + " (expected a row after the header)");
+          String.format(
+              "invalid position: a row of %s that ends at offset %s on line %s (expected"
+                  + " a row after the header)",
+              Plural.of(rowBytes, "byte"), offset, line));
     }
   }
 

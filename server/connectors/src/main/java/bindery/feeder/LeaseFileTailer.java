@@ -198,13 +198,8 @@ public final class LeaseFileTailer {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory)) {
       throw new NotDirectoryException(
-          "directory "
-              + directory
-              + " for "
-              + description
-              + " "
-              + file
-              + " does not exist; check the path or create the directory");
+          "directory %s for %s %s does not exist; check the path or create the directory"
+              .formatted(directory, description, file));
     }
     return directory;
   }

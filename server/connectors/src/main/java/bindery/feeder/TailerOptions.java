@@ -30,11 +30,8 @@ public record TailerOptions(
     if (pollInterval.compareTo(Duration.ofMillis(1)) < 0
         || pollInterval.compareTo(POLL_INTERVAL_MAX) > 0) {
       throw new IllegalArgumentException(
-          "invalid poll interval of "
-              + pollInterval.toMillis()
-              + "ms (expected 1ms.."
-              + POLL_INTERVAL_MAX.toMillis()
-              + "ms)");
+          "invalid poll interval of %sms (expected 1ms..%sms)"
+              .formatted(pollInterval.toMillis(), POLL_INTERVAL_MAX.toMillis()));
     }
     if (file.toString().indexOf('\n') >= 0) {
       throw new IllegalArgumentException("the path of the lease file must not contain a line feed");

@@ -68,12 +68,10 @@ final class IncludeExpander {
     totalBytes += Files.size(file);
     if (totalBytes > BYTES_MAX) {
       throw new KeaFormatException(
-          location
-              + ": the configuration is too large: "
-              + totalBytes
-              + " bytes with its included files (expected at most "
-              + BYTES_MAX
-              + ")");
+          String.format(
+              "%s: the configuration is too large: %s bytes with its included files"
+                  + " (expected at most %s)",
+              location, totalBytes, BYTES_MAX));
     }
     includeStack.push(file);
     String content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
@@ -110,23 +108,17 @@ final class IncludeExpander {
       }
       if (includeStack.size() > DEPTH_MAX || files.size() >= FILES_MAX) {
         throw new KeaFormatException(
-            location
-                + ": too many included files (expected at most "
-                + DEPTH_MAX
-                + " levels of nesting and "
-                + FILES_MAX
-                + " files in total)");
+            String.format(
+                "%s: too many included files (expected at most %s levels of nesting and"
+                    + " %s files in total)",
+                location, DEPTH_MAX, FILES_MAX));
       }
       appendLineMarker(file, 1);
       expand(file, location);
     } catch (NoSuchFileException e) {
       throw new KeaFormatException(
-          location
-              + ": no such file "
-              + e.getMessage()
-              + " (relative paths are resolved against the directory of "
-              + from
-              + ")",
+          "%s: no such file %s (relative paths are resolved against the directory of %s)"
+              .formatted(location, e.getMessage(), from),
           e);
     } catch (IOException | InvalidPathException e) {
       throw new KeaFormatException(location + ": " + e, e);

@@ -195,20 +195,12 @@ public final class KeaConfigReader {
     String samePrefix = locationsByPrefix.putIfAbsent(prefix.get(0), jsonPath);
     if (sameId != null) {
       problems.add(
-          location
-              + ".id is "
-              + id
-              + ", the same as "
-              + sameId
-              + ".id (expected a unique id for each subnet)");
+          "%s.id is %s, the same as %s.id (expected a unique id for each subnet)"
+              .formatted(location, id, sameId));
     } else if (samePrefix != null) {
       problems.add(
-          location
-              + ".subnet is "
-              + prefix.get(0).prefix()
-              + ", the same as "
-              + samePrefix
-              + ".subnet (expected a unique prefix for each subnet)");
+          "%s.subnet is %s, the same as %s.subnet (expected a unique prefix for each subnet)"
+              .formatted(location, prefix.get(0).prefix(), samePrefix));
     } else {
       builder.subnetIds.add(id);
       builder.prefixes.add(prefix.get(0).prefix());
@@ -249,12 +241,9 @@ public final class KeaConfigReader {
     if (!id.isMissingNode()
         && (!id.isTextual() || utf8.length > UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX)) {
       problems.add(
-          location
-              + ".interface-id is "
-              + JsonText.abbreviate(id)
-              + " (expected a string of at most "
-              + UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX
-              + " bytes)");
+          "%s.interface-id is %s (expected a string of at most %s bytes)"
+              .formatted(
+                  location, JsonText.abbreviate(id), UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX));
     } else if (!text.isEmpty()) {
       // Kea compares bytes. After parsing, the escape of one byte looks like a character of UTF-8.
       builder.interfaceIds.add(Bytes.wrap(utf8));

@@ -101,10 +101,8 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
           if (file.identity().equals(position.file())) {
             if (!resumeFile(file, position)) {
               throw new GapException(
-                  path
-                      + ": line "
-                      + position.line()
-                      + " has changed since it was read (expected Kea to only append rows)");
+                  "%s: line %s has changed since it was read (expected Kea to only append rows)"
+                      .formatted(path, position.line()));
             }
             KeaLeaseTail tail = new KeaLeaseTail(base, interval, nanoClock, List.of(file));
             succeeded = true;

@@ -81,14 +81,8 @@ public final class LeaseJsonParser {
     JsonNode value = lease.path(key);
     if (!value.canConvertToLong() || value.longValue() < min || value.longValue() > max) {
       throw new MalformedLeaseException(
-          key
-              + " is "
-              + JsonText.abbreviate(value)
-              + " (expected a number in "
-              + min
-              + ".."
-              + max
-              + ")");
+          "%s is %s (expected a number in %s..%s)"
+              .formatted(key, JsonText.abbreviate(value), min, max));
     }
     return value.longValue();
   }

@@ -93,12 +93,8 @@ final class RelayInfoParser {
     JsonNode text = hop.path(key);
     if (!text.isTextual()) {
       throw new MalformedLeaseException(
-          location
-              + ": "
-              + key
-              + " is "
-              + JsonText.abbreviate(text)
-              + " (expected an IPv6 address)");
+          "%s: %s is %s (expected an IPv6 address)"
+              .formatted(location, key, JsonText.abbreviate(text)));
     }
     try {
       return ByteString.copyFrom(Ipv6Address.parse(text.textValue()).toArray());

@@ -46,14 +46,11 @@ final class ClusterSettingsMapper {
               String effective = clusterValues.getOrDefault(name, value);
               if (!effective.equals(value)) {
                 warnings.add(
-                    "feed."
-                        + name
-                        + " is "
-                        + effective
-                        + " in the cluster but "
-                        + value
-                        + " in this node's configuration; the cluster's value applies. Change it"
-                        + " with `bindery settings set`, or correct the configuration");
+                    String.format(
+                        "feed.%s is %s in the cluster but %s in this node's"
+                            + " configuration; the cluster's value applies. Change it with"
+                            + " `bindery settings set`, or correct the configuration",
+                        name, effective, value));
               }
             });
     return warnings;
@@ -90,12 +87,8 @@ final class ClusterSettingsMapper {
   private static long checkSeconds(String name, long seconds) {
     if (seconds < 1 || seconds > SECONDS_MAX) {
       throw new IllegalArgumentException(
-          name
-              + "_seconds "
-              + Long.toUnsignedString(seconds)
-              + " (expected 1.."
-              + SECONDS_MAX
-              + ")");
+          "%s_seconds %s (expected 1..%s)"
+              .formatted(name, Long.toUnsignedString(seconds), SECONDS_MAX));
     }
     return seconds;
   }

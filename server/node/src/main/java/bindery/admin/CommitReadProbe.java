@@ -97,11 +97,8 @@ final class CommitReadProbe implements AutoCloseable {
     try (StoreView view = replica.store().view()) {
       if (view.revision() < point.revision()) {
         throw new IllegalStateException(
-            "the store is at revision "
-                + view.revision()
-                + " (expected "
-                + point.revision()
-                + " or later)");
+            "the store is at revision %s (expected %s or later)"
+                .formatted(view.revision(), point.revision()));
       }
       List<Integer> links = new ArrayList<>(List.of(NO_LINK));
       for (Link link : view.topology().links()) {

@@ -97,15 +97,13 @@ final class ContentHashHandler implements AutoCloseable {
       response.onError(
           Status.UNAVAILABLE
               .withDescription(
-                  "node "
-                      + node
-                      + " has applied the log only up to entry "
-                      + replica.status().applied().index()
-                      + " and did not reach entry "
-                      + request.getRevision()
-                      + " within "
-                      + APPLY_TIMEOUT.toSeconds()
-                      + " s; retry when it has caught up")
+                  String.format(
+                      "node %s has applied the log only up to entry %s and did not reach"
+                          + " entry %s within %s s; retry when it has caught up",
+                      node,
+                      replica.status().applied().index(),
+                      request.getRevision(),
+                      APPLY_TIMEOUT.toSeconds()))
               .withCause(e)
               .asRuntimeException());
       return;

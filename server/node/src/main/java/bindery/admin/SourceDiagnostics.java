@@ -145,17 +145,12 @@ final class SourceDiagnostics {
   }
 
   private static String unconfirmedMessage(String source, UnconfirmedFeeder feeder) {
-    return "source "
-        + source
-        + " may be missing leases, and its history is unknown: feeder "
-        + feeder.name()
-        + " has not confirmed for "
-        + feeder.seconds()
-        + "s that it receives all updates. On its host, run systemctl status 'bindery-kea-*' and read its log. If another feeder has replaced it, run bindery source remove-feeder "
-        + source
-        + " "
-        + feeder.name()
-        + ", which removes no lease";
+    return String.format(
+        "source %s may be missing leases, and its history is unknown: feeder %s has not"
+            + " confirmed for %ss that it receives all updates. On its host, run systemctl"
+            + " status 'bindery-kea-*' and read its log. If another feeder has replaced it, run"
+            + " bindery source remove-feeder %s %s, which removes no lease",
+        source, feeder.name(), feeder.seconds(), source, feeder.name());
   }
 
   private void checkSource(Source source) {
@@ -220,16 +215,13 @@ final class SourceDiagnostics {
   }
 
   private static String subnetIdsMessage(Misplaced example) {
-    return "uses subnet ids that do not match the links: "
-        + example.lease()
-        + " has subnet id "
-        + example.subnetId()
-        + ", which belongs to link "
-        + example.subnetLink()
-        + ", but the lease is on link "
-        + example.link()
-        + " and is stored there. Import the DHCP server's configuration again (bindery link"
-        + " import-kea), or update the subnet ids of the links. If the links are up to date, the lease is from before the subnets were renumbered, or its relay has moved to another subnet";
+    return String.format(
+        "uses subnet ids that do not match the links: %s has subnet id %s, which belongs"
+            + " to link %s, but the lease is on link %s and is stored there. Import the DHCP"
+            + " server's configuration again (bindery link import-kea), or update the subnet ids"
+            + " of the links. If the links are up to date, the lease is from before the subnets"
+            + " were renumbered, or its relay has moved to another subnet",
+        example.lease(), example.subnetId(), example.subnetLink(), example.link());
   }
 
   private static String describe(Unlinked unlinked) {

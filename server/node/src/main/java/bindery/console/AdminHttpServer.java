@@ -50,11 +50,8 @@ public final class AdminHttpServer implements AutoCloseable {
       return new AdminHttpServer(PageServer.start(address, tls, routes, requestTimeout));
     } catch (IOException e) {
       throw new IOException(
-          "cannot listen for HTTP on "
-              + address
-              + ": "
-              + e.getMessage()
-              + " (set http.listen to another address or port)",
+          "cannot listen for HTTP on %s: %s (set http.listen to another address or port)"
+              .formatted(address, e.getMessage()),
           e);
     }
   }

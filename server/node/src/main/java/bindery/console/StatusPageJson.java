@@ -261,14 +261,13 @@ public final class StatusPageJson {
                     .put("millis", answer.elapsedNanos() / 1_000_000)
                     .put("octets", answer.bytesSent())
                     .put("bindings", answer.bindings())
-                    .put(
-                        "bindings_about",
-                        answer
-                            .selector()
-                            .map(
-                                selector ->
-                                    AnswerSizeEstimator.estimate(selector, bindingCensus)
-                                        .orElse(-1))
-                            .orElse(-1L)));
+                    .put("bindings_about", estimateBindings(answer, bindingCensus)));
+  }
+
+  private static long estimateBindings(AnswerProgress answer, BindingCensus census) {
+    return answer
+        .selector()
+        .map(selector -> AnswerSizeEstimator.estimate(selector, census).orElse(-1))
+        .orElse(-1L);
   }
 }

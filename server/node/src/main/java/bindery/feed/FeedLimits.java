@@ -16,15 +16,12 @@ public record FeedLimits(long streamBytesMax, int streamBatchesMax, long bytesMa
   public FeedLimits {
     if (streamBytesMax < 1 || streamBatchesMax < 1 || bytesMax < 1 || streamsMax < 1) {
       throw new IllegalArgumentException(
-          "invalid feed limits: "
-              + Plural.of(streamBytesMax, "byte")
-              + " and "
-              + Plural.of(streamBatchesMax, "batch", "batches")
-              + " per stream, "
-              + Plural.of(bytesMax, "byte")
-              + " and "
-              + Plural.of(streamsMax, "stream")
-              + " in total (expected each >= 1)");
+          "invalid feed limits: %s and %s per stream, %s and %s in total (expected each >= 1)"
+              .formatted(
+                  Plural.of(streamBytesMax, "byte"),
+                  Plural.of(streamBatchesMax, "batch", "batches"),
+                  Plural.of(bytesMax, "byte"),
+                  Plural.of(streamsMax, "stream")));
     }
   }
 }

@@ -300,22 +300,14 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     int bytesMax = count == 1 ? UpdateLimits.BATCH_OF_ONE_BYTES_MAX : UpdateLimits.BATCH_BYTES_MAX;
     if (count < 1 || count > UpdateLimits.BATCH_ITEMS_MAX) {
       closeAsInvalid(
-          "the batch has "
-              + Plural.of(count, "item")
-              + " (expected 1.."
-              + UpdateLimits.BATCH_ITEMS_MAX
-              + ")");
+          "the batch has %s (expected 1..%s)"
+              .formatted(Plural.of(count, "item"), UpdateLimits.BATCH_ITEMS_MAX));
       return;
     }
     if (bytes > bytesMax) {
       closeAsInvalid(
-          "the batch of "
-              + Plural.of(count, "item")
-              + " is too large: "
-              + bytes
-              + " bytes (expected at most "
-              + bytesMax
-              + ")");
+          "the batch of %s is too large: %s bytes (expected at most %s)"
+              .formatted(Plural.of(count, "item"), bytes, bytesMax));
       return;
     }
     long first = batch.getFirstSequence();

@@ -156,13 +156,8 @@ public final class LinkHandler {
     if (put.hasExpectedVersion() && put.getExpectedVersion() != version) {
       return Optional.of(
           Status.FAILED_PRECONDITION.withDescription(
-              "link "
-                  + name
-                  + " is at version "
-                  + version
-                  + " (expected "
-                  + put.getExpectedVersion()
-                  + ")"));
+              "link %s is at version %s (expected %s)"
+                  .formatted(name, version, put.getExpectedVersion())));
     }
     return Optional.empty();
   }
@@ -265,13 +260,10 @@ public final class LinkHandler {
         || link.getSubnetsCount() > PARTS_MAX
         || link.getInterfaceIdsCount() > PARTS_MAX) {
       throw new IllegalArgumentException(
-          "link "
-              + link.getName()
-              + " is too large (expected at most "
-              + PARTS_MAX
-              + " prefixes, pools and aliases together, and at most "
-              + PARTS_MAX
-              + " subnets and as many interface-ids)");
+          String.format(
+              "link %s is too large (expected at most %s prefixes, pools and aliases"
+                  + " together, and at most %s subnets and as many interface-ids)",
+              link.getName(), PARTS_MAX, PARTS_MAX));
     }
     bindery.log.v1.Link.Builder validated =
         bindery.log.v1.Link.newBuilder().setName(link.getName());
@@ -283,21 +275,16 @@ public final class LinkHandler {
     for (SourceSubnet subnet : link.getSubnetsList()) {
       if (!PlainName.matches(subnet.getSource())) {
         throw new IllegalArgumentException(
-            "subnets: invalid source name \""
-                + subnet.getSource()
-                + "\" (expected "
-                + PlainName.WORDS
-                + ")");
+            "subnets: invalid source name \"%s\" (expected %s)"
+                .formatted(subnet.getSource(), PlainName.WORDS));
       }
       if (subnet.getSubnetId() < 0 || subnet.getSubnetId() > UpdateLimits.SUBNET_ID_MAX) {
         throw new IllegalArgumentException(
-            "subnets: id "
-                + Long.toUnsignedString(subnet.getSubnetId())
-                + " of source "
-                + subnet.getSource()
-                + " is out of range (expected 0.."
-                + UpdateLimits.SUBNET_ID_MAX
-                + ")");
+            "subnets: id %s of source %s is out of range (expected 0..%s)"
+                .formatted(
+                    Long.toUnsignedString(subnet.getSubnetId()),
+                    subnet.getSource(),
+                    UpdateLimits.SUBNET_ID_MAX));
       }
       validated.addSubnets(
           bindery.log.v1.SourceSubnet.newBuilder()
@@ -321,13 +308,11 @@ public final class LinkHandler {
     int size = id.getInterfaceId().size();
     if (size == 0 || size > UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "interface_ids: an interface-id of source "
-              + id.getSource()
-              + " is "
-              + Plural.of(size, "octet")
-              + " long (expected 1.."
-              + UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX
-              + ")");
+          "interface_ids: an interface-id of source %s is %s long (expected 1..%s)"
+              .formatted(
+                  id.getSource(),
+                  Plural.of(size, "octet"),
+                  UpdateLimits.LINK_INTERFACE_ID_BYTES_MAX));
     }
     return bindery.log.v1.SourceInterfaceId.newBuilder()
         .setSource(id.getSource())
@@ -339,11 +324,8 @@ public final class LinkHandler {
   public static void checkName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "invalid link name \""
-              + name
-              + "\" (expected 1.."
-              + UpdateLimits.LINK_NAME_MAX
-              + " printable characters, no spaces)");
+          "invalid link name \"%s\" (expected 1..%s printable characters, no spaces)"
+              .formatted(name, UpdateLimits.LINK_NAME_MAX));
     }
   }
 

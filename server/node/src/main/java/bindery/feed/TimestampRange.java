@@ -26,13 +26,7 @@ final class TimestampRange {
   static InvalidItemException outOfRange(long unixSeconds, String field) {
     return new InvalidItemException(
         RejectReason.BAD_INSTANT,
-        field
-            + " "
-            + Long.toUnsignedString(unixSeconds)
-            + " is out of range (expected seconds since 1970, "
-            + MIN
-            + ".."
-            + MAX
-            + ")");
+        "%s %s is out of range (expected seconds since 1970, %s..%s)"
+            .formatted(field, Long.toUnsignedString(unixSeconds), MIN, MAX));
   }
 }

@@ -139,11 +139,8 @@ public final class ApiServer implements AutoCloseable {
       feed.close();
       loops.close();
       throw new IOException(
-          "cannot listen for the API on "
-              + address
-              + ": "
-              + FutureFailure.rootText(e)
-              + " (set api.listen to another address or port)",
+          "cannot listen for the API on %s: %s (set api.listen to another address or port)"
+              .formatted(address, FutureFailure.rootText(e)),
           e);
     }
   }

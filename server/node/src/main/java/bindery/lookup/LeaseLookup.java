@@ -103,11 +103,8 @@ public final class LeaseLookup implements AutoCloseable {
   private LeaseSearch parse(FindLeasesRequest request) {
     if (limit(request) > LIMIT_MAX) {
       throw LookupException.invalid(
-          "the limit "
-              + limit(request)
-              + " is too high (expected at most "
-              + LIMIT_MAX
-              + "); use bindery lease export for more");
+          "the limit %s is too high (expected at most %s); use bindery lease export for more"
+              .formatted(limit(request), LIMIT_MAX));
     }
     LeaseSearch search = new LeaseSearch(SearchKeyParser.parse(request));
     if (!request.hasAny() || !search.needsScan()) {

@@ -135,10 +135,8 @@ final class LookupSnapshot implements AutoCloseable {
         warnings.add("the first resync of " + name + " was incomplete, so leases may be missing");
       } else if (view.isSilent(source) || disconnected.contains(source)) {
         warnings.add(
-            name
-                + " has been silent since "
-                + Instant.ofEpochSecond(source.getLastItemMillis() / 1_000)
-                + ", so later grants and renewals are missing");
+            "%s has been silent since %s, so later grants and renewals are missing"
+                .formatted(name, Instant.ofEpochSecond(source.getLastItemMillis() / 1_000)));
       } else {
         warnings.addAll(SourceCaveats.of(view, source));
       }

@@ -91,13 +91,8 @@ final class SearchKeyParser {
   private static String clean(String typed, String name) {
     if (typed.length() > TEXT_LENGTH_MAX) {
       throw LookupException.invalid(
-          "the "
-              + name
-              + " has "
-              + typed.length()
-              + " characters (expected at most "
-              + TEXT_LENGTH_MAX
-              + ")");
+          "the %s has %s characters (expected at most %s)"
+              .formatted(name, typed.length(), TEXT_LENGTH_MAX));
     }
     String text = IdentifierText.strip(typed);
     if (text.isEmpty()) {

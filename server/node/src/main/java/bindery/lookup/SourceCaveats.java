@@ -34,11 +34,8 @@ final class SourceCaveats {
     return reasons.stream()
         .map(
             reason ->
-                "source "
-                    + source.getName()
-                    + " "
-                    + reason
-                    + ", so leases may be missing (see bindery status)")
+                "source %s %s, so leases may be missing (see bindery status)"
+                    .formatted(source.getName(), reason))
         .toList();
   }
 }

@@ -66,11 +66,9 @@ final class FileDescriptorBudget {
     return limit >= needed
         ? Optional.empty()
         : Optional.of(
-            "the open file limit of this process is "
-                + limit
-                + " (expected at least "
-                + needed
-                + " for all connections and data files); "
-                + FileShortage.RAISE);
+            String.format(
+                "the open file limit of this process is %s (expected at least %s for all"
+                    + " connections and data files); %s",
+                limit, needed, FileShortage.RAISE));
   }
 }

@@ -134,13 +134,10 @@ final class NodeTls implements AutoCloseable {
             Set<String> members = endpoint.isEmpty() ? Set.of() : expected.at(endpoint);
             if (!members.isEmpty() && !members.contains(name)) {
               throw new CertificateException(
-                  "the node at "
-                      + endpoint
-                      + " presented the certificate of "
-                      + name
-                      + " (expected the certificate of "
-                      + String.join(" or ", members)
-                      + ", according to the member list)");
+                  String.format(
+                      "the node at %s presented the certificate of %s (expected the"
+                          + " certificate of %s, according to the member list)",
+                      endpoint, name, String.join(" or ", members)));
             }
           },
           this::logRefusal);
@@ -182,10 +179,8 @@ final class NodeTls implements AutoCloseable {
     return warnings.isEmpty()
         ? HealthCheck.ok(
             CheckType.TLS,
-            "the certificate is valid until "
-                + live.expiry()
-                + ", and the CA certificate until "
-                + live.caExpiry())
+            "the certificate is valid until %s, and the CA certificate until %s"
+                .formatted(live.expiry(), live.caExpiry()))
         : HealthCheck.warning(CheckType.TLS, String.join("; ", warnings));
   }
 

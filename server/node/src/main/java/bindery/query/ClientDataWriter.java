@@ -65,10 +65,8 @@ final class ClientDataWriter {
         row.copyLeases(page, leasesStart, available - relaySize - optionsSize, now, from);
     if (position == leasesStart && row.hasMoreLeases(now)) {
       throw new IllegalStateException(
-          "no lease fits in the remaining "
-              + Plural.of(available - relaySize - optionsSize, "byte")
-              + " of the message: "
-              + row);
+          "no lease fits in the remaining %s of the message: %s"
+              .formatted(Plural.of(available - relaySize - optionsSize, "byte"), row));
     }
     if (relaySize > 0) {
       page[position] = (byte) (OptionCode.LQ_RELAY_DATA >>> 8);

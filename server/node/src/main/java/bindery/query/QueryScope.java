@@ -55,12 +55,10 @@ public record QueryScope(
   public static void checkHidden(int code) {
     if (RequestedOptions.RELAY_OPTIONS.contains(code)) {
       throw new IllegalArgumentException(
-          "option "
-              + code
-              + " cannot be hidden separately, because it is returned only inside relay data"
-              + " (expected "
-              + OptionCode.LQ_RELAY_DATA
-              + ", which hides all relay data)");
+          String.format(
+              "option %s cannot be hidden separately, because it is returned only inside"
+                  + " relay data (expected %s, which hides all relay data)",
+              code, OptionCode.LQ_RELAY_DATA));
     }
   }
 

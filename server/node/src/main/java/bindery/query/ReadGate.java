@@ -193,12 +193,9 @@ public final class ReadGate {
     long age = nanoClock.getAsLong() - latest.sentNanos();
     if (age > mode.maxStaleness().toNanos()) {
       throw new ReadRefusedException(
-          reason
-              + "; its local data is "
-              + Duration.ofNanos(age).toSeconds()
-              + " s old (limit "
-              + mode.maxStaleness().toSeconds()
-              + " s)",
+          "%s; its local data is %s s old (limit %s s)"
+              .formatted(
+                  reason, Duration.ofNanos(age).toSeconds(), mode.maxStaleness().toSeconds()),
           cause);
     }
     staleReads.increment();

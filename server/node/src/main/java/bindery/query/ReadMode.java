@@ -31,11 +31,8 @@ public record ReadMode(Kind kind, Duration maxStaleness) {
     boolean hasBound = maxStaleness.compareTo(Duration.ZERO) > 0;
     if (hasBound != (kind == Kind.BOUNDED)) {
       throw new IllegalArgumentException(
-          "max-staleness is "
-              + maxStaleness
-              + " in read mode "
-              + kind
-              + " (expected above zero for BOUNDED, zero otherwise)");
+          "max-staleness is %s in read mode %s (expected above zero for BOUNDED, zero otherwise)"
+              .formatted(maxStaleness, kind));
     }
   }
 

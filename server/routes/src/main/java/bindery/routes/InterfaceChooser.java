@@ -121,12 +121,8 @@ final class InterfaceChooser {
     }
     if (found.addresses().isEmpty()) {
       return new None(
-          "link-address "
-              + hop.link()
-              + " is on "
-              + onLink.get(0).name()
-              + ", but the Interface-ID is the index of "
-              + found.name());
+          "link-address %s is on %s, but the Interface-ID is the index of %s"
+              .formatted(hop.link(), onLink.get(0).name(), found.name()));
     }
     return isCertain(onLink) ? new Chosen(onLink.get(0).name()) : noMatch(onLink, id);
   }
@@ -160,9 +156,7 @@ final class InterfaceChooser {
 
   private None noMatch(List<HostInterface> onLink, Bytes id) {
     return new None(
-        linkAddress(onLink)
-            + ", and Interface-ID "
-            + id
-            + " matches no interface that is up on that link");
+        "%s, and Interface-ID %s matches no interface that is up on that link"
+            .formatted(linkAddress(onLink), id));
   }
 }

@@ -14,7 +14,6 @@ import bindery.v1.BeginHashResponse;
 import bindery.v1.HashResponse;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -61,11 +60,10 @@ public final class HashCommand extends BaseCommand {
   }
 
   private void write(List<Reply<HashResponse>> nodes) {
-    PrintWriter out = out();
     switch (output.format()) {
       case table -> {
         try (TableWriter table =
-            new TableWriter(out, List.of("NODE", "REVISION", "BINDINGS", "HASH"))) {
+            new TableWriter(out(), List.of("NODE", "REVISION", "BINDINGS", "HASH"))) {
           for (Reply<HashResponse> node : nodes) {
             HashResponse response = node.response();
             if (response != null) {
@@ -79,9 +77,9 @@ public final class HashCommand extends BaseCommand {
           }
         }
       }
-      case json -> nodes.forEach(node -> out.println(json(node)));
+      case json -> nodes.forEach(node -> out().println(json(node)));
     }
-    out.flush();
+    out().flush();
   }
 
   private static String hash(HashResponse response) {

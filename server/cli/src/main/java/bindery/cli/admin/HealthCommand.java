@@ -48,7 +48,6 @@ public final class HealthCommand extends BaseCommand {
   @Override
   public Integer call() throws InterruptedException {
     List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
-    PrintWriter out = out();
     ClusterSummary.print(
         replies.stream()
             .flatMap(reply -> reply.findResponse().stream())
@@ -57,10 +56,10 @@ public final class HealthCommand extends BaseCommand {
         isTerminal,
         err());
     switch (output.format()) {
-      case table -> printTable(replies, out);
-      case json -> replies.forEach(reply -> out.println(json(reply)));
+      case table -> printTable(replies, out());
+      case json -> replies.forEach(reply -> out().println(json(reply)));
     }
-    out.flush();
+    out().flush();
     return (reportProblems(replies) ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 

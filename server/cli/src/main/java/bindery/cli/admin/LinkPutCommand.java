@@ -160,11 +160,8 @@ public final class LinkPutCommand extends BaseCommand {
     Matcher matcher = SUBNET.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(2)) > UpdateLimits.SUBNET_ID_MAX) {
       throw usageError(
-          "--subnet "
-              + text
-              + " (expected SOURCE:ID, such as kea:1024; ids are 0.."
-              + UpdateLimits.SUBNET_ID_MAX
-              + ")");
+          "--subnet %s (expected SOURCE:ID, such as kea:1024; ids are 0..%s)"
+              .formatted(text, UpdateLimits.SUBNET_ID_MAX));
     }
     return SourceSubnet.newBuilder()
         .setSource(matcher.group(1))

@@ -39,12 +39,11 @@ abstract class ListCommand<T> extends BaseCommand {
     } catch (ApiException e) {
       throw ApiErrors.of(e);
     }
-    PrintWriter out = out();
     switch (output.format()) {
-      case table -> printTable(response, out);
-      case json -> toJsonLines(response).forEach(out::println);
+      case table -> printTable(response, out());
+      case json -> toJsonLines(response).forEach(out()::println);
     }
-    out.flush();
+    out().flush();
     if (output.format() == OutputFormat.table) {
       notes(response).forEach(this::printMessage);
     }

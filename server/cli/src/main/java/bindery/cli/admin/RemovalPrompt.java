@@ -32,11 +32,8 @@ record RemovalPrompt(ServerList servers, Duration timeout, String source) {
     err.flush();
 
     err.println(
-        "This deletes "
-            + describeLeases()
-            + " of source "
-            + source
-            + ". Relays then withdraw their routes.");
+        "This deletes %s of source %s. Relays then withdraw their routes."
+            .formatted(describeLeases(), source));
     err.println(
         "It also removes the feeders: "
             + status.getFeedersList().stream()

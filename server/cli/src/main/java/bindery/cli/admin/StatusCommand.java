@@ -12,7 +12,6 @@ import bindery.model.HostPort;
 import bindery.v1.MemberStatus;
 import bindery.v1.Role;
 import bindery.v1.StatusResponse;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -44,7 +43,6 @@ public final class StatusCommand extends BaseCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter out = out();
     List<Reply<StatusResponse>> replies = ApiFanOut.callAll(api, AdminClient::status);
     List<String> errors = new ArrayList<>();
     for (Reply<StatusResponse> reply : replies) {
@@ -65,12 +63,12 @@ public final class StatusCommand extends BaseCommand {
     switch (output.format()) {
       case table -> {
         if (anyReached) {
-          StatusFormatter.printTable(replies, out);
+          StatusFormatter.printTable(replies, out());
         }
       }
-      case json -> replies.forEach(reply -> out.println(StatusFormatter.json(reply)));
+      case json -> replies.forEach(reply -> out().println(StatusFormatter.json(reply)));
     }
-    out.flush();
+    out().flush();
     for (Reply<StatusResponse> reply : replies) {
       StatusResponse status = reply.response();
       if (status != null) {
@@ -97,13 +95,8 @@ public final class StatusCommand extends BaseCommand {
     for (MemberStatus member : status.getMembersList()) {
       if (!isReachable(member)) {
         errors.add(
-            server
-                + ": node "
-                + status.getNode()
-                + " "
-                + describeLastSeen(member)
-                + " from member "
-                + member.getName());
+            "%s: node %s %s from member %s"
+                .formatted(server, status.getNode(), describeLastSeen(member), member.getName()));
       }
     }
     return errors;

@@ -42,11 +42,8 @@ public final class UpgradeFinalizeCommand extends BaseCommand {
 
   private static String describe(FinalizeUpgradeResponse response) {
     if (!response.getRaised()) {
-      return "already at level "
-          + response.getLevel()
-          + ", the highest level that node "
-          + response.getNode()
-          + " supports";
+      return "already at level %s, the highest level that node %s supports"
+          .formatted(response.getLevel(), response.getNode());
     }
     return "now at level "
         + response.getLevel()

@@ -85,13 +85,10 @@ record CaDirectory(Path path) {
     if (!contains(CA)) {
       throw new CommandException(
           ExitCode.ERROR,
-          path
-              + ": no CA found (expected "
-              + certificateFile(CA)
-              + " and "
-              + keyFile(CA)
-              + "); create one with bindery cert ca --cluster NAME, or specify its directory with"
-              + " --dir");
+          String.format(
+              "%s: no CA found (expected %s and %s); create one with bindery cert ca"
+                  + " --cluster NAME, or specify its directory with --dir",
+              path, certificateFile(CA), keyFile(CA)));
     }
     try {
       return CertificateAuthority.of(read(CA));

@@ -4,7 +4,6 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,11 +56,10 @@ final class CertCaCommand extends BaseCommand {
         CertificateAuthority.create(name, CertArguments.notBefore(), notAfter);
     directory.write(CaDirectory.CA, ca.credentials());
     directory.write(ca.signCrl(Optional.empty(), List.of(), Instant.now(), ca.expiry()));
-    PrintWriter out = out();
-    out.println(directory.certificateFile(CaDirectory.CA));
-    out.println(directory.keyFile(CaDirectory.CA));
-    out.println(directory.crlFile());
-    out.flush();
+    out().println(directory.certificateFile(CaDirectory.CA));
+    out().println(directory.keyFile(CaDirectory.CA));
+    out().println(directory.crlFile());
+    out().flush();
     printMessage(
         "created the CA of cluster "
             + name

@@ -82,17 +82,11 @@ final class CertClientCommand extends BaseCommand {
     CertificateIssuer.Issued issued =
         CertificateIssuer.issue(arguments.caDirectory(), principal, List.of(), notAfter, out());
     printMessage(
-        "issued a certificate for "
-            + principal
-            + " in cluster "
-            + issued.cluster()
-            + ", valid until "
-            + issued.notAfter()
-            + ". Use it with --ca ca.crt --cert "
-            + name
-            + ".crt --key "
-            + name
-            + ".key, or set BINDERY_CA, BINDERY_CERT and BINDERY_KEY.");
+        String.format(
+            "issued a certificate for %s in cluster %s, valid until %s. Use it with --ca"
+                + " ca.crt --cert %s.crt --key %s.key, or set BINDERY_CA, BINDERY_CERT and"
+                + " BINDERY_KEY.",
+            principal, issued.cluster(), issued.notAfter(), name, name));
     return ExitCode.OK.number();
   }
 }

@@ -53,10 +53,8 @@ final class CertRenewCommand extends BaseCommand {
       if (!directory.contains(CertArguments.checkFileName(name, commandLine()))) {
         throw new CommandException(
             ExitCode.ERROR,
-            directory.certificateFile(name)
-                + ": no such certificate (expected one of "
-                + directory.names()
-                + ")");
+            "%s: no such certificate (expected one of %s)"
+                .formatted(directory.certificateFile(name), directory.names()));
       }
     }
     for (String name : renewed) {

@@ -5,7 +5,6 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -66,9 +65,8 @@ final class CertRevokeCommand extends BaseCommand {
             serialsByName.values().stream().flatMap(Set::stream).toList(),
             Instant.now(),
             ca.expiry()));
-    PrintWriter out = out();
-    out.println(directory.crlFile());
-    out.flush();
+    out().println(directory.crlFile());
+    out().flush();
     if (previousCrl.isEmpty()) {
       printMessage(
           "Warning: "

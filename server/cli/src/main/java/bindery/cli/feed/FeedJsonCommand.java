@@ -83,8 +83,7 @@ public final class FeedJsonCommand extends BaseCommand {
               invocation.terminal(),
               isSync);
       ExitCode code = runner.run();
-      // Unlike a server's lease file, this input is the user's own, so a skipped line may be a
-      // typo.
+      // Unlike a lease file, this input is the user's own, so a skipped line may be a typo.
       return (runner.hasSkipped() ? ExitCode.REJECTS : code).number();
     }
   }

@@ -204,11 +204,8 @@ record JsonUpdate(
       }
       if (preferred.getAsLong() > valid.getAsLong()) {
         throw new IllegalArgumentException(
-            "preferred is "
-                + preferred.getAsLong()
-                + " (expected at most valid, "
-                + valid.getAsLong()
-                + ")");
+            "preferred is %s (expected at most valid, %s)"
+                .formatted(preferred.getAsLong(), valid.getAsLong()));
       }
       lease.setValid((int) valid.getAsLong()).setPreferred((int) preferred.getAsLong());
       granted.ifPresent(lease::setGranted);

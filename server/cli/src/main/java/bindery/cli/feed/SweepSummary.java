@@ -31,13 +31,10 @@ final class SweepSummary {
   private String format(JobStatus sweep) {
     long toRemove = sweep.getGoing();
     if (sweep.getKind() == JobStatus.Kind.SWEEP_HELD) {
-      return "Resync finished, but it would remove "
-          + toRemove
-          + " of "
-          + Plural.of(sweep.getLive(), "lease")
-          + ", more than sweep-limit allows. No lease is removed until you run: bindery source"
-          + " accept-sweep "
-          + source;
+      return String.format(
+          "Resync finished, but it would remove %s of %s, more than sweep-limit allows."
+              + " No lease is removed until you run: bindery source accept-sweep %s",
+          toRemove, Plural.of(sweep.getLive(), "lease"), source);
     }
     return toRemove == 0
         ? "Resync finished. No lease was removed."

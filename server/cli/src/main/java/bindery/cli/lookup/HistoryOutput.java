@@ -1,6 +1,7 @@
 package bindery.cli.lookup;
 
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
@@ -90,7 +91,7 @@ final class HistoryOutput {
     String client = period.getHolder().getClient();
     table.row(
         List.of(
-            LeaseFields.time(period.getSince())
+            LeaseColumns.time(period.getSince())
                 + (period.getMayStartEarlier() ? " or earlier" : ""),
             until(period),
             period.getUncertain() ? "unknown" : client,
@@ -100,8 +101,8 @@ final class HistoryOutput {
       long until = Math.min(unknown.getUntil(), end(period));
       if (from <= until) {
         String when =
-            (from == until ? "at " : "from " + LeaseFields.time(from) + " to ")
-                + LeaseFields.time(until);
+            (from == until ? "at " : "from " + LeaseColumns.time(from) + " to ")
+                + LeaseColumns.time(until);
         table.detail(List.of("unknown " + when + ":", unknown.getDescription()));
       }
     }
@@ -110,7 +111,7 @@ final class HistoryOutput {
     }
     List<String> about =
         List.of(
-            LeaseFields.kind(period.getKind()) + " " + period.getLease(),
+            LeaseColumns.kind(period.getKind()) + " " + period.getLease(),
             "link " + LeaseFields.orDash(period.getHolder().getLink()));
     printHolder(period, about, table);
   }
@@ -136,7 +137,7 @@ final class HistoryOutput {
 
   private static String until(HoldingPeriod period) {
     return period.hasUntil()
-        ? LeaseFields.time(period.getUntil()) + (period.getMayEndEarlier() ? " or earlier" : "")
+        ? LeaseColumns.time(period.getUntil()) + (period.getMayEndEarlier() ? " or earlier" : "")
         : "forever";
   }
 
@@ -148,7 +149,7 @@ final class HistoryOutput {
   }
 
   private static List<String> cells(String client, long from, long until) {
-    return List.of(LeaseFields.time(from), LeaseFields.time(until), client, "-");
+    return List.of(LeaseColumns.time(from), LeaseColumns.time(until), client, "-");
   }
 
   /** Returns one object for each period, unknown time and vacant time. */
@@ -161,7 +162,7 @@ final class HistoryOutput {
         .getUnknownList()
         .forEach(unknown -> lines.add(new Line<>(unknown.getFrom(), json(unknown))));
     for (VacantInterval vacant : history.getVacantList()) {
-      ObjectNode json = json("nobody", vacant.getFrom(), LeaseFields.time(vacant.getUntil()));
+      ObjectNode json = json("nobody", vacant.getFrom(), LeaseColumns.time(vacant.getUntil()));
       lines.add(new Line<>(vacant.getFrom(), json));
     }
     return sorted(lines);
@@ -172,12 +173,12 @@ final class HistoryOutput {
         json(
                 "held",
                 period.getSince(),
-                period.hasUntil() ? LeaseFields.time(period.getUntil()) : null)
+                period.hasUntil() ? LeaseColumns.time(period.getUntil()) : null)
             .put("may_start_earlier", period.getMayStartEarlier())
             .put("may_end_earlier", period.getMayEndEarlier())
             .put("end", endReason(period))
             .put("lease", period.getLease())
-            .put("kind", LeaseFields.kind(period.getKind()));
+            .put("kind", LeaseColumns.kind(period.getKind()));
     LeaseFields.put(json, period.getHolder());
     LeaseFields.putList(json, "sources", period.getSourcesList());
     return json.put("uncertain", period.getUncertain())
@@ -185,7 +186,7 @@ final class HistoryOutput {
   }
 
   private static ObjectNode json(UnknownInterval unknown) {
-    return json("unknown", unknown.getFrom(), LeaseFields.time(unknown.getUntil()))
+    return json("unknown", unknown.getFrom(), LeaseColumns.time(unknown.getUntil()))
         .put("reason", unknown.getReason().name().toLowerCase(Locale.ROOT))
         .put("source", unknown.getSource())
         .put("description", unknown.getDescription());
@@ -195,7 +196,7 @@ final class HistoryOutput {
     return JsonNodeFactory.instance
         .objectNode()
         .put("type", type)
-        .put("from", LeaseFields.time(from))
+        .put("from", LeaseColumns.time(from))
         .put("until", until);
   }
 }

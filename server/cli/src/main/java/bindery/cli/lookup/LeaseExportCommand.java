@@ -6,6 +6,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.StopHook;
+import bindery.lookup.LeaseColumns;
 import bindery.lookup.LeaseWorkbook;
 import bindery.model.FutureFailure;
 import bindery.v1.ExportLeasesRequest;
@@ -214,15 +215,12 @@ final class LeaseExportCommand extends LookupCommand {
 
   private ExitCode report(LookupSummary summary) {
     printMessage(
-        "exported "
-            + Plural.of(summary.getResults(), "lease")
-            + " as of "
-            + LeaseFields.time(summary.getTime())
-            + " (revision "
-            + summary.getRevision()
-            + ", node "
-            + summary.getNode()
-            + ")");
+        "exported %s as of %s (revision %s, node %s)"
+            .formatted(
+                Plural.of(summary.getResults(), "lease"),
+                LeaseColumns.time(summary.getTime()),
+                summary.getRevision(),
+                summary.getNode()));
     printWarnings(summary);
     return summary.getWarningsCount() > 0 ? ExitCode.INCOMPLETE : ExitCode.OK;
   }

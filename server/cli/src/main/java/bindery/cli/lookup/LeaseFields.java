@@ -6,7 +6,6 @@ import bindery.lookup.LeaseColumns;
 import bindery.model.VisibleText;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseHolder;
-import bindery.v1.LeaseKind;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
@@ -18,14 +17,6 @@ final class LeaseFields {
   static final String CSV_HEADER = LeaseColumns.LEASE_HEADER;
 
   private LeaseFields() {}
-
-  static String time(long unixSeconds) {
-    return LeaseColumns.time(unixSeconds);
-  }
-
-  static String kind(LeaseKind kind) {
-    return LeaseColumns.kind(kind);
-  }
 
   static String orDash(String text) {
     return text.isEmpty() ? "-" : text;
@@ -40,13 +31,15 @@ final class LeaseFields {
   /** Returns one line without control characters. */
   static String json(FoundLease lease) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
-    object.put("lease", lease.getLease()).put("kind", kind(lease.getKind()));
+    object.put("lease", lease.getLease()).put("kind", LeaseColumns.kind(lease.getKind()));
     put(object, lease.getHolder());
     object
         .put("iaid", Integer.toUnsignedLong(lease.getIaid()))
-        .put("cltt", time(lease.getCltt()))
-        .put("preferred_until", lease.hasPreferredEnd() ? time(lease.getPreferredEnd()) : null)
-        .put("valid_until", lease.hasValidEnd() ? time(lease.getValidEnd()) : null)
+        .put("cltt", LeaseColumns.time(lease.getCltt()))
+        .put(
+            "preferred_until",
+            lease.hasPreferredEnd() ? LeaseColumns.time(lease.getPreferredEnd()) : null)
+        .put("valid_until", lease.hasValidEnd() ? LeaseColumns.time(lease.getValidEnd()) : null)
         .put("expired", lease.getExpired());
     putList(object, "sources", lease.getSourcesList());
     object.put("registered", lease.getRegistered());

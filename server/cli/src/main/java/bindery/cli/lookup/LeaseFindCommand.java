@@ -5,6 +5,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.HoldingPeriod;
@@ -91,14 +92,14 @@ final class LeaseFindCommand extends SearchCommand {
                 lease.getLease(),
                 lease.getHolder().getClient(),
                 LeaseFields.orDash(lease.getHolder().getLink()),
-                (lease.hasValidEnd() ? LeaseFields.time(lease.getValidEnd()) : "forever")
+                (lease.hasValidEnd() ? LeaseColumns.time(lease.getValidEnd()) : "forever")
                     + (lease.getExpired() ? " (expired)" : "")
                     + (lease.getRegistered() ? " (registered)" : "")));
         if (i + 1 == leases.size() || !hasSameDetails(lease, leases.get(i + 1))) {
           hostnames.remove("");
           LeaseFields.printDetails(
               table,
-              List.of("last seen " + LeaseFields.time(lastSeen)),
+              List.of("last seen " + LeaseColumns.time(lastSeen)),
               lease.getHolder().toBuilder().setHostname(String.join(", ", hostnames)).build(),
               lease.getSourcesList());
           hostnames.clear();

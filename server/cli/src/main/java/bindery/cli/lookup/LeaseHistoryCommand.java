@@ -5,6 +5,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
@@ -104,8 +105,8 @@ final class LeaseHistoryCommand extends SearchCommand {
                 : history.getAddress())
             + (history.getFrom() == history.getTo()
                 ? " at "
-                : " from " + LeaseFields.time(history.getFrom()) + " to ")
-            + LeaseFields.time(history.getTo());
+                : " from " + LeaseColumns.time(history.getFrom()) + " to ")
+            + LeaseColumns.time(history.getTo());
     boolean hasUnknown = history.getUnknownCount() > 0;
     ExitCode exitCode;
     if (history.getPeriodsList().stream().anyMatch(period -> !period.getUncertain())) {

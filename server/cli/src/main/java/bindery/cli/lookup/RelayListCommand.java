@@ -6,6 +6,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.v1.ListRelaysResponse;
 import bindery.v1.RelaySummary;
 import bindery.v1.RequestorQuery;
@@ -72,10 +73,8 @@ final class RelayListCommand extends LookupCommand {
     }
     for (UnreachableNode node : response.getUnreachableNodesList()) {
       printMessage(
-          "Warning: the queries at node "
-              + node.getNode()
-              + " are missing, because it could not be reached: "
-              + node.getReason());
+          "Warning: the queries at node %s are missing, because it could not be reached: %s"
+              .formatted(node.getNode(), node.getReason()));
     }
     return response.getUnreachableNodesCount() > 0 || response.getSummary().getTruncated()
         ? ExitCode.INCOMPLETE
@@ -114,7 +113,7 @@ final class RelayListCommand extends LookupCommand {
   }
 
   private static String endTime(RequestorQuery query) {
-    return LeaseFields.time(query.getEndMillis() / 1_000);
+    return LeaseColumns.time(query.getEndMillis() / 1_000);
   }
 
   private void printJson(ListRelaysResponse response) {

@@ -103,10 +103,8 @@ final class DevCluster implements AutoCloseable {
       probe.bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
     } catch (IOException e) {
       throw new IOException(
-          address
-              + " is in use (stop the process that listens there, or use a --base-port other than "
-              + layout.basePort()
-              + ")",
+          "%s is in use (stop the process that listens there, or use a --base-port other than %s)"
+              .formatted(address, layout.basePort()),
           e);
     }
   }
@@ -148,12 +146,8 @@ final class DevCluster implements AutoCloseable {
     if (text.matches("\\d{1,10}")
         && commandLine(text).contains(layout.configFile(node).toString())) {
       throw new IOException(
-          layout.name(node)
-              + " is still running as process "
-              + text
-              + " (stop it: kill "
-              + text
-              + ")");
+          "%s is still running as process %s (stop it: kill %s)"
+              .formatted(layout.name(node), text, text));
     }
   }
 

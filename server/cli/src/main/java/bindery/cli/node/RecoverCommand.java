@@ -7,7 +7,6 @@ import bindery.node.config.SettingType;
 import bindery.raft.storage.QuorumLossRecovery;
 import bindery.store.model.StoreException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -105,25 +104,20 @@ public final class RecoverCommand extends BaseCommand {
   }
 
   private void printResult(QuorumLossRecovery.RecoveryResult recovered) {
-    PrintWriter out = out();
-    SnapshotVerifyCommand.printReport(recovered.report(), out);
-    out.println("flushed " + recovered.flushedIndex());
-    out.println("from-log " + recovered.replayedEntries());
-    out.println("duid " + recovered.duid());
-    out.println("incarnation-before " + recovered.previousIncarnation());
-    out.println("incarnation " + recovered.incarnation());
-    out.flush();
+    SnapshotVerifyCommand.printReport(recovered.report(), out());
+    out().println("flushed " + recovered.flushedIndex());
+    out().println("from-log " + recovered.replayedEntries());
+    out().println("duid " + recovered.duid());
+    out().println("incarnation-before " + recovered.previousIncarnation());
+    out().println("incarnation " + recovered.incarnation());
+    out().flush();
   }
 
   private void printNextSteps(QuorumLossRecovery.RecoveryResult recovered) {
     recovered.warnings().forEach(warning -> printMessage("Warning: " + warning));
     printMessage(
-        "created "
-            + into
-            + " for node "
-            + node
-            + ", up to revision "
-            + recovered.report().revision());
+        "created %s for node %s, up to revision %s"
+            .formatted(into, node, recovered.report().revision()));
     printMessage("The last entries recovered from the Raft log may never have been acknowledged.");
     printMessage("Updates that only the lost members had are missing until the feeders resync.");
     printMessage("Next:");
@@ -131,13 +125,10 @@ public final class RecoverCommand extends BaseCommand {
         "1. Make sure that no node of the old cluster ever runs again: both clusters use the same"
             + " DUID.");
     printMessage(
-        "2. Move "
-            + data
-            + " away and keep it unchanged. Move "
-            + into
-            + " to its place, and make the node's user its owner (chown -R). Start "
-            + node
-            + " with itself as the only member.");
+        String.format(
+            "2. Move %s away and keep it unchanged. Move %s to its place, and make the"
+                + " node's user its owner (chown -R). Start %s with itself as the only member.",
+            data, into, node));
     printMessage(
         "3. Point every feeder at the new node. Each feeder resyncs automatically; bindery source"
             + " list shows the progress.");

@@ -6,7 +6,6 @@ import bindery.raft.storage.OfflineEntrySkipper;
 import bindery.raft.storage.OfflineEntrySkipper.Candidates;
 import bindery.raft.storage.OfflineEntrySkipper.LoggedEntry;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,21 +43,20 @@ public final class SkipEntryCommand extends BaseCommand {
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = out();
     String entryName = entry;
     if (entryName == null) {
       Candidates candidates = OfflineEntrySkipper.candidates(data);
-      candidates.entries().forEach(candidate -> out.println(describe(candidate)));
+      candidates.entries().forEach(candidate -> out().println(describe(candidate)));
       candidates
           .damage()
           .ifPresent(damage -> printMessage("Warning: the Raft log is damaged: " + damage));
     } else {
-      out.println("skipped " + OfflineEntrySkipper.skip(data, entryName));
+      out().println("skipped " + OfflineEntrySkipper.skip(data, entryName));
       printMessage(
           "This node will skip the entry from its next start. Run the same command on every other"
               + " member before you start any of them.");
     }
-    out.flush();
+    out().flush();
     return ExitCode.OK.number();
   }
 

@@ -133,13 +133,8 @@ public final class SnapshotSaveCommand extends BaseCommand {
 
   private void reportSaved(long revision, Path saved) throws IOException {
     printMessage(
-        "saved revision "
-            + revision
-            + " to "
-            + saved
-            + " ("
-            + Plural.of(Files.size(saved), "byte")
-            + ")");
+        "saved revision %s to %s (%s)"
+            .formatted(revision, saved, Plural.of(Files.size(saved), "byte")));
   }
 
   private void backUpAndWriteMetrics(int count)

@@ -65,33 +65,30 @@ public final class BindingCsvWriter extends BindingWriter {
     writeHeader();
     Optional<RelayHop> hop = data.relayData().flatMap(RelayData::nearest);
     for (LeaseOption lease : data.leases()) {
-      out()
-          .println(
-              formatLine(
-                  List.of(
-                      data.client().toString(),
-                      lease.key().kind().toString().toLowerCase(Locale.ROOT),
-                      lease.key().toString(),
-                      Long.toString(lease.preferredLifetime()),
-                      Long.toString(lease.validLifetime()),
-                      Long.toString(data.cltAge()),
-                      origin.baseTime().isPresent()
-                          ? Long.toString(DhcpTime.toUnixSeconds(origin.baseTime().getAsLong()))
-                          : "",
-                      data.relayData().map(RelayData::source).map(Object::toString).orElse(""),
-                      hop.map(RelayHop::linkAddress).map(Object::toString).orElse(""),
-                      hop.map(RelayHop::peerAddress).map(Object::toString).orElse(""),
-                      optionText(hop, OptionCode.INTERFACE_ID),
-                      optionText(hop, OptionCode.REMOTE_ID),
-                      optionText(hop, OptionCode.RELAY_ID),
-                      escapeFormulas(
-                          data.options().stream()
-                              .map(
-                                  option ->
-                                      OptionNames.nameOf(option.code()) + "=" + optionText(option))
-                              .collect(Collectors.joining(";"))),
-                      origin.query().words(),
-                      origin.server())));
+      List<String> fields =
+          List.of(
+              data.client().toString(),
+              lease.key().kind().toString().toLowerCase(Locale.ROOT),
+              lease.key().toString(),
+              Long.toString(lease.preferredLifetime()),
+              Long.toString(lease.validLifetime()),
+              Long.toString(data.cltAge()),
+              origin.baseTime().isPresent()
+                  ? Long.toString(DhcpTime.toUnixSeconds(origin.baseTime().getAsLong()))
+                  : "",
+              data.relayData().map(RelayData::source).map(Object::toString).orElse(""),
+              hop.map(RelayHop::linkAddress).map(Object::toString).orElse(""),
+              hop.map(RelayHop::peerAddress).map(Object::toString).orElse(""),
+              optionText(hop, OptionCode.INTERFACE_ID),
+              optionText(hop, OptionCode.REMOTE_ID),
+              optionText(hop, OptionCode.RELAY_ID),
+              escapeFormulas(
+                  data.options().stream()
+                      .map(option -> OptionNames.nameOf(option.code()) + "=" + optionText(option))
+                      .collect(Collectors.joining(";"))),
+              origin.query().words(),
+              origin.server());
+      out().println(formatLine(fields));
     }
   }
 

@@ -94,11 +94,8 @@ final class MultiServerQueryRunner {
     } catch (IOException | UncheckedIOException e) {
       throw new CommandException(
           ExitCode.ERROR,
-          "cannot write temporary files in "
-              + directory
-              + ": "
-              + reason(e)
-              + " (set TMPDIR to another directory)",
+          "cannot write temporary files in %s: %s (set TMPDIR to another directory)"
+              .formatted(directory, reason(e)),
           e);
     }
   }

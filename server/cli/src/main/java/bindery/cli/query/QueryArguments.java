@@ -88,11 +88,8 @@ final class QueryArguments {
         && endTime != null
         && startTime.getEpochSecond() > endTime.getEpochSecond()) {
       throw new IllegalArgumentException(
-          "--start-time "
-              + startTime
-              + " is after --end-time "
-              + endTime
-              + " (expected a start time at or before the end time)");
+          "--start-time %s is after --end-time %s (expected a start time at or before the end time)"
+              .formatted(startTime, endTime));
     }
     LeaseQuery refined =
         query

@@ -82,11 +82,8 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
       for (; read >= 0 && read != '\n'; read = lines.read()) {
         if (text.length() == LINE_SIZE_MAX) {
           throw new BadKeyException(
-              "line "
-                  + lineNumber
-                  + " of standard input: longer than "
-                  + LINE_SIZE_MAX
-                  + " characters (expected a key)");
+              "line %s of standard input: longer than %s characters (expected a key)"
+                  .formatted(lineNumber, LINE_SIZE_MAX));
         }
         text.append((char) read);
       }

@@ -306,12 +306,8 @@ final class KeaHaClient {
       return response.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
-          uri
-              + ": "
-              + command
-              + ": no complete response from Kea within "
-              + CALL_TIMEOUT_SECONDS
-              + " s",
+          "%s: %s: no complete response from Kea within %s s"
+              .formatted(uri, command, CALL_TIMEOUT_SECONDS),
           e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
@@ -373,11 +369,8 @@ final class KeaHaClient {
                   : ""));
     } catch (JsonProcessingException e) {
       throw new IOException(
-          location
-              + ": the response with HTTP status "
-              + status
-              + " is not JSON: "
-              + JsonText.describeError(e),
+          "%s: the response with HTTP status %s is not JSON: %s"
+              .formatted(location, status, JsonText.describeError(e)),
           e);
     }
   }

@@ -302,10 +302,8 @@ final class KeaReconciler {
       from = last;
     }
     throw new IOException(
-        kea.uri()
-            + ": Kea returned more than "
-            + PAGES_MAX
-            + " pages of leases (increase --page, or kea-ha.page on a node)");
+        "%s: Kea returned more than %s pages of leases (increase --page, or kea-ha.page on a node)"
+            .formatted(kea.uri(), PAGES_MAX));
   }
 
   private void feedEndedLeases(

@@ -169,10 +169,8 @@ final class LeaseRechecker {
   private void markUnresolved(Exchange update, String reason) {
     reorderDetector.markUnresolved(update);
     gaps.open(
-        "could not query Kea for lease "
-            + LeaseRollbackDetector.keyOf(update.getLeases(0))
-            + ": "
-            + reason);
+        "could not query Kea for lease %s: %s"
+            .formatted(LeaseRollbackDetector.keyOf(update.getLeases(0)), reason));
   }
 
   private void recheck(PollResult pollResult, Exchange update, boolean wasAbsent)
@@ -186,10 +184,8 @@ final class LeaseRechecker {
       reorderDetector.markUnresolved(update); // left to the reconciliation once all servers respond
       if (gaps.currentGap().isEmpty()) {
         gaps.open(
-            "could not query Kea for lease "
-                + key
-                + ": "
-                + String.join("; ", pollResult.incompleteReasons()));
+            "could not query Kea for lease %s: %s"
+                .formatted(key, String.join("; ", pollResult.incompleteReasons())));
       }
     } else if (lease.getOperation() != Operation.END && !wasAbsent) {
       absent.add(update); // its end may still arrive

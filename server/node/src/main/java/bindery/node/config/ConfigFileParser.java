@@ -181,14 +181,8 @@ final class ConfigFileParser {
       // A section with all of its lines commented out is blank, not an object.
       if (!value.isObject() && !isBlank(key, value)) {
         problems.add(
-            file
-                + ": "
-                + key
-                + ": "
-                + value
-                + " (expected a section that contains options such as "
-                + firstOptionIn(key)
-                + ")");
+            "%s: %s: %s (expected a section that contains options such as %s)"
+                .formatted(file, key, value, firstOptionIn(key)));
       }
       value.properties().forEach(entry -> readEntry(key + "." + entry.getKey(), entry.getValue()));
     } else {

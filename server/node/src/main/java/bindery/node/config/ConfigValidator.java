@@ -54,15 +54,13 @@ final class ConfigValidator {
     long minimum = (long) queries * LeasequeryLimits.OUTPUT_BYTES_PER_QUERY_MIN;
     if (memory < minimum) {
       problems.add(
-          values.origin(LeasequerySettings.OUTPUT_MEMORY)
-              + ": too small: "
-              + Plural.of(memory, "byte")
-              + " for "
-              + Plural.of(queries, "query", "queries")
-              + " per connection (expected at least "
-              + (minimum >> 10)
-              + "KiB); raise it, or lower "
-              + LeasequerySettings.MAX_QUERIES.key());
+          "%s: too small: %s for %s per connection (expected at least %sKiB); raise it, or lower %s"
+              .formatted(
+                  values.origin(LeasequerySettings.OUTPUT_MEMORY),
+                  Plural.of(memory, "byte"),
+                  Plural.of(queries, "query", "queries"),
+                  minimum >> 10,
+                  LeasequerySettings.MAX_QUERIES.key()));
     }
   }
 
@@ -133,12 +131,8 @@ final class ConfigValidator {
     }
     if (!members.containsKey(node)) {
       problems.add(
-          values.origin(NodeSettings.NODE)
-              + ": \""
-              + node
-              + "\" is not one of the members "
-              + members.keySet()
-              + " (expected one of them)");
+          "%s: \"%s\" is not one of the members %s (expected one of them)"
+              .formatted(values.origin(NodeSettings.NODE), node, members.keySet()));
     }
     if (members.values().stream().distinct().count() < members.size()) {
       problems.add(
@@ -222,12 +216,8 @@ final class ConfigValidator {
         String other = keyByPort.put(address.getPort(), setting.key());
         if (other != null) {
           problems.add(
-              values.origin(setting)
-                  + ": port "
-                  + address.getPort()
-                  + " is already used by "
-                  + other
-                  + " (expected a different port for each listener)");
+              "%s: port %s is already used by %s (expected a different port for each listener)"
+                  .formatted(values.origin(setting), address.getPort(), other));
         }
       }
     }

@@ -42,15 +42,10 @@ public final class LoopbackWarnings {
   }
 
   private static String message(Setting<?> setting, InetSocketAddress address, String clients) {
-    return setting.key()
-        + " is a loopback address (port "
-        + address.getPort()
-        + ") although the cluster spans several hosts, so "
-        + clients
-        + " cannot reach this node; if they need to, set "
-        + setting.key()
-        + " to \"[::]:"
-        + address.getPort()
-        + "\" or to an address of this host";
+    return String.format(
+        "%s is a loopback address (port %s) although the cluster spans several hosts, so"
+            + " %s cannot reach this node; if they need to, set %s to \"[::]:%s\" or to an"
+            + " address of this host",
+        setting.key(), address.getPort(), clients, setting.key(), address.getPort());
   }
 }

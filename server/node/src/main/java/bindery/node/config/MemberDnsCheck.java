@@ -41,13 +41,8 @@ public final class MemberDnsCheck {
                 .ifPresent(
                     text ->
                         warnings.add(
-                            "members: "
-                                + member.name()
-                                + "="
-                                + member.address()
-                                + ": "
-                                + text
-                                + " (the lookup is repeated on each connection attempt)")));
+                            "members: %s=%s: %s (the lookup is repeated on each connection attempt)"
+                                .formatted(member.name(), member.address(), text))));
     return warnings;
   }
 

@@ -159,13 +159,8 @@ final class RequestorListParser {
                 ? Ipv6Address.of(masked).toString()
                 : InetAddress.getByAddress(masked).getHostAddress();
         throw new IllegalArgumentException(
-            from
-                + " has bits set beyond its prefix length (expected "
-                + network
-                + from.substring(from.indexOf('/'))
-                + ", or "
-                + address
-                + " for the single address)");
+            "%s has bits set beyond its prefix length (expected %s%s, or %s for the single address)"
+                .formatted(from, network, from.substring(from.indexOf('/')), address));
       }
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException("not an address: " + address, e);

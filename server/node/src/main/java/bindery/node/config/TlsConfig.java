@@ -76,12 +76,10 @@ public final class TlsConfig {
       CertificatePrincipal principal = principal(certificate, cluster);
       if (principal.role() != Role.NODE || !principal.name().equals(node)) {
         throw new CertificateException(
-            "the certificate was issued to "
-                + principal
-                + " (expected node "
-                + node
-                + "); create one with bindery cert node "
-                + node);
+            String.format(
+                "the certificate was issued to %s (expected node %s); create one with"
+                    + " bindery cert node %s",
+                principal, node, node));
       }
     };
   }

@@ -242,11 +242,8 @@ public final class RoutesCommand extends BaseCommand {
     List<String> problems = new ArrayList<>();
     if (servers.size() > Requestor.SERVERS_MAX) {
       problems.add(
-          "--server: "
-              + servers.size()
-              + " servers given (expected at most "
-              + Requestor.SERVERS_MAX
-              + ")");
+          "--server: %s servers given (expected at most %s)"
+              .formatted(servers.size(), Requestor.SERVERS_MAX));
     }
     if (device != null && !ArgumentConverters.INTERFACE.matcher(device).matches()) {
       problems.add(
