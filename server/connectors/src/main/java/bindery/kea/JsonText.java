@@ -24,7 +24,11 @@ public final class JsonText {
 
   /** Decodes strictly as UTF-8, without encoding detection. */
   public static String decodeUtf8(byte[] bytes) throws CharacterCodingException {
-    return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    // This constructor is several times faster than a decoder, but replaces malformed input.
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.indexOf('\uFFFD') < 0
+        ? text
+        : StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
   }
 
   public static String describeError(JsonProcessingException e) {
