@@ -18,14 +18,20 @@ import bindery.store.row.DecodedExchange;
  */
 final class AttributeUpdater {
   private final Overlay overlay;
+  private final LinkResolver links;
   private final LevelRules rules;
   private final DecodedExchange exchange;
   private final LeasePeriodTracker periods;
   private final long now;
 
   AttributeUpdater(
-      Overlay overlay, DecodedExchange exchange, LeasePeriodTracker periods, long now) {
+      Overlay overlay,
+      LinkResolver links,
+      DecodedExchange exchange,
+      LeasePeriodTracker periods,
+      long now) {
     this.overlay = overlay;
+    this.links = links;
     rules = overlay.rules();
     this.exchange = exchange;
     this.periods = periods;
@@ -51,13 +57,17 @@ final class AttributeUpdater {
     if (line.isKnown() && binding.relayData().isEmpty() && !ClientLine.of(binding).isKnown()) {
       periods.move(binding);
       line.copyTo(binding);
+      if (binding.leases().size() > 1) { // the put tracks its own lease
+        links.trackRelays(binding, overlay.relayLinks());
+      }
       overlay.markChanged(binding);
     }
   }
 
   void update(BindingRecord binding) {
     Bytes hardwareAddress = ClientDetails.hardwareAddressAfter(binding, exchange, rules);
-    if (isMove(binding)) {
+    boolean isMove = isMove(binding);
+    if (isMove) {
       periods.move(binding);
     } else if (periods.changesDetails(binding, binding)) {
       periods.restart(binding, Reason.UPDATED);
@@ -67,7 +77,11 @@ final class AttributeUpdater {
     binding.setCltt(exchange.cltt());
     binding.setOptions(exchange.options());
     if (exchange.relayed()) {
+      boolean mayHaveNewRelay = isMove || binding.relayData().isEmpty();
       binding.setLine(exchange.relayData(), exchange.relayIds(), exchange.remoteIds());
+      if (mayHaveNewRelay) {
+        links.trackRelays(binding, overlay.relayLinks());
+      }
     } else if (!rules.storesLinePerLease()) {
       binding.setRelayData(exchange.relayData());
     } else if (!exchange.relaysUnknown()) {

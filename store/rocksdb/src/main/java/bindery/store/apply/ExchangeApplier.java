@@ -162,7 +162,7 @@ final class ExchangeApplier {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
             new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
-        AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
+        AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
         if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
           if (!new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck)) {
             return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
@@ -295,7 +295,7 @@ final class ExchangeApplier {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
     LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
-    AttributeUpdater attributes = new AttributeUpdater(overlay, exchange, periods, now);
+    AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies) {
@@ -423,7 +423,13 @@ final class ExchangeApplier {
     if (decision.createsBinding || (decision.overrules && target.leases().size() == 1)) {
       attributes.update(target);
     }
-    links.trackRelay(granted, target.link(), target.relayData(), overlay.relayLinks());
+    if (exchange.relayed() && hint.linkAddress() != null && mergedHint.equals(hint)) {
+      // The hint names the line's relay, so the usual put need not parse the relay data.
+      links.trackRelay(
+          hint.linkAddress(), granted, target.link(), target.relayData(), overlay.relayLinks());
+    } else {
+      links.trackRelays(granted, target.link(), target.relayData(), overlay.relayLinks());
+    }
     return target;
   }
 

@@ -99,7 +99,7 @@ final class LeaseRehomer {
     Map<LeaseKey, Integer> leaving = new LinkedHashMap<>();
     for (LeaseRecord lease : from.leases().values()) {
       int link = links.resolveStored(lease, from).orElse(fallbackLink(from));
-      links.trackRelay(lease, link, from.relayData(), overlay.relayLinks());
+      links.trackRelays(lease, link, from.relayData(), overlay.relayLinks());
       if (link != from.link()) {
         leaving.put(lease.key(), link);
       }
@@ -150,12 +150,14 @@ final class LeaseRehomer {
             .forEach(existing -> overlay.put(to, restartPeriod(to, existing), false));
       }
       to.copyAttributesFrom(from);
+      links.trackRelays(to, overlay.relayLinks());
       cost += Overlay.estimateRows(to);
     }
     to.setLastChange(now);
     from.setLastChange(now);
     overlay.put(to, restartPeriod(from, lease), true);
     overlay.remove(from, key);
+    links.trackRelays(lease, link, to.relayData(), overlay.relayLinks());
     if (from.leases().isEmpty()) {
       cost += Overlay.estimateRows(from);
       from.clearAttributes();

@@ -134,22 +134,43 @@ public final class LinkResolver {
     return byPool.filter(candidates::contains).or(() -> bySubnet.filter(candidates::contains));
   }
 
+  /** Runs {@link #trackRelay} for all leases of a binding whose line has changed. */
+  void trackRelays(BindingRecord binding, RelayLinks relayLinks) {
+    for (LeaseRecord lease : binding.leases().values()) {
+      trackRelays(lease, binding.link(), binding.relayData(), relayLinks);
+    }
+  }
+
   /**
-   * Records a lease that a query by its relay's link-address would miss. A port that the server
+   * Runs {@link #trackRelay} for the relay of a lease's grant and for that of its line. They differ
+   * after a move without a grant.
+   */
+  void trackRelays(LeaseRecord lease, int link, Bytes relayData, RelayLinks relayLinks) {
+    if (isChosenByServer(lease.hint())) {
+      trackRelay(lease.hint().linkAddress(), lease, link, relayData, relayLinks);
+      AccessLine.of(relayData)
+          .ifPresent(line -> trackRelay(line.linkAddress(), lease, link, relayData, relayLinks));
+    }
+  }
+
+  /**
+   * Records a lease that a query by this relay's link-address would miss. A port that the server
    * identifies by its interface-id is exempt, because it only borrows that address.
    */
-  void trackRelay(LeaseRecord lease, int link, Bytes relayData, RelayLinks relayLinks) {
+  void trackRelay(
+      @Nullable Ipv6Address relay,
+      LeaseRecord lease,
+      int link,
+      Bytes relayData,
+      RelayLinks relayLinks) {
     LinkHint hint = lease.hint();
     // With a subnet id on any link, all queries by link wait while re-homing rebuilds the records.
     if (!isChosenByServer(hint)
         || topology.byId(link).filter(it -> it.getSubnetsCount() > 0).isEmpty()) {
       return;
     }
-    Ipv6Address relay = hint.linkAddress();
-    if (relay == null) {
-      relay = AccessLine.of(relayData).map(AccessLine::linkAddress).orElse(Ipv6Address.UNSPECIFIED);
-    }
-    if (!relay.isUnspecified()
+    if (relay != null
+        && !relay.isUnspecified()
         && id(topology.byLinkAddress(relay)).orElse(NO_LINK) != link
         && !topology.containing(relay).contains(link)
         && withInterfaceId(hint, relayData).stream().noneMatch(port -> port.getId() == link)) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a lease is on the link that its server chose, and that its relay still finds it. */
 final class ServerSubnetRulesTest {
@@ -121,6 +122,43 @@ final class ServerSubnetRulesTest {
     store.putLink(link(4).setName("kea/3"));
 
     assertThat(linksOfRelay()).containsExactly(1, 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void moveWithoutGrant_isFoundByTheNewRelay_alsoAfterRehoming(boolean namesLease) {
+    upgrade();
+    feed.send(alice(10, 3).linkAddress("2001:db8:3::1").relayed("old").put(ELSEWHERE));
+    assertThat(linksOfRelay()).containsExactly(1, 2);
+
+    ExchangeBuilder move = alice(20, 3).line("port", "fe80::1");
+    feed.send(namesLease ? move.seen(ELSEWHERE) : move);
+    assertThat(linksOfRelay()).containsExactly(1, 2, 3);
+
+    store.putLink(link(4));
+    assertThat(linksOfRelay()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void directRenewalAfterAMove_staysWithTheNewRelay() {
+    upgrade();
+    long now = ApplyFixture.NOW;
+    feed.send(alice(now - 2, 3).linkAddress("2001:db8:3::1").put(ELSEWHERE, 10, 20));
+    feed.send(alice(now - 1, 3).line("port", "fe80::1").seen(ELSEWHERE));
+
+    store.setNow(now + 30);
+    feed.send(ExchangeBuilder.of(ALICE, now + 10).put(ELSEWHERE));
+    assertThat(linksOfRelay()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void firstLine_countsForTheClientsEarlierLeases() {
+    upgrade();
+    feed.send(ExchangeBuilder.of(ALICE, 10).subnet(3).put(ELSEWHERE));
+    LeaseKey expired = StoreSamples.address("2001:db8:3::101");
+    feed.send(alice(20, 3).line("port", "fe80::1").put(expired, 10, 20));
+
+    assertThat(linksOfRelay()).containsExactly(1, 2, 3);
   }
 
   @Test
