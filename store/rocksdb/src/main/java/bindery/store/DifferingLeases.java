@@ -1,6 +1,7 @@
 package bindery.store;
 
 import bindery.log.v1.Source;
+import bindery.model.DhcpTime;
 import java.util.List;
 
 /**
@@ -9,11 +10,13 @@ import java.util.List;
  */
 public record DifferingLeases(String feeder, long count, String example) {
   public static List<DifferingLeases> findAll(StoreView view, Source source) {
+    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long serverNow = DhcpTime.toUnixSeconds(view.clocks().earliestServerTime(now));
     return source.getFeedersList().stream()
         .filter(
             feeder ->
                 feeder.getDifferences().getCount() > 0
-                    && feeder.getDifferences().getUntil() > view.clusterTimeMillis() / 1_000)
+                    && feeder.getDifferences().getUntil() > serverNow)
         .map(
             feeder ->
                 new DifferingLeases(

@@ -54,6 +54,7 @@ final class ExchangeApplier {
         OptionalInt subnet,
         List<LeaseDecision> decisions,
         ItemOrigin origin,
+        Overlay overlay,
         long now);
   }
 
@@ -137,7 +138,7 @@ final class ExchangeApplier {
     }
     chooseBindings(exchange, decisions, sizeCheck);
     sizeCheck.check(exchange, decisions);
-    observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, now);
+    observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
     return applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
   }
 

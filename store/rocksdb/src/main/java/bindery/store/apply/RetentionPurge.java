@@ -166,7 +166,7 @@ public final class RetentionPurge {
             || overlay.clocks().mayBeLive(lease, cutoff)) {
           isKept = true;
         } else {
-          if (lease.validEnd() >= historyCutoff) {
+          if (overlay.clocks().toClusterTime(lease).validEnd() >= historyCutoff) {
             overlay.history().endPurged(binding, lease);
             cost += 2;
           }

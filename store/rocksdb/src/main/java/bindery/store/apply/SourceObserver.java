@@ -33,11 +33,14 @@ public final class SourceObserver {
   private static final int NO_SOURCE = 0;
 
   // By source id, least recently used first.
-  @GuardedBy("this") private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
+  @GuardedBy("this")
+  private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
 
-  @GuardedBy("this") private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
+  @GuardedBy("this")
+  private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
 
-  @GuardedBy("this") private SourceCounters statsFor(int source) {
+  @GuardedBy("this")
+  private SourceCounters statsFor(int source) {
     SourceCounters stats = sources.get(source);
     if (stats == null) {
       if (sources.size() >= SOURCES_MAX) {
@@ -62,6 +65,7 @@ public final class SourceObserver {
       OptionalInt subnet,
       List<LeaseDecision> decisions,
       ItemOrigin origin,
+      Overlay overlay,
       long now) {
     SourceCounters stats = null;
     for (LeaseDecision decision : decisions) {
@@ -76,7 +80,9 @@ public final class SourceObserver {
           stats.recordMisplaced(hint, decision.update.key(), now);
         }
         int from =
-            decision.applies ? takenFrom(exchange.client(), decision, origin, now) : NO_SOURCE;
+            decision.applies
+                ? takenFrom(exchange.client(), decision, origin, overlay, now)
+                : NO_SOURCE;
         if (from != NO_SOURCE) {
           stats.recordTakeover();
           conflictTracker.add(decision.update.key(), from, origin.source(), now);
@@ -87,14 +93,14 @@ public final class SourceObserver {
 
   /** Returns the other source that held the lease live for a different client before this put. */
   private static int takenFrom(
-      @Nullable Duid client, LeaseDecision decision, ItemOrigin origin, long now) {
+      @Nullable Duid client, LeaseDecision decision, ItemOrigin origin, Overlay overlay, long now) {
     LeaseRecord existing = decision.existing;
     BindingRecord holder = decision.holder;
     if (existing == null
         || holder == null
         || existing.holders().isEmpty()
         || holder.client().equals(client)
-        || !existing.isLive(now)) {
+        || !overlay.clocks().mayBeLive(existing, now)) {
       return NO_SOURCE;
     }
     for (HoldingSource source : existing.holders()) {

@@ -172,6 +172,7 @@ public final class UnchangedDetector {
       OptionalInt subnet,
       List<LeaseDecision> decisions,
       ItemOrigin origin,
+      Overlay overlay,
       long now) {
     boolean causesWarning = false;
     for (LeaseDecision decision : decisions) {
