@@ -101,14 +101,23 @@ public record KeaLease(
    * packet, so the outermost link-address is used instead (T-10).
    */
   public Exchange toExchange() throws MalformedLeaseException {
+    return toExchange(false);
+  }
+
+  /** Like {@link #toExchange()}, and states whether Kea has no later version of the lease. */
+  Exchange toExchange(boolean isCurrent) throws MalformedLeaseException {
     boolean noClient = NO_CLIENT.contains(duid);
     if (state == STATE_DECLINED || (noClient && !isHeld())) {
       return exchangeWithoutClient()
+          .setCurrent(isCurrent)
           .addLeases(endUpdate(EndReason.DECLINED, state == STATE_DECLINED))
           .build();
     }
     // Kea 2.2 grants leases to a client whose DUID is 00:00:00, so a held lease keeps that client.
-    return exchangeWithClient().addLeases(isHeld() ? putUpdate() : endUpdate()).build();
+    return exchangeWithClient()
+        .setCurrent(isCurrent)
+        .addLeases(isHeld() ? putUpdate() : endUpdate())
+        .build();
   }
 
   /**
@@ -117,14 +126,19 @@ public record KeaLease(
    *
    * @param other another lease with the same relays
    */
-  @Nullable Exchange toExchangeWith(KeaLease other) throws MalformedLeaseException {
+  @Nullable Exchange toExchangeWith(KeaLease other, boolean isCurrent)
+      throws MalformedLeaseException {
     boolean isSameExchange =
         cltt == other.cltt
             && subnetId == other.subnetId
             && duid.equals(other.duid)
             && hardwareAddress.equals(other.hardwareAddress);
     return isSameExchange && isOrdinaryGrant() && other.isOrdinaryGrant()
-        ? exchangeWithClient().addLeases(putUpdate()).addLeases(other.putUpdate()).build()
+        ? exchangeWithClient()
+            .setCurrent(isCurrent)
+            .addLeases(putUpdate())
+            .addLeases(other.putUpdate())
+            .build()
         : null;
   }
 

@@ -259,11 +259,9 @@ final class KeaLeaseFile implements Closeable {
       LeaseRowCells one = requireColumns().split(first.bytes);
       LeaseRowCells other = requireColumns().split(second.bytes);
       boolean isCurrent = isCurrent(one, first.line);
-      Exchange joined =
-          isCurrent == isCurrent(other, second.line)
-              ? LeaseRowParser.of(one).toExchangeWith(LeaseRowParser.of(other))
-              : null;
-      return joined == null ? null : joined.toBuilder().setCurrent(isCurrent).build();
+      return isCurrent == isCurrent(other, second.line)
+          ? LeaseRowParser.of(one).toExchangeWith(LeaseRowParser.of(other), isCurrent)
+          : null;
     } catch (MalformedLeaseException e) {
       return null; // parsing the rows one by one reports the error with its line
     }
@@ -304,9 +302,7 @@ final class KeaLeaseFile implements Closeable {
       Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
       return ignoreReason.isPresent()
           ? new Ignored(line, ignoreReason.get().label())
-          : new Update(
-              line,
-              parser.toExchange().toBuilder().setCurrent(isCurrent(cells, line.first())).build());
+          : new Update(line, parser.toExchange(isCurrent(cells, line.first())));
     } catch (InvalidClientException e) {
       return new Skipped(line, String.valueOf(e.getMessage()));
     } catch (MalformedLeaseException e) {

@@ -38,16 +38,17 @@ final class LeaseRowParser {
     return type == TYPE_TEMPORARY ? Optional.of(IgnoreReason.TEMPORARY_ADDRESS) : Optional.empty();
   }
 
-  Exchange toExchange() throws MalformedLeaseException {
-    return toLease().toExchange();
+  Exchange toExchange(boolean isCurrent) throws MalformedLeaseException {
+    return toLease().toExchange(isCurrent);
   }
 
   /** Returns one exchange with the leases of both rows; see {@link KeaLease#toExchangeWith}. */
-  @Nullable Exchange toExchangeWith(LeaseRowParser other) throws MalformedLeaseException {
+  @Nullable Exchange toExchangeWith(LeaseRowParser other, boolean isCurrent)
+      throws MalformedLeaseException {
     return ignoreReason().isEmpty()
             && other.ignoreReason().isEmpty()
             && cells.hasSame("user_context", other.cells)
-        ? toLease().toExchangeWith(other.toLease())
+        ? toLease().toExchangeWith(other.toLease(), isCurrent)
         : null;
   }
 

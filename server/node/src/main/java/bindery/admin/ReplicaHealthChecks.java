@@ -32,11 +32,6 @@ public final class ReplicaHealthChecks {
     return List.of(quorum(status), readBarrier(status), applyLag(status));
   }
 
-  public static List<HealthCheck> advisoryChecks(
-      ReplicaStatus status, StoreView view, FeederActivity activity) {
-    return List.of(disk(status), feed(status, view, activity), clock(status, view));
-  }
-
   private static HealthCheck quorum(ReplicaStatus status) {
     List<MemberStatus> voters =
         status.members().stream().filter(member -> !member.member().isLearner()).toList();
@@ -107,7 +102,7 @@ public final class ReplicaHealthChecks {
   }
 
   // Only a warning: the node still answers, and equal disks fill up on all nodes at the same time.
-  private static HealthCheck disk(ReplicaStatus status) {
+  public static HealthCheck disk(ReplicaStatus status) {
     ReplicaStatus.Disk disk = status.disk();
     if (!disk.problem().isEmpty()) {
       return HealthCheck.warning(CheckType.DISK, disk.problem());
@@ -123,7 +118,7 @@ public final class ReplicaHealthChecks {
                 disk.syncMillis()));
   }
 
-  private static HealthCheck feed(ReplicaStatus status, StoreView view, FeederActivity activity) {
+  public static HealthCheck feed(ReplicaStatus status, StoreView view, FeederActivity activity) {
     if (status.leader().isEmpty() && !view.sources().isEmpty()) {
       return HealthCheck.warning(
           CheckType.FEED,
@@ -159,7 +154,7 @@ public final class ReplicaHealthChecks {
         : "the cluster sets its time back when a DHCPv6 server's clock agrees";
   }
 
-  private static HealthCheck clock(ReplicaStatus status, StoreView view) {
+  public static HealthCheck clock(ReplicaStatus status, StoreView view) {
     if (view.hasTimeJumped()) {
       return HealthCheck.warning(
           CheckType.CLOCK,

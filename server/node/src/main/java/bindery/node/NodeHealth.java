@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the health checks of a node throughout its lifecycle. Thread-safe. */
@@ -27,6 +29,22 @@ final class NodeHealth implements Readiness {
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable StoreScrubber scrubber;
   private volatile @Nullable LeasequeryServer leasequeryServer;
+
+  // The checks that can only warn, in the order of /readyz.
+  private final List<Advisory> advisories =
+      List.of(
+          new Advisory(Shown.ALSO_AS_WARNING, NodeHealth::diskCheck),
+          new Advisory(Shown.AS_CHECK, NodeHealth::feedAndClockChecks),
+          new Advisory(Shown.ALSO_AS_WARNING, unused -> storeCheck()),
+          new Advisory(Shown.AS_CHECK, unused -> Stream.ofNullable(tls).map(NodeTls::healthCheck)));
+
+  private record Advisory(Shown shown, Function<Replica, Stream<HealthCheck>> checks) {}
+
+  private enum Shown {
+    AS_CHECK,
+    /** Also runs while the node starts or stops, so it must not read the store. */
+    ALSO_AS_WARNING
+  }
 
   NodeHealth(Supplier<Node.State> state) {
     this.state = state;
@@ -72,21 +90,42 @@ final class NodeHealth implements Readiness {
 
   @Override
   public List<HealthCheck> advisoryChecks() {
+    return state.get() == Node.State.SERVING ? run(advisories.stream()).toList() : List.of();
+  }
+
+  /** Returns the problems that the node's status lists as warnings. */
+  List<String> warnings() {
+    Stream<Advisory> listed =
+        advisories.stream().filter(each -> each.shown() == Shown.ALSO_AS_WARNING);
+    return Stream.concat(run(listed), readinessChecks().stream())
+        .filter(check -> !check.isOk())
+        .map(HealthCheck::text)
+        .toList();
+  }
+
+  private Stream<HealthCheck> run(Stream<Advisory> selected) {
     Replica running = replica;
-    if (running == null || state.get() != Node.State.SERVING) {
-      return List.of();
-    }
+    return running == null
+        ? Stream.empty()
+        : selected.flatMap(each -> each.checks().apply(running));
+  }
+
+  private static Stream<HealthCheck> diskCheck(Replica running) {
+    return Stream.of(ReplicaHealthChecks.disk(running.status()));
+  }
+
+  private static Stream<HealthCheck> feedAndClockChecks(Replica running) {
     ReplicaStatus status = running.status();
-    List<HealthCheck> checks = new ArrayList<>();
     try (StoreView view = running.store().view()) {
-      checks.addAll(ReplicaHealthChecks.advisoryChecks(status, view, FeederActivity.of(running)));
+      return Stream.of(
+          ReplicaHealthChecks.feed(status, view, FeederActivity.of(running)),
+          ReplicaHealthChecks.clock(status, view));
     }
-    storeProblem().ifPresent(text -> checks.add(HealthCheck.warning(CheckType.STORE, text)));
-    NodeTls nodeTls = tls;
-    if (nodeTls != null) {
-      checks.add(nodeTls.healthCheck());
-    }
-    return checks;
+  }
+
+  private Stream<HealthCheck> storeCheck() {
+    return Optional.ofNullable(scrubber).flatMap(StoreScrubber::problem).stream()
+        .map(text -> HealthCheck.warning(CheckType.STORE, text));
   }
 
   @Override
@@ -129,27 +168,5 @@ final class NodeHealth implements Readiness {
         .filter(ClusterHealth::isReady)
         .flatMap(member -> member.report().stream())
         .anyMatch(report -> report.getStore() == StoreState.INTACT);
-  }
-
-  private Optional<String> storeProblem() {
-    return Optional.ofNullable(scrubber).flatMap(StoreScrubber::problem);
-  }
-
-  /**
-   * Returns the disk's and the store's problem, if any, and the text of each failing readiness
-   * check.
-   */
-  List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
-    Replica running = replica;
-    String diskError = running == null ? "" : running.status().disk().problem();
-    if (!diskError.isEmpty()) {
-      warnings.add(diskError);
-    }
-    storeProblem().ifPresent(warnings::add);
-    readinessChecks().stream()
-        .filter(check -> !check.isOk())
-        .forEach(check -> warnings.add(check.text()));
-    return warnings;
   }
 }

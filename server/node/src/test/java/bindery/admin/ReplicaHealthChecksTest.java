@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,9 +83,11 @@ final class ReplicaHealthChecksTest {
   private HealthCheck advisoryCheck(CheckType type, QueryStoreFixture store) {
     try (store;
         StoreView view = store.view()) {
-      return ReplicaHealthChecks.advisoryChecks(
-              status(), view, new FeederActivity(NodeReport.getDefaultInstance()))
-          .stream()
+      FeederActivity activity = new FeederActivity(NodeReport.getDefaultInstance());
+      return Stream.of(
+              ReplicaHealthChecks.disk(status()),
+              ReplicaHealthChecks.feed(status(), view, activity),
+              ReplicaHealthChecks.clock(status(), view))
           .filter(check -> check.type() == type)
           .findFirst()
           .orElseThrow();
