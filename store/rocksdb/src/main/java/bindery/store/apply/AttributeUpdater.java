@@ -2,7 +2,6 @@ package bindery.store.apply;
 
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.model.Bytes;
-import bindery.store.history.AccessLine;
 import bindery.store.history.ClientDetails;
 import bindery.store.history.ClientLine;
 import bindery.store.model.LevelRules;
@@ -65,6 +64,10 @@ final class AttributeUpdater {
   }
 
   void update(BindingRecord binding) {
+    if (!rules.storesLinePerLease()) {
+      Level5BindingRule.update(overlay, binding, exchange, periods, now);
+      return;
+    }
     Bytes hardwareAddress = ClientDetails.hardwareAddressAfter(binding, exchange, rules);
     boolean isMove = isMove(binding);
     if (isMove) {
@@ -82,8 +85,6 @@ final class AttributeUpdater {
       if (mayHaveNewRelay) {
         links.trackRelays(binding, overlay.relayLinks());
       }
-    } else if (!rules.storesLinePerLease()) {
-      binding.setRelayData(exchange.relayData());
     } else if (!exchange.relaysUnknown()) {
       binding.markDirect();
     }
@@ -93,26 +94,19 @@ final class AttributeUpdater {
   }
 
   private boolean isMove(BindingRecord binding) {
-    if (!exchange.relayed() || binding.hasRelaysOf(exchange)) {
-      return false;
-    }
-    if (rules.storesLinePerLease()) {
-      return !ClientLine.of(binding).isSameLine(ClientLine.of(exchange));
-    }
-    return !binding.hasIds(exchange.relayIds(), exchange.remoteIds())
-        || (rules.storesTimeline()
-            && AccessLine.differs(binding.relayData(), exchange.relayData()));
+    return exchange.relayed()
+        && !binding.hasRelaysOf(exchange)
+        && !ClientLine.of(binding).isSameLine(ClientLine.of(exchange));
   }
 
   private boolean isRepeated(BindingRecord binding) {
-    return rules.ignoresRepeatedUpdates()
-        && binding.cltt() == exchange.cltt()
+    return binding.cltt() == exchange.cltt()
         && keepsRelayData(binding)
         && binding.options().equals(exchange.options());
   }
 
   private boolean keepsRelayData(BindingRecord binding) {
-    if (rules.storesLinePerLease() && !exchange.relayed()) {
+    if (!exchange.relayed()) {
       return exchange.relaysUnknown() || binding.isDirect() || binding.relayData().isEmpty();
     }
     return !binding.isDirect() && binding.relayData().equals(exchange.relayData());

@@ -33,10 +33,6 @@ final class BindingChooser {
   /** Sets the line and the target of a put whose link is resolved. */
   void choose(LeaseDecision put, DecodedExchange exchange, Duid client) {
     BindingKey primary = new BindingKey(put.link, client);
-    if (!overlay.rules().storesLinePerLease()) {
-      put.target = overlay.binding(primary);
-      return;
-    }
     BindingRecord holder = put.holder;
     BindingRecord own = holder != null && holder.key().primary().equals(primary) ? holder : null;
 
@@ -63,9 +59,7 @@ final class BindingChooser {
   /** Returns the binding on another link for a lease of this one. */
   BindingRecord chooseOnLink(int link, BindingRecord from) {
     BindingKey primary = new BindingKey(link, from.client());
-    return overlay.rules().storesLinePerLease()
-        ? choose(primary, ClientLine.of(from), from.key().isRegistered(), null)
-        : overlay.binding(primary);
+    return choose(primary, ClientLine.of(from), from.key().isRegistered(), null);
   }
 
   private BindingRecord choose(

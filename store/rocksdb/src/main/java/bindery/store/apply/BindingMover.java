@@ -10,7 +10,7 @@ import bindery.store.row.DecodedExchange;
  * or one without leases.
  *
  * <p>If the client already has a live lease on that line, the exchange is about that binding, and
- * no other one moves. Level 6 counts expired leases too, and moves only the primary binding.
+ * no other one moves.
  */
 final class BindingMover {
   private final Overlay overlay;
@@ -26,11 +26,11 @@ final class BindingMover {
   /** Returns the binding that an exchange without leases updates. */
   BindingRecord chooseWithoutLease(BindingKey primary) {
     BindingRecord first = overlay.binding(primary);
-    if (overlay.rules().storesLinePerLease() && exchange.relayed()) {
+    if (exchange.relayed()) {
       BindingRecord onLine = furtherBindingOnLine(primary);
       first = onLine.leases().isEmpty() ? first : onLine;
     }
-    if (!overlay.rules().followsServerOrder() || isLive(first)) {
+    if (isLive(first)) {
       return first;
     }
     for (BindingKey key : overlay.linesOf(primary)) {
@@ -53,11 +53,8 @@ final class BindingMover {
   /** Moves a binding that is on another line, and returns false if it stays there. */
   boolean move(BindingRecord binding, AttributeUpdater attributes, ExchangeSizeCheck sizeCheck) {
     BindingKey key = binding.key().primary();
-    if (!overlay.rules().followsServerOrder() || binding.key().isPrimary()) {
-      boolean moves =
-          overlay.rules().followsServerOrder()
-              ? !isLive(furtherBindingOnLine(key))
-              : binding.equals(chooseWithoutLease(key));
+    if (binding.key().isPrimary()) {
+      boolean moves = !isLive(furtherBindingOnLine(key));
       if (moves) {
         attributes.update(binding);
       }

@@ -154,7 +154,7 @@ public final class ClockGuard {
       ClockRewind.apply(
           reader, batch, sources, time, isUndo ? Math.min(jump.getFromMillis(), now) : now);
       if (!isUndo && before - now <= HOLD_MILLIS) {
-        new SourceGapLog(reader, rules, time).addRepeated(sources, before / 1_000, batch);
+        SourceGapLog.of(reader, rules, time).addRepeated(sources, before / 1_000, batch);
       }
       long purgedUntil =
           withoutJump(reader, new ClusterTime(before)).second()

@@ -156,16 +156,19 @@ final class ExchangeApplier {
             id ->
                 client != null && !overlay.binding(new BindingKey(id, client)).leases().isEmpty());
     if (link.isPresent() && client != null) {
+      BindingKey primary = new BindingKey(link.getAsInt(), client);
+      BindingMover mover = new BindingMover(overlay, exchange, now);
       BindingRecord binding =
-          new BindingMover(overlay, exchange, now)
-              .chooseWithoutLease(new BindingKey(link.getAsInt(), client));
+          rules.followsServerOrder()
+              ? mover.chooseWithoutLease(primary)
+              : Level6MoveRule.chooseWithoutLease(overlay, exchange, primary);
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
             new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
         if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
-          if (!new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck)) {
+          if (!mover.move(binding, attributes, sizeCheck)) {
             return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
           }
         } else {
@@ -270,9 +273,11 @@ final class ExchangeApplier {
     Duid client = exchange.client();
     for (LeaseDecision decision : decisions) {
       if (client != null && decision.applies && decision.update.operation() == Operation.PUT) {
-        chooser.choose(decision, exchange, client);
         if (rules.storesLinePerLease()) {
+          chooser.choose(decision, exchange, client);
           sizeCheck.checkLoaded(decision.target);
+        } else {
+          decision.target = Level5BindingRule.choose(overlay, decision.link, client);
         }
       }
     }
@@ -332,7 +337,10 @@ final class ExchangeApplier {
         if (isUpdated && attributes.isFromOtherLine(binding)) {
           isUpdated =
               isSeen(binding, decisions)
-                  && new BindingMover(overlay, exchange, now).move(binding, attributes, sizeCheck);
+                  && (rules.followsServerOrder()
+                      ? new BindingMover(overlay, exchange, now)
+                          .move(binding, attributes, sizeCheck)
+                      : Level6MoveRule.move(overlay, exchange, binding, attributes));
         } else if (isUpdated) {
           attributes.update(binding);
         }

@@ -64,7 +64,7 @@ final class FeedEntryApplier {
     this.entry = entry;
     this.time = time;
     this.rules = rules;
-    gaps = new SourceGapLog(reader, rules, time);
+    gaps = SourceGapLog.of(reader, rules, time);
     sessions = new FeederSessions(reader, rules, gaps, time);
     jobs = new PendingJobs(reader);
     links =

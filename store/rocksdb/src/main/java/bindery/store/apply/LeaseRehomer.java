@@ -137,7 +137,10 @@ final class LeaseRehomer {
 
   private int move(BindingRecord from, LeaseKey key, int link) {
     LeaseRecord lease = from.leases().get(key);
-    BindingRecord to = new BindingChooser(overlay).chooseOnLink(link, from);
+    BindingRecord to =
+        overlay.rules().storesLinePerLease()
+            ? new BindingChooser(overlay).chooseOnLink(link, from)
+            : Level5BindingRule.choose(overlay, link, from.client());
     if (lease == null
         || to.leases().size() >= BindingRecord.LEASES_MAX
         || !overlay.canAccept(to, from, lease)) {

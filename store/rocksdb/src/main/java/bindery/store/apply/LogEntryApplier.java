@@ -17,7 +17,6 @@ import bindery.log.v1.Source;
 import bindery.log.v1.SourceResult;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
-import bindery.store.history.CoverageTracker;
 import bindery.store.history.HistoryBuffer;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.history.SourceGapLog;
@@ -182,7 +181,7 @@ public final class LogEntryApplier {
   }
 
   private static FeederSessions newSessions(RowReader reader, LevelRules rules, ClusterTime time) {
-    return new FeederSessions(reader, rules, new SourceGapLog(reader, rules, time), time);
+    return new FeederSessions(reader, rules, SourceGapLog.of(reader, rules, time), time);
   }
 
   private static void removeFeeder(
@@ -311,12 +310,8 @@ public final class LogEntryApplier {
     }
     batch.delete(ColumnFamily.SOURCE, key);
     Source source = MetaRowCodec.parseSource(row);
-    SourceGapLog gaps = new SourceGapLog(reader, rules, time);
-    if (rules.provesHistory()) {
-      new CoverageTracker(gaps, time).onSourceRemoved(source);
-    } else {
-      gaps.onRemoved(source);
-    }
+    SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
+    gaps.onRemoved(source);
     gaps.writeTo(batch);
     SyncMarks.deleteAll(reader, batch, source.getId());
     JobCommandApplier jobApplier = newJobApplier(reader, rules, time);

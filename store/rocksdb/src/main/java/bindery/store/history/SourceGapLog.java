@@ -18,53 +18,42 @@ import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Records the times in which a source's server may have changed leases that the history lacks, so
- * that a lookup can report them instead of "nobody". Records nothing below {@link
- * Schema#LEVEL_OF_TIMELINE}.
- *
- * <p>Level 5 derives gaps from silence. From level 6 on, {@link CoverageTracker} supplies them, and
+ * that a lookup can report them instead of "nobody". {@link CoverageTracker} supplies them, and
  * {@link SourceCoverage} reads them.
  *
  * <p>An open gap follows from the source's row. It moves to one row of {@code meta} when it closes.
  * Above {@value #GAPS_MAX} gaps, the nearest two of a source are joined, which only makes lookups
  * more cautious. Times are seconds since 1970. Serves one log entry or one lookup.
  */
-public final class SourceGapLog {
+public sealed class SourceGapLog permits Level5GapLog {
   static final int GAPS_MAX = 1_000;
 
-  // An import that runs every few minutes then leaves one gap instead of one for each run.
-  private static final long JOIN_SECONDS = 60;
-
   private final RowReader reader;
-  private final ClusterTime time;
-  private final long now;
-  private final LevelRules rules;
-  private final boolean isEnabled;
-  private final Settings settings;
+  final ClusterTime time;
+  final long now;
+  final Settings settings;
   private final List<SourceGap> closed = new ArrayList<>();
 
-  public SourceGapLog(RowReader reader, LevelRules rules, ClusterTime time) {
+  SourceGapLog(RowReader reader, ClusterTime time) {
     this.reader = reader;
     this.time = time;
     now = time.unixMillis() / 1_000;
-    this.rules = rules;
-    isEnabled = rules.storesTimeline();
-    settings = isEnabled ? StoreSettings.read(reader) : Settings.getDefaultInstance();
+    settings = StoreSettings.read(reader);
+  }
+
+  public static SourceGapLog of(RowReader reader, LevelRules rules, ClusterTime time) {
+    return rules.provesHistory()
+        ? new SourceGapLog(reader, time)
+        : new Level5GapLog(reader, rules, time);
   }
 
   /** Opens and closes the gaps that a new item affects. Call it before the item is applied. */
   public void beforeItem(Source.Builder source, Feeder.Builder feeder, Item item) {
-    if (!isEnabled) {
-      return;
-    }
-    if (!rules.provesHistory()) {
-      closeSilence(source, feeder, item);
-    }
     if (item.hasAlive()) {
       onHeartbeat(source, feeder, item.getAlive());
     } else if (item.hasEndSync() && !item.getEndSync().getIncomplete() && feeder.getSyncOpen()) {
@@ -74,15 +63,6 @@ public final class SourceGapLog {
           closeReported(source, other);
         }
       }
-    }
-  }
-
-  private void closeSilence(Source.Builder source, Feeder.Builder feeder, Item item) {
-    if (isSilent(source)) {
-      closed.add(gap(source, Reason.SILENT, source.getLastItemMillis() / 1_000));
-    } else if (source.getFed() && item.hasBeginSync() && feeder.getLastSequence() == 0) {
-      // The feeder could not resume, so it sends only the leases that exist now.
-      closed.add(gap(source, Reason.MISSED, source.getLastItemMillis() / 1_000));
     }
   }
 
@@ -105,21 +85,16 @@ public final class SourceGapLog {
     }
   }
 
-  /** Closes the gap before the first complete resync. Call it before the source is marked fed. */
+  /** Notes a complete resync. Call it before the source is marked fed. */
   public void onFed(Source.Builder source) {
-    if (isEnabled && !source.getFed()) {
-      if (!rules.provesHistory()) {
-        closed.add(gap(source, Reason.NOT_FED, source.getRestoredUntil()));
-      }
+    if (!source.getFed()) {
       source.clearRestoredUntil();
     }
   }
 
-  /** Closes all gaps of a source that is being removed, below level 6. */
+  /** Closes all gaps of a source that is being removed. */
   public void onRemoved(Source source) {
-    if (isEnabled) {
-      closed.addAll(open(source));
-    }
+    new CoverageTracker(this, time).onSourceRemoved(source);
   }
 
   void add(SourceOrBuilder source, Reason reason, long since, long until) {
@@ -141,27 +116,6 @@ public final class SourceGapLog {
 
   boolean isSilentSince(long seconds) {
     return StoreSettings.isSilentSince(seconds * 1_000, settings, time);
-  }
-
-  private List<SourceGap> open(Source source) {
-    List<SourceGap> gaps = new ArrayList<>();
-    if (isSilent(source)) {
-      gaps.add(gap(source, Reason.SILENT, source.getLastItemMillis() / 1_000));
-    } else if (!source.getFed() && source.getLastItemMillis() != 0) {
-      gaps.add(gap(source, Reason.NOT_FED, source.getRestoredUntil()));
-    }
-    for (Feeder feeder : source.getFeedersList()) {
-      if (feeder.getMissingSince() != 0) {
-        gaps.add(gap(source, Reason.MISSED, feeder.getMissingSince()));
-      }
-    }
-    return gaps;
-  }
-
-  // Unlike for answers, a one-time import counts too: its server has continued to grant leases.
-  private boolean isSilent(SourceOrBuilder source) {
-    return source.getFed()
-        && StoreSettings.isSilentSince(source.getLastItemMillis(), settings, time);
   }
 
   private SourceGap gap(SourceOrBuilder source, Reason reason, long since) {
@@ -207,11 +161,7 @@ public final class SourceGapLog {
       return;
     }
     List<SourceGap> gaps = read(reader);
-    // The retention time can be raised again, so only the purge shows that a gap is not needed.
-    long keptFrom =
-        rules.provesHistory()
-            ? DhcpTime.toUnixSeconds(MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM))
-            : now - StoreSettings.retainHistorySeconds(settings);
+    long keptFrom = keptFrom();
     gaps.removeIf(gap -> gap.getUntil() < keptFrom);
     for (SourceGap gap : closed) {
       if (gap.getReason() == Reason.REMOVED) {
@@ -224,7 +174,7 @@ public final class SourceGapLog {
       if (previous >= 0
           && gaps.get(previous).getReason() == gap.getReason()
           && gap.getReason() != Reason.REMOVED
-          && distance(gaps, previous, last) <= (rules.provesHistory() ? 1 : JOIN_SECONDS)) {
+          && distance(gaps, previous, last) <= joinSeconds()) {
         join(gaps, previous, last);
       } else if (gaps.size() > GAPS_MAX) {
         joinNearest(gaps);
@@ -235,6 +185,16 @@ public final class SourceGapLog {
         ColumnFamily.META,
         MetaKey.SOURCE_GAPS.toBytes(),
         MetaRowCodec.encodeMessage(SourceGaps.newBuilder().addAllGaps(gaps).build()));
+  }
+
+  // The retention time can be raised again, so only the purge shows that a gap is not needed.
+  long keptFrom() {
+    return DhcpTime.toUnixSeconds(MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM));
+  }
+
+  /** Returns the distance up to which two gaps with the same reason become one. */
+  long joinSeconds() {
+    return 1;
   }
 
   private static boolean isFirstGapOf(String source, SourceGap gap) {
@@ -275,20 +235,19 @@ public final class SourceGapLog {
   }
 
   private void join(List<SourceGap> gaps, int earlier, int later) {
-    SourceGap first = gaps.get(earlier);
-    SourceGap second = gaps.get(later);
-    SourceGap.Builder joined =
-        second.toBuilder()
-            .setSince(Math.min(first.getSince(), second.getSince()))
-            .setReason(
-                first.getReason() == second.getReason() ? second.getReason() : Reason.MISSED);
-    if (rules.provesHistory()) { // a gap can close late, and only counts for its source's links
-      joined.setUntil(Math.max(first.getUntil(), second.getUntil()));
-      if (!first.getSource().equals(second.getSource())) {
-        joined.clearSource().setReason(Reason.MISSED);
-      }
-    }
-    gaps.set(later, joined.build());
+    gaps.set(later, joined(gaps.get(earlier), gaps.get(later)));
     gaps.remove(earlier);
+  }
+
+  // A gap can close late, and only counts for its source's links.
+  SourceGap joined(SourceGap first, SourceGap second) {
+    boolean isSameSource = first.getSource().equals(second.getSource());
+    boolean isSameCause = isSameSource && first.getReason() == second.getReason();
+    return second.toBuilder()
+        .setSource(isSameSource ? second.getSource() : "")
+        .setSince(Math.min(first.getSince(), second.getSince()))
+        .setUntil(Math.max(first.getUntil(), second.getUntil()))
+        .setReason(isSameCause ? second.getReason() : Reason.MISSED)
+        .build();
   }
 }
