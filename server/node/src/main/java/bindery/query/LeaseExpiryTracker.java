@@ -1,6 +1,5 @@
 package bindery.query;
 
-import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.StoreView;
 import bindery.store.row.BindingChange;
@@ -38,12 +37,15 @@ final class LeaseExpiryTracker {
 
   private final int capacity;
 
-  @GuardedBy("this") private final PriorityQueue<Expiry> queue =
+  @GuardedBy("this")
+  private final PriorityQueue<Expiry> queue =
       new PriorityQueue<>(Comparator.comparingLong(Expiry::end));
 
-  @GuardedBy("this") private long nextScanAt = Long.MIN_VALUE;
+  @GuardedBy("this")
+  private long nextScanAt = Long.MIN_VALUE;
 
-  @GuardedBy("this") private long reportedUntil;
+  @GuardedBy("this")
+  private long reportedUntil;
 
   LeaseExpiryTracker() {
     this(QUEUE_CAPACITY);
@@ -58,7 +60,7 @@ final class LeaseExpiryTracker {
    * its leases since, and a server's clock may not have made a jump of cluster time.
    */
   static long knownUntil(StoreView view) {
-    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long now = view.clusterTime().second();
     return Math.min(now - view.clocks().uncertainSeconds(), view.silentSince().orElse(now));
   }
 
@@ -68,7 +70,8 @@ final class LeaseExpiryTracker {
     }
   }
 
-  @GuardedBy("this") private void enqueue(Expiry expiry) {
+  @GuardedBy("this")
+  private void enqueue(Expiry expiry) {
     if (queue.size() < capacity) {
       queue.add(expiry);
     } else {

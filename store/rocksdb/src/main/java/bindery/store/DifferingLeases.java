@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record DifferingLeases(String feeder, long count, String example) {
   public static List<DifferingLeases> findAll(StoreView view, Source source) {
-    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long now = view.clusterTime().second();
     long serverNow = DhcpTime.toUnixSeconds(view.clocks().earliestServerTime(now));
     return source.getFeedersList().stream()
         .filter(

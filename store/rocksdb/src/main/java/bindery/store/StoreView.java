@@ -6,7 +6,6 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
-import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -101,6 +100,10 @@ public final class StoreView implements AutoCloseable {
   /** Returns the Raft index of the last applied entry; -1 for an empty store. */
   public long revision() {
     return applied.index();
+  }
+
+  public ClusterTime clusterTime() {
+    return time;
   }
 
   /** Returns the cluster time in milliseconds since 1970; 0 before the first entry. */
@@ -225,7 +228,7 @@ public final class StoreView implements AutoCloseable {
         jump.getHoldMillis() > 0
                 && jump.getVerdict() != ClockJump.Verdict.CONFIRMED
                 && clocks().isEmpty()
-            ? LongStream.of(DhcpTime.ofUnixMillis(time.unixMillis() - jump.getAheadMillis()))
+            ? LongStream.of(new ClusterTime(time.unixMillis() - jump.getAheadMillis()).second())
             : LongStream.empty();
     return LongStream.concat(
             unconfirmed, SourceLiveness.silentSince(sources(), settings(), time).stream())

@@ -3,6 +3,7 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
 import bindery.log.v1.Source;
+import bindery.store.model.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,10 +20,10 @@ public record UnconfirmedFeeder(String name, long seconds) {
    * exempt.
    */
   public static List<UnconfirmedFeeder> findAll(StoreView view, Source source) {
-    long now = view.clusterTimeMillis() / 1_000;
+    long now = view.clusterTime().unixSeconds();
     List<UnconfirmedFeeder> found = new ArrayList<>();
     for (Feeder feeder : source.getFeedersList()) {
-      long lastItem = feeder.getLastItemMillis() / 1_000;
+      long lastItem = ClusterTime.ofLastItem(feeder).unixSeconds();
       long since = Math.max(feeder.getCoverage().getAccountedUntil(), feeder.getLiveSince());
       long seconds = now - (since == 0 ? lastItem : since);
       if (feeder.hasCoverage() && seconds > secondsMax(view, feeder.getCoverage())) {

@@ -152,9 +152,13 @@ public final class ClockGuard {
     } else if (now < before) {
       boolean isUndo = undoes(jump, now);
       ClockRewind.apply(
-          reader, batch, sources, time, isUndo ? Math.min(jump.getFromMillis(), now) : now);
+          reader,
+          batch,
+          sources,
+          time,
+          isUndo ? new ClusterTime(Math.min(jump.getFromMillis(), now)) : time);
       if (!isUndo && before - now <= HOLD_MILLIS) {
-        SourceGapLog.of(reader, rules, time).addRepeated(sources, before / 1_000, batch);
+        SourceGapLog.of(reader, rules, time).addRepeated(sources, new ClusterTime(before), batch);
       }
       long purgedUntil =
           withoutJump(reader, new ClusterTime(before)).second()

@@ -19,16 +19,16 @@ final class ClockRewind {
   /**
    * Changes the sources, which the caller writes, and the other rows.
    *
-   * @param wrongFromMillis the history is unknown from this time until now
+   * @param wrongFrom the history is unknown from this time until now
    */
   static void apply(
       RowReader reader,
       RowBatch batch,
       List<Source.Builder> sources,
       ClusterTime now,
-      long wrongFromMillis) {
+      ClusterTime wrongFrom) {
     long millis = now.unixMillis();
-    long seconds = millis / 1_000;
+    long seconds = now.unixSeconds();
     for (Source.Builder source : sources) {
       source
           .setLastItemMillis(Math.min(source.getLastItemMillis(), millis))
@@ -43,7 +43,7 @@ final class ClockRewind {
         }
       }
     }
-    SourceGapLog.rewind(reader, batch, seconds);
-    HistoryCoverage.rewind(reader, batch, new ClusterTime(wrongFromMillis).second(), now.second());
+    SourceGapLog.rewind(reader, batch, now);
+    HistoryCoverage.rewind(reader, batch, wrongFrom.second(), now.second());
   }
 }

@@ -49,9 +49,7 @@ final class CurrentStateRule {
 
   void onResyncBegun(long sequence) {
     feeder.setDifferences(
-        ResyncDifferences.newBuilder()
-            .setBegan(time.unixMillis() / 1_000)
-            .setFirstSequence(sequence));
+        ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
   }
 
   long differences() {

@@ -133,7 +133,7 @@ public final class FeederSessions {
     }
     feeder.setSession(index);
     if (request.getLongRunning() && rules.storesFindings() && feeder.getLiveSince() == 0) {
-      feeder.setLiveSince(time.unixMillis() / 1_000);
+      feeder.setLiveSince(time.unixSeconds());
     }
     if (request.getLongRunning() && rules.storesLongRunning()) {
       source.setLongRunning(true);

@@ -49,7 +49,7 @@ final class Level6ClockRule {
           batch,
           sources,
           time,
-          isExplained(jump, stamp) ? Math.min(jump.getFromMillis(), stamp) : stamp);
+          isExplained(jump, stamp) ? new ClusterTime(Math.min(jump.getFromMillis(), stamp)) : time);
       if (jump.getHoldMillis() == 0
           || !isExplained(jump, stamp)) { // the purge has trusted the time
         ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, stamp), time);

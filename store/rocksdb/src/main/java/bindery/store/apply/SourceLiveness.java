@@ -2,7 +2,6 @@ package bindery.store.apply;
 
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
-import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.StoreSettings;
 import java.util.List;
@@ -23,7 +22,7 @@ public final class SourceLiveness {
    * Returns true if the source has sent nothing for too long, whether or not it follows a server.
    */
   public static boolean isIdle(Source source, Settings settings, ClusterTime time) {
-    return StoreSettings.isSilentSince(source.getLastItemMillis(), settings, time);
+    return StoreSettings.isSilentSince(ClusterTime.ofLastItem(source), settings, time);
   }
 
   /**
@@ -34,7 +33,7 @@ public final class SourceLiveness {
       List<Source> sources, Settings settings, ClusterTime time) {
     return sources.stream()
         .filter(source -> isSilent(source, settings, time))
-        .mapToLong(source -> DhcpTime.ofUnixMillis(source.getLastItemMillis()))
+        .mapToLong(source -> ClusterTime.ofLastItem(source).second())
         .min();
   }
 }

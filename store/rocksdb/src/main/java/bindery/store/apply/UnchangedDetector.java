@@ -8,7 +8,6 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
-import bindery.model.DhcpTime;
 import bindery.store.history.CoverageTracker;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
@@ -156,7 +155,7 @@ public final class UnchangedDetector {
   // applied.
   private boolean isComparable(Item item) {
     Exchange exchange = item.getExchange();
-    long now = DhcpTime.toUnixSeconds(time.second());
+    long now = time.unixSeconds();
     for (int i = 0; i < exchange.getLeasesCount(); i++) {
       if (exchange.getLeases(i).getGranted() > now) {
         return false;

@@ -36,7 +36,7 @@ public final class CoverageTracker {
 
   public CoverageTracker(SourceGapLog gaps, ClusterTime time) {
     this.gaps = gaps;
-    now = time.unixMillis() / 1_000;
+    now = time.unixSeconds();
   }
 
   public static FeederState stateOf(FeederOrBuilder feeder, LevelRules rules) {
@@ -109,7 +109,7 @@ public final class CoverageTracker {
         boolean isUnbroken =
             !coverage.getInterrupted()
                 && !missesUpdates(feeder.getFindingsList())
-                && !gaps.isSilentSince(coverage.getAccountedUntil());
+                && !gaps.isSilentSince(ClusterTime.ofUnixSeconds(coverage.getAccountedUntil()));
         advance(source, coverage, isUnbroken ? 0 : now, now);
       }
     }

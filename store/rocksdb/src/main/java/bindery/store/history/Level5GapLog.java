@@ -29,10 +29,10 @@ final class Level5GapLog extends SourceGapLog {
       return;
     }
     if (isSilent(source)) {
-      add(source, Reason.SILENT, source.getLastItemMillis() / 1_000, now);
+      add(source, Reason.SILENT, ClusterTime.ofLastItem(source).unixSeconds(), now);
     } else if (source.getFed() && item.hasBeginSync() && feeder.getLastSequence() == 0) {
       // The feeder could not resume, so it sends only the leases that exist now.
-      add(source, Reason.MISSED, source.getLastItemMillis() / 1_000, now);
+      add(source, Reason.MISSED, ClusterTime.ofLastItem(source).unixSeconds(), now);
     }
     super.beforeItem(source, feeder, item);
   }
@@ -51,7 +51,7 @@ final class Level5GapLog extends SourceGapLog {
       return;
     }
     if (isSilent(source)) {
-      add(source, Reason.SILENT, source.getLastItemMillis() / 1_000, now);
+      add(source, Reason.SILENT, ClusterTime.ofLastItem(source).unixSeconds(), now);
     } else if (!source.getFed() && source.getLastItemMillis() != 0) {
       add(source, Reason.NOT_FED, source.getRestoredUntil(), now);
     }
@@ -65,7 +65,7 @@ final class Level5GapLog extends SourceGapLog {
   // Unlike for answers, a one-time import counts too: its server has continued to grant leases.
   private boolean isSilent(SourceOrBuilder source) {
     return source.getFed()
-        && StoreSettings.isSilentSince(source.getLastItemMillis(), settings, time);
+        && StoreSettings.isSilentSince(ClusterTime.ofLastItem(source), settings, time);
   }
 
   @Override

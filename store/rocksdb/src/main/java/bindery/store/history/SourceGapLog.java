@@ -42,7 +42,7 @@ public sealed class SourceGapLog permits Level5GapLog {
   SourceGapLog(RowReader reader, ClusterTime time) {
     this.reader = reader;
     this.time = time;
-    now = time.unixMillis() / 1_000;
+    now = time.unixSeconds();
     settings = StoreSettings.read(reader);
   }
 
@@ -59,7 +59,7 @@ public sealed class SourceGapLog permits Level5GapLog {
     } else if (item.hasEndSync() && !item.getEndSync().getIncomplete() && feeder.getSyncOpen()) {
       // A dead feeder never closes its gap, but this resync has repaired it.
       for (Feeder.Builder other : source.getFeedersBuilderList()) {
-        if (StoreSettings.isSilentSince(other.getLastItemMillis(), settings, time)) {
+        if (StoreSettings.isSilentSince(ClusterTime.ofLastItem(other), settings, time)) {
           closeReported(source, other);
         }
       }
@@ -114,8 +114,8 @@ public sealed class SourceGapLog permits Level5GapLog {
         .orElse(0);
   }
 
-  boolean isSilentSince(long seconds) {
-    return StoreSettings.isSilentSince(seconds * 1_000, settings, time);
+  boolean isSilentSince(ClusterTime last) {
+    return StoreSettings.isSilentSince(last, settings, time);
   }
 
   private SourceGap gap(SourceOrBuilder source, Reason reason, long since) {
@@ -130,13 +130,14 @@ public sealed class SourceGapLog permits Level5GapLog {
   /**
    * Writes a gap for the times that the cluster passes a second time, after its time was set back.
    */
-  public void addRepeated(List<Source.Builder> sources, long until, RowBatch batch) {
-    sources.forEach(source -> add(source, Reason.MISSED, now, until));
+  public void addRepeated(List<Source.Builder> sources, ClusterTime until, RowBatch batch) {
+    sources.forEach(source -> add(source, Reason.MISSED, now, until.unixSeconds()));
     writeTo(batch);
   }
 
-  /** Moves every time after {@code now} back to it, in seconds since 1970. */
-  public static void rewind(RowReader reader, RowBatch batch, long now) {
+  /** Moves every time after this one back to it. */
+  public static void rewind(RowReader reader, RowBatch batch, ClusterTime time) {
+    long now = time.unixSeconds();
     SourceGaps.Builder gaps = SourceGaps.newBuilder().addAllGaps(read(reader));
     gaps.getGapsBuilderList()
         .forEach(

@@ -1,5 +1,7 @@
 package bindery.store.model;
 
+import bindery.log.v1.FeederOrBuilder;
+import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 
 /**
@@ -22,7 +24,24 @@ public record ClusterTime(long unixMillis) {
 
   /** Converts from seconds since 2000. */
   public static ClusterTime ofSecond(long second) {
-    return new ClusterTime(1_000 * DhcpTime.toUnixSeconds(second));
+    return ofUnixSeconds(DhcpTime.toUnixSeconds(second));
+  }
+
+  public static ClusterTime ofUnixSeconds(long seconds) {
+    return new ClusterTime(1_000 * seconds);
+  }
+
+  public static ClusterTime ofLastItem(SourceOrBuilder source) {
+    return new ClusterTime(source.getLastItemMillis());
+  }
+
+  public static ClusterTime ofLastItem(FeederOrBuilder feeder) {
+    return new ClusterTime(feeder.getLastItemMillis());
+  }
+
+  /** Returns seconds since 1970, the unit of gaps and coverage. */
+  public long unixSeconds() {
+    return unixMillis / 1_000;
   }
 
   /** Returns seconds since 2000, rounded down. */

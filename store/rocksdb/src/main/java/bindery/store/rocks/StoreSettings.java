@@ -46,11 +46,9 @@ public final class StoreSettings {
         : SOURCE_SILENT_AFTER_SECONDS;
   }
 
-  /**
-   * Returns true if more than {@code source-silent-after} has passed since a time in milliseconds.
-   */
-  public static boolean isSilentSince(long millis, Settings settings, ClusterTime time) {
-    return time.millisSince(millis) > 1_000 * sourceSilentAfterSeconds(settings);
+  /** Returns true if more than {@code source-silent-after} has passed since {@code last}. */
+  public static boolean isSilentSince(ClusterTime last, Settings settings, ClusterTime time) {
+    return time.millisSince(last.unixMillis()) > 1_000 * sourceSilentAfterSeconds(settings);
   }
 
   /** Returns the share of a source's live leases that one sweep may end, in thousandths. */

@@ -6,6 +6,7 @@ import bindery.model.Bytes;
 import bindery.store.apply.FeederSessions;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
@@ -80,7 +81,7 @@ public final class IncarnationReset {
       Source.Builder incomplete =
           source.toBuilder().setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
       if (source.getFed() && rules.storesTimeline()) {
-        incomplete.setRestoredUntil(source.getLastItemMillis() / 1_000);
+        incomplete.setRestoredUntil(ClusterTime.ofLastItem(source).unixSeconds());
       }
       batch.put(
           ColumnFamily.SOURCE,

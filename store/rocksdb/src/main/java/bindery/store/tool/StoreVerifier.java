@@ -3,7 +3,6 @@ package bindery.store.tool;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
-import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
@@ -76,8 +75,7 @@ public final class StoreVerifier {
   public static Report verify(StoreView view) {
     PinnedSnapshot pinned = view.pin();
     try {
-      StoreVerifier verifier =
-          new StoreVerifier(pinned, DhcpTime.ofUnixMillis(view.clusterTimeMillis()));
+      StoreVerifier verifier = new StoreVerifier(pinned, view.clusterTime().second());
       verifier.verifyBindings();
       new IndexVerifier(pinned, verifier.errors, verifier.hasher)
           .verify(
