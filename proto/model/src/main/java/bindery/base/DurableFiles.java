@@ -1,6 +1,7 @@
 package bindery.base;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,6 +37,15 @@ public final class DurableFiles {
     Files.writeString(temporary, text, StandardCharsets.UTF_8);
     sync(temporary);
     move(temporary, file);
+  }
+
+  /** Writes all remaining bytes. The caller fsyncs the file. */
+  public static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      if (channel.write(bytes) == 0) {
+        throw new IOException("nothing was written");
+      }
+    }
   }
 
   /** Renames atomically and durably within one file system, replacing the target. */

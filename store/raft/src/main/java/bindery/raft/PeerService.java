@@ -32,6 +32,7 @@ import bindery.raft.peer.RevertDetector;
 import bindery.raft.peer.VoteGate;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.ProposalDispatcher;
+import bindery.raft.ratis.LocalLogAppender;
 import bindery.raft.storage.CheckpointProvider;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -162,9 +163,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -221,12 +224,7 @@ final class PeerService implements GrpcServices.Customizer {
     }
 
     private void reject(ProposeRequest request, Outcome outcome, String message) {
-      send(
-          ProposeReply.newBuilder()
-              .setCall(request.getCall())
-              .setOutcome(outcome)
-              .setMessage(message)
-              .build());
+      send(LocalLogAppender.notAppended(request.getCall(), outcome, message));
     }
 
     // Replies come from several threads, and a stream observer is not thread-safe.
@@ -243,7 +241,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();
@@ -269,27 +268,23 @@ final class PeerService implements GrpcServices.Customizer {
     if (!request.getCluster().equals(self.getCluster())
         || !request.getNode().equals(self.getNode())) {
       reply.onError(
-          Status.FAILED_PRECONDITION
-              .withDescription(
-                  "the read index request reached node "
-                      + self.getNode()
-                      + " of cluster "
-                      + self.getCluster()
-                      + " (expected "
-                      + request.getNode()
-                      + " of "
-                      + request.getCluster()
-                      + ")")
-              .asRuntimeException());
+          failure(
+              Status.FAILED_PRECONDITION,
+              "the read index request reached node "
+                  + self.getNode()
+                  + " of cluster "
+                  + self.getCluster()
+                  + " (expected "
+                  + request.getNode()
+                  + " of "
+                  + request.getCluster()
+                  + ")"));
       return;
     }
     Supplier<Optional<ReadIndexReply>> current = readIndexResponder;
     Optional<ReadIndexReply> response = current == null ? Optional.empty() : current.get();
     if (response.isEmpty()) {
-      reply.onError(
-          Status.UNAVAILABLE
-              .withDescription("member " + self.getNode() + " is starting")
-              .asRuntimeException());
+      reply.onError(failure(Status.UNAVAILABLE, "member " + self.getNode() + " is starting"));
       return;
     }
     reply.onNext(response.get());
@@ -305,9 +300,9 @@ final class PeerService implements GrpcServices.Customizer {
               : refusalReason(request.getIdentity());
       if (refusal != null) {
         reply.onError(
-            Status.PERMISSION_DENIED
-                .withDescription("refused to send a checkpoint to " + node + ": " + refusal)
-                .asRuntimeException());
+            failure(
+                Status.PERMISSION_DENIED,
+                "refused to send a checkpoint to " + node + ": " + refusal));
         return;
       }
       Checkpoint checkpoint = checkpoints.open(request);
@@ -361,13 +356,12 @@ final class PeerService implements GrpcServices.Customizer {
               : refusalReason(request.getIdentity());
       if (current == null || refusal != null) {
         reply.onError(
-            Status.PERMISSION_DENIED
-                .withDescription(
-                    "refused a membership change from "
-                        + request.getIdentity().getNode()
-                        + ": "
-                        + refusal)
-                .asRuntimeException());
+            failure(
+                Status.PERMISSION_DENIED,
+                "refused a membership change from "
+                    + request.getIdentity().getNode()
+                    + ": "
+                    + refusal));
         return;
       }
       // The future never fails.
@@ -414,6 +408,10 @@ final class PeerService implements GrpcServices.Customizer {
               + " as a member; check with bindery member list whether it was removed or not yet"
               + " added";
     };
+  }
+
+  private static RuntimeException failure(Status status, String description) {
+    return status.withDescription(description).asRuntimeException();
   }
 
   private static RuntimeException failure(Status status, Exception cause) {

@@ -71,13 +71,17 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private volatile boolean closed;
   private final LogEntryApplier applier;
 
-  @GuardedBy("writeLock") private RowBatch batch;
+  @GuardedBy("writeLock")
+  private RowBatch batch;
 
-  @GuardedBy("writeLock") private AppliedIndex written;
+  @GuardedBy("writeLock")
+  private AppliedIndex written;
 
-  @GuardedBy("writeLock") private @Nullable Throwable failure;
+  @GuardedBy("writeLock")
+  private @Nullable Throwable failure;
 
-  @GuardedBy("writeLock") private final List<ChangeListener> listeners = new ArrayList<>();
+  @GuardedBy("writeLock")
+  private final List<ChangeListener> listeners = new ArrayList<>();
 
   private BindingStore(
       Path directory,
@@ -222,8 +226,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
                 command,
                 () -> database.writeAndClear(entryBatch));
         if (batch.touches(ColumnFamily.LINK)) {
-          batch.put(
-              ColumnFamily.META, MetaKey.LINKS_CHANGED.toBytes(), MetaRowCodec.encodeNumber(index));
+          batch.put(MetaKey.LINKS_CHANGED, index);
         }
         write(database, position);
         notifyListeners(database, position, result);
@@ -237,7 +240,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
+  @GuardedBy("writeLock")
+  private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
     if (!listeners.isEmpty()) {
       long time = result.getClusterTimeMillis();
       List<BindingChange> changes = database.changeCollector().drain(DhcpTime.ofUnixMillis(time));
@@ -277,7 +281,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void write(RocksDbHandle database, AppliedIndex position) {
+  @GuardedBy("writeLock")
+  private void write(RocksDbHandle database, AppliedIndex position) {
     batch.put(ColumnFamily.META, MetaKey.APPLIED.toBytes(), MetaRowCodec.encodeApplied(position));
     database.write(batch);
     written = position;
@@ -295,7 +300,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void checkWritable() {
+  @GuardedBy("writeLock")
+  private void checkWritable() {
     if (closed) {
       throw new IllegalStateException("the store in " + directory + " is closed");
     }
@@ -425,9 +431,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
                 + ", but this node has already applied entry "
                 + applied.index());
       }
-      Path from =
-          StoreDirectory.currentDatabase(checkpoint)
-              .orElseThrow(() -> new StoreException("there is no store in " + checkpoint));
+      Path from = StoreDirectory.requireDatabase(checkpoint);
       Path databasePath = storeDirectory.nextDatabase();
       StoreDirectory.move(from, databasePath);
       RocksDbHandle next = openAndActivate(databasePath, from);
@@ -504,7 +508,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void flushAndRelease() {
+  @GuardedBy("writeLock")
+  private void flushAndRelease() {
     try {
       if (failure == null) {
         flush();

@@ -41,8 +41,6 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.BindingState;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
-import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import bindery.store.row.SourceClocks;
 import bindery.store.scan.AddressSearch;
@@ -130,29 +128,27 @@ public final class StoreView implements AutoCloseable {
     return MetaRowCodec.readNumbers(checkOpen(), MetaKey.SKIPPED);
   }
 
-  private synchronized @Nullable Identity identity() {
-    byte[] row = checkOpen().get(MetaKey.IDENTITY);
-    return row == null ? null : MetaRowCodec.parseIdentity(row);
+  private synchronized Optional<Identity> identity() {
+    return MetaRowCodec.readIdentity(checkOpen());
   }
 
   /** Returns the cluster's name; empty before bootstrap. */
   public Optional<String> cluster() {
-    Identity identity = identity();
-    return identity == null ? Optional.empty() : Optional.of(identity.getCluster());
+    return identity().map(Identity::getCluster);
   }
 
   /** Returns the cluster's DUID, which is sent as SERVERID (T-18); empty before bootstrap. */
   public Optional<Duid> clusterDuid() {
-    Identity identity = identity();
-    return identity == null || identity.getDuid().isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Duid(Bytes.wrap(identity.getDuid().toByteArray())));
+    return identity()
+        .map(Identity::getDuid)
+        .filter(duid -> !duid.isEmpty())
+        .map(duid -> new Duid(Bytes.wrap(duid.toByteArray())));
   }
 
   /** Returns the cluster's 16-byte incarnation; empty before bootstrap. */
   public Bytes incarnation() {
-    Identity identity = identity();
-    return identity == null ? Bytes.EMPTY : Bytes.wrap(identity.getIncarnation().toByteArray());
+    return Bytes.wrap(
+        identity().orElse(Identity.getDefaultInstance()).getIncarnation().toByteArray());
   }
 
   public synchronized Settings settings() {
@@ -164,7 +160,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   public synchronized Topology topology() {
-    return checkOpen().database().topologyCache().get(reader);
+    return checkOpen().topology();
   }
 
   /** Returns the links that a query with this link-address searches, in ascending order. */
@@ -297,8 +293,7 @@ public final class StoreView implements AutoCloseable {
    * snapshot's links.
    */
   public synchronized SourceObservation observation(Source source) {
-    LinkResolver links =
-        new LinkResolver(checkOpen().database().topologyCache().get(reader), List::of, rules());
+    LinkResolver links = new LinkResolver(checkOpen().topology(), List::of, rules());
     links.registerSource(source.getId(), source.getName());
     return SourceObserver.attachedTo(reader.database())
         .observation(
@@ -371,8 +366,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns the binding that contains the lease, live or expired; empty if there is none. */
   public synchronized Optional<BindingKey> holder(LeaseKey lease) {
-    byte[] row = checkOpen().get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
-    return row == null ? Optional.empty() : Optional.ofNullable(LeaseOwnerRow.decode(row).owner());
+    return Optional.ofNullable(checkOpen().owner(lease));
   }
 
   /**

@@ -93,7 +93,7 @@ public final class StoreSamples {
       batch.put(
           ColumnFamily.LEASE,
           Keys.lease(binding.space(), lease),
-          LeaseOwnerRow.ownedBy(binding.key()).encode());
+          LeaseOwnerRow.ownedBy(binding.key(), 0).encode(false));
     }
     if (binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED) {
       batch.put(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()));

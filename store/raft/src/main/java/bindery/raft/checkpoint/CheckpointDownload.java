@@ -52,14 +52,10 @@ final class CheckpointDownload {
   /**
    * Downloads all files into {@code directory}, which must exist and be empty.
    *
+   * @param reservedBytes disk space that does not count as free
    * @throws IOException if the source fails, a hash does not match, or less than 1.2 times the
    *     checkpoint's size is free
    */
-  void downloadTo(Path directory) throws IOException {
-    downloadTo(directory, 0);
-  }
-
-  /** Like {@link #downloadTo(Path)}, but does not count {@code reservedBytes} as free. */
   void downloadTo(Path directory, long reservedBytes) throws IOException {
     long size = checkpoint.getFilesList().stream().mapToLong(CheckpointFile::getSize).sum();
     long free = Math.max(0, Files.getFileStore(directory).getUsableSpace() - reservedBytes);
@@ -109,9 +105,7 @@ final class CheckpointDownload {
         }
         digest.update(bytes.duplicate());
         offset += bytes.remaining();
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
+        DurableFiles.writeFully(channel, bytes);
       }
       channel.force(true);
     }

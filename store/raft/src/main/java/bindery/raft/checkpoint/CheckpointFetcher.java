@@ -143,16 +143,6 @@ public final class CheckpointFetcher implements AutoCloseable {
     }
   }
 
-  /**
-   * Fetches a checkpoint during startup. Blocks for up to {@link #ROUNDS_MAX} rounds of attempts.
-   *
-   * @param minIndex the checkpoint must contain at least this entry
-   * @throws IOException if no member provided one
-   */
-  AppliedIndex fetchAtStartup(long minIndex) throws IOException {
-    return fetchAtStartup("", minIndex, ROUNDS_MAX);
-  }
-
   // The members option is outdated after a restore or a replacement.
   private void useStoredMembers() {
     try {
@@ -179,7 +169,13 @@ public final class CheckpointFetcher implements AutoCloseable {
     return sources;
   }
 
-  /** Like {@link #fetchAtStartup(long)}, and tries one member first. */
+  /**
+   * Fetches a checkpoint during startup. Blocks for up to that many rounds of attempts.
+   *
+   * @param preferred the member to try first; empty for any
+   * @param minIndex the checkpoint must contain at least this entry
+   * @throws IOException if no member provided one
+   */
   AppliedIndex fetchAtStartup(String preferred, long minIndex, int rounds) throws IOException {
     useStoredMembers();
     if (peers.others().isEmpty()) {

@@ -98,7 +98,7 @@ public record StartupRecovery(
               + " this node starts; check the disk if this repeats",
           storedIndex,
           needed);
-      var unused = checkpointFetcher.fetchAtStartup(needed);
+      var unused = checkpointFetcher.fetchAtStartup("", needed, CheckpointFetcher.ROUNDS_MAX);
     }
     BindingStore store =
         isDamaged

@@ -116,21 +116,15 @@ public final class MemberChangeExecutor implements AutoCloseable {
       return reply(Outcome.DONE, "");
     } catch (MemberChangeRefusedException e) {
       return reply(Outcome.REFUSED, String.valueOf(e.getMessage()));
-    } catch (ExecutionException e) {
+    } catch (ExecutionException | TimeoutException | IOException | RuntimeException e) {
       LOG.warn(
           "event=members_unchanged a membership change or leadership transfer failed or"
               + " timed out: {}; check the result with bindery member list, then fix the cause"
               + " and retry",
           e.toString());
+      Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
       return reply(
-          Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e.getCause());
-    } catch (TimeoutException | IOException | RuntimeException e) {
-      LOG.warn(
-          "event=members_unchanged a membership change or leadership transfer failed or"
-              + " timed out: {}; check the result with bindery member list, then fix the cause"
-              + " and retry",
-          e.toString());
-      return reply(Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + e);
+          Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return reply(Outcome.UNKNOWN, node + " is stopping");
@@ -152,7 +146,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
       case PROMOTE -> promote(request.getPromote());
       case REMOVE -> remove(request.getRemove());
       case REPLACE -> replace(request.getReplace());
-      case MOVE_LEADER -> moveLeader(request.getMoveLeader());
+      case MOVE_LEADER -> {
+        String target = request.getMoveLeader();
+        leadershipTransfer.transferTo(target.isEmpty() ? target : find(target).name());
+      }
       case CHANGE_NOT_SET ->
           throw new MemberChangeRefusedException(
               "the leader's version of Bindery does not support this membership change");
@@ -416,14 +413,6 @@ public final class MemberChangeExecutor implements AutoCloseable {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }
-  }
-
-  private void moveLeader(String target)
-      throws MemberChangeRefusedException,
-          ExecutionException,
-          TimeoutException,
-          InterruptedException {
-    leadershipTransfer.transferTo(target.isEmpty() ? target : find(target).name());
   }
 
   @Override

@@ -115,7 +115,7 @@ public final class PeerHeartbeats {
     admission.admitIfSoleVoter(peers.majority());
     List<CompletableFuture<String>> errors = new ArrayList<>();
     for (String member : peers.others()) {
-      errors.add(send(member));
+      errors.add(send(member, reply -> {}));
     }
     for (CompletableFuture<String> error : errors) {
       String text = error.completeOnTimeout("", TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
@@ -135,7 +135,7 @@ public final class PeerHeartbeats {
     for (String member : peers.others()) {
       if (!hasRepliedSince(member, since) && inFlight.add(member)) {
         var unused =
-            send(member)
+            send(member, reply -> {})
                 .whenComplete(
                     (error, failure) -> {
                       inFlight.remove(member);
@@ -166,10 +166,6 @@ public final class PeerHeartbeats {
   }
 
   // Yields the fatal error that the reply means for this node; empty if there is none, or no reply.
-  private CompletableFuture<String> send(String member) {
-    return send(member, reply -> {});
-  }
-
   private CompletableFuture<String> send(String member, Consumer<Reply> onAccepted) {
     Optional<PeerClient> client = peers.client(member);
     if (client.isEmpty()) {
@@ -318,11 +314,7 @@ public final class PeerHeartbeats {
     long now = System.nanoTime();
     List<String> responsive =
         peers.otherVoters().stream()
-            .filter(
-                voter -> {
-                  Reply last = lastReplies.get(voter);
-                  return last != null && now - last.nanos() <= RESPONSIVE_AGE_MAX.toNanos();
-                })
+            .filter(voter -> hasRepliedSince(voter, now - RESPONSIVE_AGE_MAX.toNanos()))
             .toList();
     return !responsive.isEmpty() && notMemberSinceNanos.keySet().containsAll(responsive);
   }

@@ -2,6 +2,7 @@ package bindery.raft.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import bindery.base.DurableFiles;
 import bindery.raft.model.PeriodicTask;
 import bindery.raft.storage.DiskReserve;
 import java.io.IOException;
@@ -108,9 +109,7 @@ public final class RatisMetadataRepair implements PeriodicTask {
       }
       try {
         ByteBuffer bytes = ByteBuffer.wrap(content);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
+        DurableFiles.writeFully(channel, bytes);
         channel.force(true);
       } catch (IOException e) {
         channel.truncate(0); // partial content must not count as written

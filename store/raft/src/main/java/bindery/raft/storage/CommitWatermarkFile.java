@@ -1,6 +1,7 @@
 package bindery.raft.storage;
 
 import bindery.base.DaemonThreads;
+import bindery.base.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -62,11 +63,7 @@ public final class CommitWatermarkFile implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES).putLong(index).putInt(checksum(index)).flip();
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      while (bytes.hasRemaining()) {
-        if (channel.write(bytes) == 0) {
-          throw new IOException("nothing was written");
-        }
-      }
+      DurableFiles.writeFully(channel, bytes);
       channel.force(false);
       writtenIndex = index;
     } catch (IOException | RuntimeException e) {

@@ -1,5 +1,6 @@
 package bindery.raft.storage;
 
+import bindery.base.DurableFiles;
 import bindery.base.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,9 +53,7 @@ public final class DiskReserve {
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
       ByteBuffer zeros = ByteBuffer.allocate(RESERVE_BYTES);
-      while (zeros.hasRemaining()) {
-        channel.write(zeros);
-      }
+      DurableFiles.writeFully(channel, zeros);
       channel.force(true);
     }
   }

@@ -76,16 +76,9 @@ public final class SnapshotFile {
   }
 
   private static String text(Manifest manifest) {
-    return FORMAT
-        + " "
-        + VERSION
-        + "\ncluster "
-        + manifest.cluster()
-        + "\nterm "
-        + manifest.applied().term()
-        + "\nindex "
-        + manifest.applied().index()
-        + "\n";
+    AppliedIndex applied = manifest.applied();
+    return "%s %s\ncluster %s\nterm %s\nindex %s\n"
+        .formatted(FORMAT, VERSION, manifest.cluster(), applied.term(), applied.index());
   }
 
   private static List<Path> listFiles(Path store) throws IOException {
@@ -103,13 +96,7 @@ public final class SnapshotFile {
    */
   public static Manifest unpack(Path file, Path target) throws IOException {
     Path directory = target.toAbsolutePath().normalize(); // entries must stay inside it
-    if (!DurableFiles.isEmpty(directory)) {
-      throw new IOException(
-          "the directory "
-              + directory
-              + " is not empty (expected a new or empty directory; existing files are never"
-              + " overwritten)");
-    }
+    SnapshotRestore.checkEmpty(directory);
     try {
       DurableFiles.createDirectories(directory);
       Manifest manifest = unpackInto(file, directory);

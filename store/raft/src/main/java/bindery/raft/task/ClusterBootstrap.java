@@ -2,7 +2,6 @@ package bindery.raft.task;
 
 import bindery.log.v1.Command;
 import bindery.log.v1.Identity;
-import bindery.log.v1.Refusal;
 import bindery.log.v1.SetCluster;
 import bindery.log.v1.Settings;
 import bindery.raft.propose.ProposalDispatcher;
@@ -69,23 +68,21 @@ public final class ClusterBootstrap {
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
-                    LOG.warn(
-                        "event=cluster-not-founded cannot bootstrap the cluster: {};"
-                            + " retrying; the new cluster cannot serve until this succeeds; check"
-                            + " that a majority of the members is running",
-                        failure.getMessage());
+                    logFailure(String.valueOf(failure.getMessage()));
                     nextAttemptNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
                   } else if (result.hasRefusal()) {
-                    Refusal refusal = result.getRefusal();
-                    LOG.warn(
-                        "event=cluster-not-founded cannot bootstrap the cluster: {};"
-                            + " retrying; the new cluster cannot serve until this succeeds; check"
-                            + " that a majority of the members is running",
-                        refusal.getMessage());
+                    logFailure(result.getRefusal().getMessage());
                   } else {
                     LOG.info("event=cluster-founded bootstrapped the new cluster {}", cluster);
                   }
                 });
+  }
+
+  private static void logFailure(String reason) {
+    LOG.warn(
+        "event=cluster-not-founded cannot bootstrap the cluster: {}; retrying; the new cluster"
+            + " cannot serve until this succeeds; check that a majority of the members is running",
+        reason);
   }
 
   private Command command() {

@@ -1,5 +1,6 @@
 package bindery.raft.task;
 
+import bindery.base.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,11 +27,7 @@ public final class FileDiskProbe implements DiskProbe {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-      while (block.hasRemaining()) {
-        if (channel.write(block) == 0) {
-          throw new IOException("nothing was written to " + file);
-        }
-      }
+      DurableFiles.writeFully(channel, block);
       channel.force(false);
     }
   }

@@ -37,7 +37,7 @@ class CheckpointDownloadTest {
             .addFiles(file("rows-1/000012.sst", content))
             .addFiles(file("generation", new byte[0]))
             .build();
-    new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory);
+    new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory, 0);
     assertThat(Files.readAllBytes(directory.resolve("rows-1/000012.sst"))).isEqualTo(content);
     assertThat(directory.resolve("generation")).isEmptyFile();
   }
@@ -55,7 +55,7 @@ class CheckpointDownloadTest {
           return chunk(request);
         };
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
-    new CheckpointDownload(flaky, checkpoint, () -> false).downloadTo(directory);
+    new CheckpointDownload(flaky, checkpoint, () -> false).downloadTo(directory, 0);
     assertThat(Files.readAllBytes(directory.resolve("a"))).isEqualTo(content);
     assertThat(offsets).containsExactly(0L, (long) CHUNK, (long) CHUNK, 2L * CHUNK, 2L * CHUNK);
   }
@@ -71,7 +71,7 @@ class CheckpointDownloadTest {
                         },
                         checkpoint,
                         () -> false)
-                    .downloadTo(directory))
+                    .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot fetch checkpoint file a at offset 0");
   }
@@ -83,7 +83,8 @@ class CheckpointDownloadTest {
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", corrupted)).build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                    .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("does not match its announced SHA-256");
   }
@@ -96,7 +97,8 @@ class CheckpointDownloadTest {
             .build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                    .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("does not have the announced size");
   }
@@ -108,7 +110,7 @@ class CheckpointDownloadTest {
       assertThatThrownBy(
               () ->
                   new CheckpointDownload(this::chunk, checkpoint, () -> false)
-                      .downloadTo(directory))
+                      .downloadTo(directory, 0))
           .as(path)
           .isInstanceOf(IOException.class)
           .hasMessageContaining("outside its directory");
@@ -123,7 +125,8 @@ class CheckpointDownloadTest {
             .build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory))
+                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                    .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("expected 1.2 times");
   }

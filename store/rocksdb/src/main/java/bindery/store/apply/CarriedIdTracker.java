@@ -39,7 +39,7 @@ final class CarriedIdTracker {
       if (isCarried && !isStored) {
         batch.put(ColumnFamily.META, key.toBytes(), MetaRowCodec.encodeMarker());
       } else if (!isCarried && isStored) {
-        batch.delete(ColumnFamily.META, key.toBytes());
+        batch.delete(key);
       }
       isStored = isCarried;
     }

@@ -14,7 +14,6 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import bindery.store.row.SourceClocks;
 import java.time.Duration;
@@ -56,10 +55,8 @@ public final class ClockGuard {
 
   /** Returns the last jump; the default instance if there is none. */
   public static ClockJump lastJump(RowReader reader) {
-    byte[] row = reader.get(MetaKey.CLOCK_JUMP);
-    return row == null
-        ? ClockJump.getDefaultInstance()
-        : MetaRowCodec.parse("meta row clock-jump", ClockJump.parser(), row);
+    return MetaRowCodec.readMessage(reader, MetaKey.CLOCK_JUMP, ClockJump.parser())
+        .orElse(ClockJump.getDefaultInstance());
   }
 
   /** Returns cluster time without a jump that is not trusted yet. */
@@ -105,7 +102,7 @@ public final class ClockGuard {
         hold = verdict.get() == Verdict.CONTRADICTED ? HOLD_MILLIS : 0;
       }
       putJump(batch, jump.toBuilder().setHoldMillis(hold));
-      putTime(batch, now);
+      batch.put(MetaKey.CLUSTER_TIME, now);
     }
     return new ClusterTime(now);
   }
@@ -174,7 +171,7 @@ public final class ClockGuard {
               : ClockJump.newBuilder());
     }
     sources.forEach(source -> FeederSessions.write(batch, source));
-    putTime(batch, now);
+    batch.put(MetaKey.CLUSTER_TIME, now);
   }
 
   static ClockJump.Builder extend(ClockJump jump, long before, long now) {
@@ -186,17 +183,12 @@ public final class ClockGuard {
   }
 
   private static void putJump(RowBatch batch, ClockJump.Builder jump) {
-    batch.put(
-        ColumnFamily.META, MetaKey.CLOCK_JUMP.toBytes(), MetaRowCodec.encodeMessage(jump.build()));
+    batch.put(MetaKey.CLOCK_JUMP, jump.build());
   }
 
   static boolean anySourceClock(Command command, LongPredicate condition) {
     return command.getApply().getGroupsList().stream()
         .mapToLong(Group::getSourceClockMillis)
         .anyMatch(clock -> clock != 0 && condition.test(clock));
-  }
-
-  static void putTime(RowBatch batch, long millis) {
-    batch.put(ColumnFamily.META, MetaKey.CLUSTER_TIME.toBytes(), MetaRowCodec.encodeNumber(millis));
   }
 }

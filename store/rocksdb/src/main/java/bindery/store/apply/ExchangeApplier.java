@@ -10,7 +10,6 @@ import bindery.store.model.LeaseTimes;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.model.RejectedItemException;
-import bindery.store.model.StoreDamagedException;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
@@ -216,18 +215,8 @@ final class ExchangeApplier {
     decision.tombstone = row.tombstone();
     BindingKey owner = row.owner();
     if (owner != null) {
-      BindingRecord holder = overlay.binding(owner);
-      LeaseRecord existing = holder.leases().get(key);
-      if (existing == null) {
-        throw new StoreDamagedException(
-            "corrupt lease index: "
-                + key
-                + " is recorded as owned by "
-                + owner
-                + ", but that binding does not contain it");
-      }
-      decision.holder = holder;
-      decision.existing = existing;
+      decision.holder = overlay.binding(owner);
+      decision.existing = decision.holder.indexedLease(key);
     }
   }
 

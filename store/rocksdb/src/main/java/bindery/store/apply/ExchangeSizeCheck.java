@@ -6,7 +6,6 @@ import bindery.store.model.RejectedItemException;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
 import bindery.v1.RejectReason;
 import java.util.LinkedHashMap;
@@ -90,12 +89,7 @@ final class ExchangeSizeCheck {
   }
 
   private int newHolders(LeaseRecord existing) {
-    for (HoldingSource holder : existing.holders()) {
-      if (holder.source() == source) {
-        return 0;
-      }
-    }
-    return 1;
+    return existing.isHeldBy(source) ? 0 : 1;
   }
 
   private void addGrowth(

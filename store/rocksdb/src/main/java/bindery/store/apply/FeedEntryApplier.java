@@ -67,11 +67,7 @@ final class FeedEntryApplier {
     gaps = SourceGapLog.of(reader, rules, time);
     sessions = new FeederSessions(reader, rules, gaps, time);
     jobs = new PendingJobs(reader);
-    links =
-        new LinkResolver(
-            reader.database().topologyCache().get(reader),
-            () -> FeederSessions.readSources(reader),
-            rules);
+    links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
     observer = SourceObserver.attachedTo(reader.database());
     coverage = new CoverageTracker(gaps, time);
     marks = new SyncMarks(reader);
@@ -115,7 +111,7 @@ final class FeedEntryApplier {
     }
     addChanges(batch);
     if (!resumeAt.isAtStart() || isSplit) {
-      batch.delete(ColumnFamily.META, MetaKey.PART.toBytes());
+      batch.delete(MetaKey.PART);
     }
     return resumeAt.isAtStart() ? Optional.of(results.build()) : Optional.empty();
   }

@@ -285,7 +285,7 @@ public final class FeederSessions {
         .build();
   }
 
-  static void write(RowBatch batch, Source.Builder source) {
+  public static void write(RowBatch batch, Source.Builder source) {
     batch.put(
         ColumnFamily.SOURCE,
         Keys.source(source.getName()),
@@ -299,12 +299,10 @@ public final class FeederSessions {
       LeaseCounts.create(batch, (int) sourceId);
     }
     if (isSourceIdAssigned) {
-      batch.put(
-          ColumnFamily.META, MetaKey.SOURCE_ID.toBytes(), MetaRowCodec.encodeNumber(sourceId));
+      batch.put(MetaKey.SOURCE_ID, sourceId);
     }
     if (isFeederIdAssigned) {
-      batch.put(
-          ColumnFamily.META, MetaKey.FEEDER_ID.toBytes(), MetaRowCodec.encodeNumber(feederId));
+      batch.put(MetaKey.FEEDER_ID, feederId);
     }
   }
 }

@@ -6,7 +6,6 @@ import bindery.store.model.ClusterTime;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -35,19 +34,12 @@ final class ForcedResync {
       List<Source.Builder> sources,
       ByteString incarnation,
       ClusterTime now) {
-    byte[] row = reader.get(MetaKey.IDENTITY);
-    Identity identity = row == null ? null : MetaRowCodec.parseIdentity(row);
+    Identity identity = MetaRowCodec.readIdentity(reader).orElse(null);
     if (identity == null || identity.getIncarnation().equals(incarnation)) {
       return;
     }
-    batch.put(
-        ColumnFamily.META,
-        MetaKey.IDENTITY.toBytes(),
-        MetaRowCodec.encodeMessage(identity.toBuilder().setIncarnation(incarnation).build()));
-    batch.put(
-        ColumnFamily.META,
-        MetaKey.DATA_LOST.toBytes(),
-        MetaRowCodec.encodeNumber(now.unixMillis()));
+    batch.put(MetaKey.IDENTITY, identity.toBuilder().setIncarnation(incarnation).build());
+    batch.put(MetaKey.DATA_LOST, now.unixMillis());
     for (Source.Builder source : sources) {
       source.setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
       source

@@ -1,7 +1,6 @@
 package bindery.store.apply;
 
 import bindery.model.LeaseKey;
-import bindery.store.model.StoreDamagedException;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingCodec;
@@ -99,15 +98,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
             return new Cost(0, 0);
           }
           BindingRecord holder = overlay.binding(owner);
-          LeaseRecord stored = holder.leases().get(lease);
-          if (stored == null) {
-            throw new StoreDamagedException(
-                "corrupt lease index: "
-                    + lease
-                    + " is recorded as owned by "
-                    + owner
-                    + ", but that binding does not contain it");
-          }
+          LeaseRecord stored = holder.indexedLease(lease);
           overlay.upgradeLeaseRow(row, holder, stored);
           return Cost.of(holder.leases().size(), visitor.visit(holder, stored));
         });

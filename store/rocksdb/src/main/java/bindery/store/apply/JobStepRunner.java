@@ -11,13 +11,10 @@ import bindery.log.v1.SweepOrBuilder;
 import bindery.model.LeaseKey;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
-import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.HoldingSource;
-import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -219,10 +216,8 @@ final class JobStepRunner {
   void writeTo(RowBatch batch) {
     marks.writeTo(batch);
     if (sweptSource != null) {
-      Source counted =
-          sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1).build();
-      batch.put(
-          ColumnFamily.SOURCE, Keys.source(counted.getName()), MetaRowCodec.encodeMessage(counted));
+      FeederSessions.write(
+          batch, sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1));
     }
   }
 

@@ -52,25 +52,16 @@ public final class LeaseCounts {
   /** Counts a change of one lease's holders. A new or removed lease has none on one side. */
   void onHolders(List<HoldingSource> before, List<HoldingSource> after) {
     for (HoldingSource holder : before) {
-      if (!has(after, holder.source())) {
+      if (!HoldingSource.contains(after, holder.source())) {
         change(holder.source()).leases--;
         change(holder.source()).marked--;
       }
     }
     for (HoldingSource holder : after) {
-      if (!has(before, holder.source())) {
+      if (!HoldingSource.contains(before, holder.source())) {
         change(holder.source()).leases++;
       }
     }
-  }
-
-  private static boolean has(List<HoldingSource> holders, int source) {
-    for (HoldingSource holder : holders) {
-      if (holder.source() == source) {
-        return true;
-      }
-    }
-    return false;
   }
 
   void onResyncBegun(int source) {

@@ -49,13 +49,11 @@ final class LeaseHolderRemover {
     if (!remaining.removeIf(shouldRemove)) {
       return 0;
     }
-    int cost = remaining.isEmpty() ? end(binding, lease) : keep(binding, lease, remaining);
-    return cost + Overlay.estimateRows(binding);
-  }
-
-  private int keep(BindingRecord binding, LeaseRecord lease, List<HoldingSource> remaining) {
+    if (remaining.isEmpty()) {
+      return end(binding, lease) + Overlay.estimateRows(binding);
+    }
     overlay.put(binding, lease.withHolders(remaining), false);
-    return 1;
+    return 1 + Overlay.estimateRows(binding);
   }
 
   private int end(BindingRecord binding, LeaseRecord lease) {

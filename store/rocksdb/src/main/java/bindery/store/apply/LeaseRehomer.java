@@ -5,16 +5,12 @@ import bindery.log.v1.Rehome;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.history.ClientLine;
-import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,14 +71,7 @@ final class LeaseRehomer {
     if (isOverLimit(initialBytes) || !processedClients.add(client)) {
       return;
     }
-    List<BindingKey> keys = new ArrayList<>();
-    try (RowIterator range =
-        reader.prefix(ColumnFamily.CLIENT, Keys.clientPrefix(Keys.GLOBAL_SPACE, client))) {
-      while (range.next()) {
-        keys.add(Keys.parseClient(range.key()).binding());
-      }
-    }
-    for (BindingKey key : keys) {
+    for (BindingKey key : reader.bindingsOf(client)) {
       if (!isOverLimit(initialBytes)) {
         var unused = rehomeBinding(overlay.binding(key));
       }

@@ -4,7 +4,6 @@ import static bindery.store.apply.ClockGuard.PLAUSIBLE_FROM;
 import static bindery.store.apply.ClockGuard.anySourceClock;
 import static bindery.store.apply.ClockGuard.extend;
 import static bindery.store.apply.ClockGuard.lastJump;
-import static bindery.store.apply.ClockGuard.putTime;
 
 import bindery.log.v1.ClockJump;
 import bindery.log.v1.ClockJump.Verdict;
@@ -15,7 +14,6 @@ import bindery.store.model.ClusterTime;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +53,8 @@ final class Level6ClockRule {
         ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, stamp), time);
       }
       sources.forEach(source -> FeederSessions.write(batch, source));
-      batch.delete(ColumnFamily.META, MetaKey.CLOCK_JUMP.toBytes());
-      putTime(batch, stamp);
+      batch.delete(MetaKey.CLOCK_JUMP);
+      batch.put(MetaKey.CLUSTER_TIME, stamp);
       writeBatch.run();
       return time;
     }
@@ -65,11 +63,8 @@ final class Level6ClockRule {
     if (isJump || jump.getHoldMillis() > 0) {
       ClockJump.Builder next = isJump ? extend(jump, before, now) : countDown(jump, now - before);
       judge(next, now, command);
-      batch.put(
-          ColumnFamily.META,
-          MetaKey.CLOCK_JUMP.toBytes(),
-          MetaRowCodec.encodeMessage(next.build()));
-      putTime(batch, now);
+      batch.put(MetaKey.CLOCK_JUMP, next.build());
+      batch.put(MetaKey.CLUSTER_TIME, now);
     }
     if (isJump) {
       writeBatch.run();

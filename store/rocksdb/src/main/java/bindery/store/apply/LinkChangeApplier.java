@@ -134,7 +134,7 @@ final class LinkChangeApplier {
 
   private int nextId(RowBatch batch) {
     long id = MetaRowCodec.readNumber(reader, MetaKey.LINK_ID) + 1;
-    batch.put(ColumnFamily.META, MetaKey.LINK_ID.toBytes(), MetaRowCodec.encodeNumber(id));
+    batch.put(MetaKey.LINK_ID, id);
     return (int) id;
   }
 

@@ -123,7 +123,7 @@ public final class LogEntryApplier {
                   .setCode(Refusal.Code.NOT_SUPPORTED)
                   .setMessage("the log entry has a type that this cluster level does not support"));
     }
-    ClockGuard.putTime(batch, time.unixMillis());
+    batch.put(MetaKey.CLUSTER_TIME, time.unixMillis());
     return result.build();
   }
 
@@ -132,8 +132,8 @@ public final class LogEntryApplier {
       RowReader reader, RowBatch batch, AppliedIndex position, Result.Builder result) {
     List<Long> skipped = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.SKIPPED));
     skipped.add(position.index());
-    batch.put(ColumnFamily.META, MetaKey.SKIPPED.toBytes(), MetaRowCodec.encodeNumbers(skipped));
-    batch.delete(ColumnFamily.META, MetaKey.PART.toBytes());
+    batch.put(MetaKey.SKIPPED, skipped);
+    batch.delete(MetaKey.PART);
     result.setRefusal(
         Refusal.newBuilder()
             .setCode(Refusal.Code.NOT_SUPPORTED)
@@ -227,7 +227,7 @@ public final class LogEntryApplier {
       Command command,
       ClusterTime time,
       Result.Builder result) {
-    Topology before = reader.database().topologyCache().get(reader);
+    Topology before = reader.topology();
     LinkChangeApplier changes = new LinkChangeApplier(reader, before, rules);
     LinkChangeApplier.Change change =
         command.hasPutLink()
@@ -262,8 +262,7 @@ public final class LogEntryApplier {
   }
 
   private JobCommandApplier newJobApplier(RowReader reader, LevelRules rules, ClusterTime time) {
-    return new JobCommandApplier(
-        reader, reader.database().topologyCache().get(reader), jobLimits, rules, time);
+    return new JobCommandApplier(reader, reader.topology(), jobLimits, rules, time);
   }
 
   private void step(
@@ -339,22 +338,18 @@ public final class LogEntryApplier {
     }
     if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
       Identity identity = request.getIdentity();
-      batch.put(
-          ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
+      batch.put(MetaKey.IDENTITY, identity);
     }
     if (request.hasSettings()) {
       Settings current = StoreSettings.read(reader);
-      batch.put(
-          ColumnFamily.META,
-          MetaKey.SETTINGS.toBytes(),
-          MetaRowCodec.encodeMessage(current.toBuilder().mergeFrom(request.getSettings()).build()));
+      batch.put(MetaKey.SETTINGS, current.toBuilder().mergeFrom(request.getSettings()).build());
     }
   }
 
   private void raiseLevel(
       RowReader reader, LevelRules before, RowBatch batch, long level, ClusterTime time) {
     LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
-    Topology topology = reader.database().topologyCache().get(reader);
+    Topology topology = reader.topology();
     if ((!before.matchesInterfaceIds() && after.matchesInterfaceIds() && topology.hasInterfaceIds())
         || (!before.followsServerSubnet()
             && after.followsServerSubnet()
@@ -374,7 +369,7 @@ public final class LogEntryApplier {
         || before.provesHistory() != after.provesHistory()) {
       HistoryCoverage.startTimeline(reader, batch, time);
     }
-    batch.put(ColumnFamily.META, MetaKey.LEVEL.toBytes(), MetaRowCodec.encodeNumber(after.level()));
+    batch.put(MetaKey.LEVEL, after.level());
   }
 
   // Earlier levels kept these markers when a source was removed.
@@ -390,7 +385,7 @@ public final class LogEntryApplier {
   // For a level that changes the rules that assign a lease to a link.
   private void rehomeAllLinks(
       RowReader reader, LevelRules rules, RowBatch batch, ClusterTime time) {
-    Topology topology = reader.database().topologyCache().get(reader);
+    Topology topology = reader.topology();
     Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
     if (!all.isEmpty()) {
       JobCommandApplier jobApplier = newJobApplier(reader, rules, time);

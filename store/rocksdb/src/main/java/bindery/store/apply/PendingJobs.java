@@ -5,7 +5,6 @@ import bindery.log.v1.Jobs;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +19,10 @@ public final class PendingJobs {
   private boolean isChanged;
 
   public PendingJobs(RowReader reader) {
-    byte[] row = reader.get(MetaKey.JOBS);
-    jobs = row == null ? Jobs.newBuilder() : MetaRowCodec.parseJobs(row).toBuilder();
+    jobs =
+        MetaRowCodec.readMessage(reader, MetaKey.JOBS, Jobs.parser())
+            .orElse(Jobs.getDefaultInstance())
+            .toBuilder();
   }
 
   /** Returns the jobs, oldest first. */
@@ -61,8 +62,7 @@ public final class PendingJobs {
 
   void writeTo(RowBatch batch) {
     if (isChanged) {
-      batch.put(
-          ColumnFamily.META, MetaKey.JOBS.toBytes(), MetaRowCodec.encodeMessage(jobs.build()));
+      batch.put(MetaKey.JOBS, jobs.build());
     }
   }
 }

@@ -62,7 +62,7 @@ final class ReplacedPrefixFinder {
         BindingRecord holder = overlay.binding(owner);
         sizeCheck.checkLoaded(holder);
         LeaseRecord lease = holder.leases().get(key);
-        if (lease != null && lease.holders().stream().anyMatch(each -> each.source() == source)) {
+        if (lease != null && lease.isHeldBy(source)) {
           found.add(new LeaseDecision.Replaced(holder, lease));
         }
       }

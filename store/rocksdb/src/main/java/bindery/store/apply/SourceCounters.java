@@ -6,6 +6,7 @@ import bindery.store.model.LinkHint;
 import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
 import bindery.store.model.SourceObservation.Unlinked;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,11 +76,7 @@ final class SourceCounters {
 
   // A delayed batch makes the clock look behind, never ahead, so the maximum is the best estimate.
   private OptionalLong skewMillis() {
-    OptionalLong max = OptionalLong.empty();
-    for (int i = 0; i < Math.min(skewSamples, SKEW_SAMPLES_MAX); i++) {
-      max = OptionalLong.of(Math.max(skewsMillis[i], max.orElse(Long.MIN_VALUE)));
-    }
-    return max;
+    return Arrays.stream(skewsMillis).limit(skewSamples).max();
   }
 
   /**

@@ -10,7 +10,6 @@ import bindery.store.model.SourceObservation;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.LinkedHashMap;
@@ -98,17 +97,12 @@ public final class SourceObserver {
     BindingRecord holder = decision.holder;
     if (existing == null
         || holder == null
-        || existing.holders().isEmpty()
+        || existing.isHeldBy(origin.source())
         || holder.client().equals(client)
         || !overlay.clocks().mayBeLive(existing, now)) {
       return NO_SOURCE;
     }
-    for (HoldingSource source : existing.holders()) {
-      if (source.source() == origin.source()) {
-        return NO_SOURCE;
-      }
-    }
-    return existing.holders().get(0).source();
+    return existing.firstSource();
   }
 
   synchronized void recordClockSkew(int source, long skewMillis) {

@@ -60,11 +60,7 @@ public final class UnchangedDetector {
     this.time = time;
     this.source = source;
     this.feeder = feeder;
-    links =
-        new LinkResolver(
-            reader.database().topologyCache().get(reader),
-            () -> FeederSessions.readSources(reader),
-            rules);
+    links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
     links.registerSource(source.getId(), source.getName());
   }
 

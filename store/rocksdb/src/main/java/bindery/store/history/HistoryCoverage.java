@@ -6,7 +6,6 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
@@ -39,10 +38,7 @@ public final class HistoryCoverage {
 
   /** Notes that the history is detailed enough for a {@link LeaseTimeline} from now on. */
   public static void startTimeline(RowReader reader, RowBatch batch, ClusterTime entry) {
-    batch.put(
-        ColumnFamily.META,
-        MetaKey.TIMELINE_FROM.toBytes(),
-        MetaRowCodec.encodeNumber(firstWholeSecond(reader, entry)));
+    batch.put(MetaKey.TIMELINE_FROM, firstWholeSecond(reader, entry));
   }
 
   /**
@@ -79,7 +75,7 @@ public final class HistoryCoverage {
 
   public static void advance(RowReader reader, RowBatch batch, long time) {
     if (time > MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM)) {
-      batch.put(ColumnFamily.META, MetaKey.HISTORY_FROM.toBytes(), MetaRowCodec.encodeNumber(time));
+      batch.put(MetaKey.HISTORY_FROM, time);
     }
   }
 
@@ -88,10 +84,10 @@ public final class HistoryCoverage {
     List<Long> gaps = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS));
     gaps.replaceAll(time -> Math.min(time, now));
     gaps.addAll(List.of(wrongFrom, now));
-    batch.put(ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(gaps));
+    batch.put(MetaKey.HISTORY_GAPS, gaps);
     for (MetaKey start : List.of(MetaKey.HISTORY_FROM, MetaKey.TIMELINE_FROM)) {
       if (MetaRowCodec.readNumber(reader, start) > now) {
-        batch.put(ColumnFamily.META, start.toBytes(), MetaRowCodec.encodeNumber(now + 1));
+        batch.put(start, now + 1);
       }
     }
   }
@@ -116,8 +112,7 @@ public final class HistoryCoverage {
     if (!endsOpen(gaps)) {
       gaps.add(new ClusterTime(MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME)).second());
       gaps.add(OPEN);
-      batch.put(
-          ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(gaps));
+      batch.put(MetaKey.HISTORY_GAPS, gaps);
     }
   }
 
@@ -126,8 +121,7 @@ public final class HistoryCoverage {
     if (endsOpen(gaps)) {
       List<Long> closed = new ArrayList<>(gaps);
       closed.set(closed.size() - 1, entry.second());
-      batch.put(
-          ColumnFamily.META, MetaKey.HISTORY_GAPS.toBytes(), MetaRowCodec.encodeNumbers(closed));
+      batch.put(MetaKey.HISTORY_GAPS, closed);
     }
   }
 

@@ -258,7 +258,6 @@ public final class HistoryWriter {
           .indexKeys(key)
           .forEach(index -> batch.put(ColumnFamily.HISTORY, index));
     }
-    batch.put(
-        ColumnFamily.META, MetaKey.HISTORY_SERIAL.toBytes(), MetaRowCodec.encodeNumber(serial));
+    batch.put(MetaKey.HISTORY_SERIAL, serial);
   }
 }

@@ -62,7 +62,7 @@ final class SourceCoverage {
    * @param periods sorted by their start
    */
   List<Unknown> unknownTimes(@Nullable Ipv6Prefix target, List<Period> periods) {
-    List<Link> links = reader.database().topologyCache().get(reader).links();
+    List<Link> links = reader.topology().links();
     if (target != null
         && links.stream()
             .flatMap(SourceCoverage::ranges)

@@ -16,7 +16,6 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,8 +143,7 @@ public sealed class SourceGapLog permits Level5GapLog {
             gap ->
                 gap.setSince(Math.min(gap.getSince(), now))
                     .setUntil(Math.min(gap.getUntil(), now)));
-    batch.put(
-        ColumnFamily.META, MetaKey.SOURCE_GAPS.toBytes(), MetaRowCodec.encodeMessage(gaps.build()));
+    batch.put(MetaKey.SOURCE_GAPS, gaps.build());
   }
 
   static List<SourceGap> read(RowReader reader) {
@@ -182,10 +180,7 @@ public sealed class SourceGapLog permits Level5GapLog {
       }
     }
     closed.clear();
-    batch.put(
-        ColumnFamily.META,
-        MetaKey.SOURCE_GAPS.toBytes(),
-        MetaRowCodec.encodeMessage(SourceGaps.newBuilder().addAllGaps(gaps).build()));
+    batch.put(MetaKey.SOURCE_GAPS, SourceGaps.newBuilder().addAllGaps(gaps).build());
   }
 
   // The retention time can be raised again, so only the purge shows that a gap is not needed.

@@ -8,7 +8,6 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.KeyRange;
 import bindery.store.scan.BytePattern;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -60,7 +59,7 @@ public final class SubscriberTimelineReader {
    */
   public void scan(List<BytePattern> patterns, long from, long to, Runnable onRow) {
     long earliestEnd = timeline.earliestEnd(from);
-    try (RangeScan rows = open(HistoryKeys.RECORDS)) {
+    try (RangeScan rows = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
       for (boolean hasRow = rows.seek(HistoryKeys.record(earliestEnd, 0));
           hasRow && hasRoom();
           hasRow = rows.next()) {
@@ -89,7 +88,8 @@ public final class SubscriberTimelineReader {
 
   // A grant that arrived too late has no period, but it makes its time unknown.
   private void addLateUpdates(Runnable onRow) {
-    try (RangeScan index = open(HistoryKeys.LATE_INDEX_ROWS)) {
+    try (RangeScan index =
+        RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.LATE_INDEX_ROWS)) {
       while (!clients.isEmpty() && hasRoom() && index.next()) {
         onRow.run();
         HistoryEntry late = HistoryEntry.decode(timeline.record(index.copyKey()));
@@ -98,11 +98,6 @@ public final class SubscriberTimelineReader {
         }
       }
     }
-  }
-
-  private RangeScan open(KeyRange range) {
-    return new RangeScan(
-        pinned, ColumnFamily.HISTORY, true, RangeScan.READAHEAD_BYTES, List.of(range));
   }
 
   /** Returns the timeline of the added leases. Call it once. */

@@ -21,7 +21,6 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingSelector;
@@ -273,8 +272,7 @@ public final class TimelineReader {
 
   /** Returns the period of a lease that is still in a binding, whether live or expired. */
   private Optional<Period> current(LeaseKey key) {
-    byte[] ownerRow = reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key));
-    BindingKey owner = ownerRow == null ? null : LeaseOwnerRow.decode(ownerRow).owner();
+    BindingKey owner = reader.owner(key);
     if (owner == null) {
       return Optional.empty();
     }

@@ -2,9 +2,7 @@ package bindery.store.rocks;
 
 import bindery.base.Plural;
 import bindery.log.v1.Identity;
-import bindery.log.v1.Jobs;
 import bindery.log.v1.Link;
-import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.LevelRules;
@@ -19,6 +17,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes and decodes the values of the {@code meta}, {@code link}, {@code source} and {@code
@@ -146,16 +145,14 @@ public final class MetaRowCodec {
     return new RowEncoder(1 + encoded.length).u8(FORMAT).bytes(encoded).toArray();
   }
 
-  public static Identity parseIdentity(byte[] row) {
-    return parse("meta row identity", Identity.parser(), row);
+  /** Reads a message; empty if the row does not exist. */
+  public static <T> Optional<T> readMessage(RowReader reader, MetaKey key, Parser<T> parser) {
+    return Optional.ofNullable(reader.get(key))
+        .map(row -> parse("meta row " + key.label(), parser, row));
   }
 
-  public static Settings parseSettings(byte[] row) {
-    return parse("meta row settings", Settings.parser(), row);
-  }
-
-  public static Jobs parseJobs(byte[] row) {
-    return parse("meta row jobs", Jobs.parser(), row);
+  public static Optional<Identity> readIdentity(RowReader reader) {
+    return readMessage(reader, MetaKey.IDENTITY, Identity.parser());
   }
 
   public static Link parseLink(byte[] row) {

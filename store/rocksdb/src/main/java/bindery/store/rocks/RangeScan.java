@@ -3,6 +3,7 @@ package bindery.store.rocks;
 import bindery.model.RemoteId;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import java.util.Arrays;
@@ -205,6 +206,17 @@ public final class RangeScan implements AutoCloseable {
     return value;
   }
 
+  public byte[] copyValue() {
+    int size = readValue(); // may replace the array
+    return Arrays.copyOf(value, size);
+  }
+
+  /** Points a view at the client data of the current value. */
+  public void readInto(EncodedClientData row) {
+    int size = readValue();
+    row.wrap(value, 0, size);
+  }
+
   private void closeRange() {
     range = null;
     closeIterator();
@@ -232,6 +244,10 @@ public final class RangeScan implements AutoCloseable {
 
   /** Returns a bulk scan of a whole column family. */
   public static RangeScan scanAll(PinnedSnapshot pinned, ColumnFamily family) {
-    return new RangeScan(pinned, family, true, READAHEAD_BYTES, List.of(KeyRange.ALL));
+    return scanAll(pinned, family, KeyRange.ALL);
+  }
+
+  public static RangeScan scanAll(PinnedSnapshot pinned, ColumnFamily family, KeyRange range) {
+    return new RangeScan(pinned, family, true, READAHEAD_BYTES, List.of(range));
   }
 }

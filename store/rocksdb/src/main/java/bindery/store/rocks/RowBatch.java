@@ -1,11 +1,14 @@
 package bindery.store.rocks;
 
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.MetaKey;
 import bindery.store.row.RowEncoder;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.MessageLite;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -30,7 +33,7 @@ public final class RowBatch {
   private static final int DELETE = 0x04;
   private static final int PUT = 0x05;
   private static final int DELETE_RANGE = 0x0e;
-  private static final int HEADER_SIZE = 12;
+
   private static final int RETAINED_BYTES_MAX = 4 << 20;
 
   private final Map<ColumnFamily, Integer> familyIds;
@@ -77,6 +80,22 @@ public final class RowBatch {
     return this;
   }
 
+  public void put(MetaKey key, long number) {
+    put(ColumnFamily.META, key.toBytes(), MetaRowCodec.encodeNumber(number));
+  }
+
+  public void put(MetaKey key, List<Long> numbers) {
+    put(ColumnFamily.META, key.toBytes(), MetaRowCodec.encodeNumbers(numbers));
+  }
+
+  public void put(MetaKey key, MessageLite message) {
+    put(ColumnFamily.META, key.toBytes(), MetaRowCodec.encodeMessage(message));
+  }
+
+  public void delete(MetaKey key) {
+    delete(ColumnFamily.META, key.toBytes());
+  }
+
   @CanIgnoreReturnValue
   public RowBatch delete(ColumnFamily family, byte[] key) {
     begin(DELETE, family).lengthPrefixed(key);
@@ -110,15 +129,6 @@ public final class RowBatch {
 
   public boolean touches(ColumnFamily family) {
     return touched.contains(family);
-  }
-
-  public int count() {
-    return count;
-  }
-
-  /** Returns the encoded size of the changes, without the header. */
-  public int sizeBytes() {
-    return out.size() - HEADER_SIZE;
   }
 
   public byte[] serialized() {

@@ -1,7 +1,12 @@
 package bindery.store.rocks;
 
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.store.model.Topology;
+import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +44,28 @@ public final class RowReader {
 
   public byte @Nullable [] get(MetaKey key) {
     return get(ColumnFamily.META, key.toBytes());
+  }
+
+  public Topology topology() {
+    return database.topologyCache().get(this);
+  }
+
+  /** Returns the binding that holds a lease, live or expired; null if none does. */
+  public @Nullable BindingKey owner(LeaseKey lease) {
+    byte[] row = get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
+    return row == null ? null : LeaseOwnerRow.decode(row).owner();
+  }
+
+  /** Returns the keys of a client's bindings on all links, in ascending order of link. */
+  public List<BindingKey> bindingsOf(Duid client) {
+    List<BindingKey> keys = new ArrayList<>();
+    try (RowIterator index =
+        prefix(ColumnFamily.CLIENT, Keys.clientPrefix(Keys.GLOBAL_SPACE, client))) {
+      while (index.next()) {
+        keys.add(Keys.parseClient(index.key()).binding());
+      }
+    }
+    return keys;
   }
 
   /**

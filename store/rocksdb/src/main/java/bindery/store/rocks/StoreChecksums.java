@@ -27,9 +27,7 @@ public final class StoreChecksums {
 
   /** Verifies a checkpoint or a closed store. */
   public static void verifyClosed(Path directory) {
-    Path database =
-        StoreDirectory.currentDatabase(directory)
-            .orElseThrow(() -> new StoreException("there is no store in " + directory));
+    Path database = StoreDirectory.requireDatabase(directory);
     try (Stream<Path> files = Files.list(database)) {
       files.filter(file -> file.toString().endsWith(".sst")).forEach(StoreChecksums::verify);
     } catch (IOException e) {

@@ -125,6 +125,11 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
+  public static Path requireDatabase(Path directory) {
+    return currentDatabase(directory)
+        .orElseThrow(() -> new StoreException("there is no store in " + directory));
+  }
+
   public static Path firstDatabase(Path directory) {
     return directory.resolve(databaseName(1));
   }

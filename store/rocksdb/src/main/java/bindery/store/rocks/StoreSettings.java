@@ -15,8 +15,8 @@ public final class StoreSettings {
   private StoreSettings() {}
 
   public static Settings read(RowReader reader) {
-    byte[] row = reader.get(MetaKey.SETTINGS);
-    return row == null ? Settings.getDefaultInstance() : MetaRowCodec.parseSettings(row);
+    return MetaRowCodec.readMessage(reader, MetaKey.SETTINGS, Settings.parser())
+        .orElse(Settings.getDefaultInstance());
   }
 
   public static Settings withDefaults(Settings settings) {

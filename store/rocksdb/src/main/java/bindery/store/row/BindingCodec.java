@@ -2,12 +2,10 @@ package bindery.store.row;
 
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
-import bindery.model.RemoteId;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LinkHint;
 import bindery.store.model.StoreDamagedException;
@@ -55,7 +53,6 @@ public final class BindingCodec {
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
-  private static final int IDS_MAX = 0xffff;
   private static final int TEXT_MAX = 0xffff;
 
   private BindingCodec() {}
@@ -74,14 +71,7 @@ public final class BindingCodec {
     out.varint(binding.space())
         .varint(binding.scheduledExpiry() + 1)
         .lengthPrefixed(binding.hardwareAddress());
-    out.varint(binding.relayIds().size());
-    for (Duid relay : binding.relayIds()) {
-      out.lengthPrefixed(relay.octets());
-    }
-    out.varint(binding.remoteIds().size());
-    for (RemoteId remote : binding.remoteIds()) {
-      out.lengthPrefixed(remote.octets());
-    }
+    out.ids(binding.relayIds(), binding.remoteIds());
     LinkHint previousHint = LinkHint.NONE;
     for (LeaseRecord lease : binding.leases().values()) {
       writeLease(binding.cltt(), lease, previousHint, out);
@@ -175,12 +165,7 @@ public final class BindingCodec {
     binding.setScheduledExpiry(in.varint() - 1);
     binding.setHardwareAddress(in.lengthPrefixed(TEXT_MAX));
     try {
-      for (int count = in.count(IDS_MAX); count > 0; count--) {
-        binding.relayIds().add(new Duid(in.lengthPrefixed(Duid.SIZE_MAX)));
-      }
-      for (int count = in.count(IDS_MAX); count > 0; count--) {
-        binding.remoteIds().add(new RemoteId(in.lengthPrefixed(RemoteId.SIZE_MAX)));
-      }
+      in.ids(binding.relayIds(), binding.remoteIds());
       readLeases(clientData, row, in, binding);
     } catch (IllegalArgumentException e) {
       throw new StoreDamagedException("corrupt binding row of " + key + ": " + e.getMessage(), e);

@@ -6,6 +6,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.model.UpdateLimits;
+import bindery.store.model.StoreDamagedException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -170,6 +171,20 @@ public final class BindingRecord {
 
   public SortedMap<LeaseKey, LeaseRecord> leases() {
     return leasesView;
+  }
+
+  /** Returns a lease that the lease index assigns to this binding. */
+  public LeaseRecord indexedLease(LeaseKey lease) {
+    LeaseRecord stored = leases.get(lease);
+    if (stored == null) {
+      throw new StoreDamagedException(
+          "corrupt lease index: "
+              + lease
+              + " is recorded as owned by "
+              + key
+              + ", but that binding does not contain it");
+    }
+    return stored;
   }
 
   public void put(LeaseRecord lease) {

@@ -92,19 +92,15 @@ final class ClientDataEncoder {
     switch (lease.key().kind()) {
       case ADDRESS -> {
         out.u16(OptionCode.IA_ADDRESS).u16(contentSize(lease));
-        writeAddress(lease, out);
+        out.address(lease.key().prefix().address());
         out.u32(preferred).u32(valid);
       }
       case PREFIX -> {
         out.u16(OptionCode.IA_PREFIX).u16(contentSize(lease));
         out.u32(preferred).u32(valid).u8(lease.key().prefix().length());
-        writeAddress(lease, out);
+        out.address(lease.key().prefix().address());
       }
     }
     out.bytes(lease.options());
-  }
-
-  private static void writeAddress(LeaseRecord lease, RowEncoder out) {
-    out.address(lease.key().prefix().address());
   }
 }

@@ -86,8 +86,6 @@ public final class EncodedClientData {
   private int position;
   private int index;
 
-  public EncodedClientData() {}
-
   /** Points this view at a new encoding of the binding. */
   public void wrap(BindingRecord binding) {
     byte[] row = BindingCodec.encodeClientData(binding, Schema.ROW_FORMAT_NEWEST);
@@ -353,16 +351,8 @@ public final class EncodedClientData {
    * remaining lifetimes (S-58). Continues where the last call stopped, until the next option would
    * exceed {@code capacity}.
    *
+   * @param from the time from which the lifetimes count, at most {@code now}
    * @return the offset after the last option; {@code targetOffset} if none was written
-   */
-  public int copyLeases(byte[] target, int targetOffset, int capacity, long now) {
-    return copyLeases(target, targetOffset, capacity, now, now);
-  }
-
-  /**
-   * Writes the live leases with lifetimes that count from an earlier time.
-   *
-   * @param from seconds since 2000, at most {@code now}
    */
   public int copyLeases(byte[] target, int targetOffset, int capacity, long now, long from) {
     int left = leasesEnd - position;

@@ -1,6 +1,5 @@
 package bindery.store.row;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,15 +27,11 @@ public final class KeyRange {
     if (links.isEmpty()) {
       return List.of(of(prefix));
     }
-    List<KeyRange> ranges = new ArrayList<>(links.size());
-    for (int link : inKeyOrder(links)) {
-      ranges.add(of(Keys.withLink(prefix, link)));
-    }
-    return ranges;
-  }
-
-  public static List<Integer> inKeyOrder(List<Integer> links) {
-    return links.stream().distinct().sorted(Integer::compareUnsigned).toList();
+    return links.stream()
+        .distinct()
+        .sorted(Integer::compareUnsigned)
+        .map(link -> of(Keys.withLink(prefix, link)))
+        .toList();
   }
 
   /** Returns the inclusive lower bound. Do not modify it. */

@@ -83,10 +83,6 @@ public final class Keys {
     return key;
   }
 
-  static byte[] linkPrefix(int link) {
-    return withLink(new byte[0], link);
-  }
-
   public static byte[] lease(int space, LeaseKey lease) {
     return lease(space, lease.kind(), lease.prefix().length(), lease.prefix().address());
   }
@@ -151,7 +147,7 @@ public final class Keys {
   }
 
   public static byte[] link(int id) {
-    return linkPrefix(id);
+    return withLink(new byte[0], id);
   }
 
   public static byte[] source(String name) {

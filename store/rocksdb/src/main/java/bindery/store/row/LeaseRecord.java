@@ -224,6 +224,10 @@ public record LeaseRecord(
         + HOLDER_BYTES * holders;
   }
 
+  public boolean isHeldBy(int source) {
+    return HoldingSource.contains(holders, source);
+  }
+
   /** Returns the lowest id of the sources that hold it; 0 if none does. */
   public int firstSource() {
     return holders.isEmpty() ? 0 : holders.get(0).source();

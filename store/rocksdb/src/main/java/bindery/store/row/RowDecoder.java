@@ -2,15 +2,20 @@ package bindery.store.row;
 
 import bindery.base.Plural;
 import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.RemoteId;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 
 /**
  * Reads the values that {@link RowEncoder} wrote from a byte array, with bounds checks. Every error
  * is a {@link StoreException} that names the row, the offset, and the found and expected values.
  */
 public final class RowDecoder {
+  private static final int IDS_MAX = 0xffff;
+
   private final String rowName;
   private final byte[] buffer;
   private final int end;
@@ -135,6 +140,16 @@ public final class RowDecoder {
 
   Bytes lengthPrefixed(int max) {
     return bytes(count(max));
+  }
+
+  /** Adds the ids that {@link RowEncoder#ids} wrote to the collections. */
+  void ids(Collection<Duid> relayIds, Collection<RemoteId> remoteIds) {
+    for (int count = count(IDS_MAX); count > 0; count--) {
+      relayIds.add(new Duid(lengthPrefixed(Duid.SIZE_MAX)));
+    }
+    for (int count = count(IDS_MAX); count > 0; count--) {
+      remoteIds.add(new RemoteId(lengthPrefixed(RemoteId.SIZE_MAX)));
+    }
   }
 
   String text(int max) {

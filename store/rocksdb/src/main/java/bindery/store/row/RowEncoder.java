@@ -1,9 +1,12 @@
 package bindery.store.row;
 
 import bindery.model.Bytes;
+import bindery.model.Duid;
 import bindery.model.Ipv6Address;
+import bindery.model.RemoteId;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Arrays;
+import java.util.Collection;
 
 /**
  * Writes big-endian numbers, varints and bytes to a growing buffer. Not thread-safe; {@link #clear}
@@ -131,5 +134,17 @@ public final class RowEncoder {
   @CanIgnoreReturnValue
   public RowEncoder lengthPrefixed(Bytes value) {
     return varint(value.size()).bytes(value);
+  }
+
+  /** Writes each list of ids with its count. */
+  public void ids(Collection<Duid> relayIds, Collection<RemoteId> remoteIds) {
+    varint(relayIds.size());
+    for (Duid relay : relayIds) {
+      lengthPrefixed(relay.octets());
+    }
+    varint(remoteIds.size());
+    for (RemoteId remote : remoteIds) {
+      lengthPrefixed(remote.octets());
+    }
   }
 }

@@ -14,7 +14,7 @@ import bindery.model.LeaseKey;
  */
 public record StoredLease(
     LeaseKey key, long preferredEnd, long validEnd, long cltt, long poolId, String hostname) {
-  static StoredLease of(LeaseRecord lease) {
+  public static StoredLease of(LeaseRecord lease) {
     return new StoredLease(
         lease.key(),
         lease.preferredEnd(),

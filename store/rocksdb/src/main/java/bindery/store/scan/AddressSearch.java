@@ -9,7 +9,6 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.SourceClocks;
 import java.util.List;
 import java.util.Objects;
@@ -71,8 +70,7 @@ public final class AddressSearch {
 
   // Returns null if the lease has no owner or has expired.
   private @Nullable BindingKey findHolder(LeaseKey lease) {
-    byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
-    BindingKey owner = row == null ? null : LeaseOwnerRow.decode(row).owner();
+    BindingKey owner = reader.owner(lease);
     if (owner == null || owner.isRegistered()) {
       return null;
     }

@@ -41,8 +41,6 @@ public record BindingCensus(
     Map<Ipv6Address, Long> byLinkAddress) {
   public static final int GROUPS_MAX = 100_000;
 
-  // The sizes of a RELAY-FORW header and an option header (RFC 8415 9 and 21.1).
-
   public BindingCensus {
     byLink = Map.copyOf(byLink);
     byRelay = Map.copyOf(byRelay);
@@ -104,8 +102,7 @@ public record BindingCensus(
 
   private static EncodedClientData read(
       RangeScan scan, BindingKey key, RowTimeConverter converter, EncodedClientData row) {
-    int size = scan.readValue();
-    row.wrap(scan.value(), 0, size);
+    scan.readInto(row);
     converter.convert(row, () -> key);
     return row;
   }

@@ -2,14 +2,12 @@ package bindery.store.scan;
 
 import bindery.model.Ipv6Address;
 import bindery.store.rocks.PinnedSnapshot;
-import bindery.store.rocks.RowIterator;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.SourceClocks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -85,7 +83,9 @@ public final class BindingCursor implements AutoCloseable {
       return new IndexedRowSource(pinned, bulk, KeyRange.of(prefix, links), prefix.length);
     }
     if (selector instanceof BindingSelector.ByClient byClient) {
-      return new PointRowSource(pinned.reader(), findByClient(pinned, byClient));
+      List<BindingKey> keys = pinned.reader().bindingsOf(byClient.client());
+      keys.removeIf(key -> !links.isEmpty() && !links.contains(key.link()));
+      return new PointRowSource(pinned.reader(), keys);
     }
     if (selector instanceof BindingSelector.ByAddress byAddress) {
       return new PointRowSource(
@@ -93,21 +93,6 @@ public final class BindingCursor implements AutoCloseable {
           findByAddress(new AddressSearch(pinned, now, converter), byAddress.address(), links));
     }
     throw new IllegalArgumentException("unknown type of binding selector: " + selector);
-  }
-
-  private static List<BindingKey> findByClient(
-      PinnedSnapshot pinned, BindingSelector.ByClient selector) {
-    List<BindingKey> found = new ArrayList<>();
-    byte[] prefix = Keys.clientPrefix(Keys.GLOBAL_SPACE, selector.client());
-    try (RowIterator range = pinned.reader().prefix(ColumnFamily.CLIENT, prefix)) {
-      while (range.next()) {
-        BindingKey key = Keys.parseClient(range.key()).binding();
-        if (selector.links().isEmpty() || selector.links().contains(key.link())) {
-          found.add(key);
-        }
-      }
-    }
-    return found;
   }
 
   private static List<BindingKey> findByAddress(

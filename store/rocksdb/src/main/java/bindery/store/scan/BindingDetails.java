@@ -40,13 +40,7 @@ public record BindingDetails(
     for (LeaseRecord lease : binding.leases().values()) {
       leases.add(
           new LeaseDetails(
-              new StoredLease(
-                  lease.key(),
-                  lease.preferredEnd(),
-                  lease.validEnd(),
-                  lease.cltt(),
-                  lease.poolId(),
-                  lease.hostname()),
+              StoredLease.of(lease),
               lease.iaid(),
               lease.holders().stream().map(HoldingSource::source).toList()));
     }

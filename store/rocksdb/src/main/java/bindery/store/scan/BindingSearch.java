@@ -174,8 +174,7 @@ public final class BindingSearch {
         if (!range.contains(key.prefix())) {
           break;
         }
-        int size = scan.readValue();
-        BindingKey owner = LeaseOwnerRow.decode(Arrays.copyOf(scan.value(), size)).owner();
+        BindingKey owner = LeaseOwnerRow.decode(scan.copyValue()).owner();
         if (owner == null) {
           continue;
         }

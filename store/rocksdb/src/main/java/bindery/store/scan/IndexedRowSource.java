@@ -53,8 +53,7 @@ final class IndexedRowSource implements BindingRowSource {
       throw Keys.corrupt(
           "remote-ID index: no binding exists for key", key, "a row in column family binding");
     }
-    int size = bindings.readValue(); // may replace the array
-    row.wrap(bindings.value(), 0, size);
+    bindings.readInto(row);
     return true;
   }
 

@@ -35,8 +35,7 @@ final class RangeRowSource implements BindingRowSource {
     if (!scan.next()) {
       return false;
     }
-    int size = scan.readValue(); // may replace the array
-    row.wrap(scan.value(), 0, size);
+    scan.readInto(row);
     return true;
   }
 

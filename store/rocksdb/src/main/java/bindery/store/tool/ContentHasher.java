@@ -8,7 +8,6 @@ import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.model.RemoteId;
 import bindery.store.apply.LeaseCounts;
 import bindery.store.apply.PendingJobs;
 import bindery.store.apply.RelayLinks;
@@ -61,14 +60,7 @@ final class ContentHasher {
     out.u64(binding.cltt()).u64(binding.lastChange());
     out.lengthPrefixed(binding.relayData()).lengthPrefixed(binding.options());
     out.lengthPrefixed(binding.hardwareAddress());
-    out.varint(binding.relayIds().size());
-    for (Duid relay : binding.relayIds()) {
-      out.lengthPrefixed(relay.octets());
-    }
-    out.varint(binding.remoteIds().size());
-    for (RemoteId remote : binding.remoteIds()) {
-      out.lengthPrefixed(remote.octets());
-    }
+    out.ids(binding.relayIds(), binding.remoteIds());
     out.varint(binding.leases().size());
     for (LeaseRecord lease : binding.leases().values()) {
       lease.writeForHash(out);

@@ -10,8 +10,6 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
-import java.util.Arrays;
-import java.util.List;
 
 /** Checks that every history record is readable and that the index by lease matches the records. */
 final class HistoryVerifier {
@@ -19,18 +17,17 @@ final class HistoryVerifier {
 
   static void verify(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
     long indexed = 0;
-    try (RangeScan scan = scan(pinned, HistoryKeys.RECORDS)) {
+    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
       while (scan.next()) {
         byte[] key = scan.copyKey();
-        int size = scan.readValue(); // may replace the array
-        byte[] row = Arrays.copyOf(scan.value(), size);
+        byte[] row = scan.copyValue();
         hasher.addHistory(key, row);
         indexed += verifyRecord(pinned.reader(), key, row, errors);
       }
     }
     long indexRows = 0;
     for (KeyRange index : HistoryKeys.INDEXES) {
-      try (RangeScan scan = scan(pinned, index)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, index)) {
         while (scan.next()) {
           indexRows++;
         }
@@ -66,10 +63,5 @@ final class HistoryVerifier {
       errors.add("history row " + Bytes.wrap(key) + ": " + e.getMessage());
     }
     return indexed;
-  }
-
-  private static RangeScan scan(PinnedSnapshot pinned, KeyRange range) {
-    return new RangeScan(
-        pinned, ColumnFamily.HISTORY, true, RangeScan.READAHEAD_BYTES, List.of(range));
   }
 }

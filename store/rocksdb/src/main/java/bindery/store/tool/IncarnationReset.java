@@ -16,8 +16,6 @@ import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreDirectory;
 import bindery.store.rocks.StoreOptions;
-import bindery.store.row.ColumnFamily;
-import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -41,9 +39,7 @@ public final class IncarnationReset {
    */
   public static AppliedIndex reset(
       Path directory, StoreOptions options, String cluster, Bytes incarnation) {
-    Path store =
-        StoreDirectory.currentDatabase(directory)
-            .orElseThrow(() -> new StoreException("there is no store in " + directory));
+    Path store = StoreDirectory.requireDatabase(directory);
     try (StoreDirectory storeDirectory = StoreDirectory.open(directory);
         Cache cache = RocksDbOptions.newCache(options.cacheBytes())) {
       storeDirectory.deleteDatabasesExcept(store);
@@ -61,7 +57,7 @@ public final class IncarnationReset {
     RowReader store = database.reader();
     options.checkLevel(
         "the store in " + database.directory(), MetaRowCodec.readNumber(store, MetaKey.LEVEL));
-    byte[] before = store.get(MetaKey.IDENTITY);
+    Identity before = MetaRowCodec.readIdentity(store).orElse(null);
     if (before == null) {
       throw new StoreException(
           "the store in "
@@ -71,11 +67,11 @@ public final class IncarnationReset {
     }
     RowBatch batch = database.newBatch();
     Identity identity =
-        MetaRowCodec.parseIdentity(before).toBuilder()
+        before.toBuilder()
             .setCluster(cluster)
             .setIncarnation(ByteString.copyFrom(incarnation.toArray()))
             .build();
-    batch.put(ColumnFamily.META, MetaKey.IDENTITY.toBytes(), MetaRowCodec.encodeMessage(identity));
+    batch.put(MetaKey.IDENTITY, identity);
     LevelRules rules = MetaRowCodec.readRules(store);
     for (Source source : FeederSessions.readSources(store)) {
       Source.Builder incomplete =
@@ -83,12 +79,9 @@ public final class IncarnationReset {
       if (source.getFed() && rules.storesTimeline()) {
         incomplete.setRestoredUntil(ClusterTime.ofLastItem(source).unixSeconds());
       }
-      batch.put(
-          ColumnFamily.SOURCE,
-          Keys.source(source.getName()),
-          MetaRowCodec.encodeMessage(incomplete.build()));
+      FeederSessions.write(batch, incomplete);
     }
-    batch.delete(ColumnFamily.META, MetaKey.PART.toBytes()); // the new log does not have that entry
+    batch.delete(MetaKey.PART); // the new log does not have that entry
     if (rules.storesHistory()) {
       HistoryCoverage.openGap(store, batch);
     }

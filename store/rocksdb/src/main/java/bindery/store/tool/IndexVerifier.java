@@ -13,7 +13,6 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.Tombstone;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +57,7 @@ final class IndexVerifier {
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LEASE)) {
       while (scan.next()) {
         byte[] key = scan.copyKey();
-        int size = scan.readValue(); // may replace the array
-        byte[] row = Arrays.copyOf(scan.value(), size);
+        byte[] row = scan.copyValue();
         try {
           LeaseKey lease = Keys.parseLease(key);
           Tombstone tombstone = LeaseOwnerRow.decode(row).tombstone();

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +90,9 @@ public final class OfflineStoreCopier {
   }
 
   private static List<Path> listFiles(Path databasePath) throws IOException {
-    List<Path> found = new ArrayList<>();
+
     try (Stream<Path> all = Files.list(databasePath)) {
-      all.filter(Files::isRegularFile).sorted().forEach(found::add);
+      return all.filter(Files::isRegularFile).sorted().toList();
     }
-    return found;
   }
 }

@@ -27,9 +27,7 @@ public final class StoreCompaction {
   public static long run(Path directory, StoreOptions options) {
     try (StoreDirectory storeDirectory = StoreDirectory.open(directory);
         Cache cache = RocksDbOptions.newCache(options.cacheBytes())) {
-      Path databasePath =
-          StoreDirectory.currentDatabase(directory)
-              .orElseThrow(() -> new StoreException("there is no store in " + directory));
+      Path databasePath = StoreDirectory.requireDatabase(directory);
       storeDirectory.deleteDatabasesExcept(databasePath);
       RocksDbHandle database = new RocksDbHandle(databasePath, cache, options);
       try (CompactRangeOptions fullCompaction =

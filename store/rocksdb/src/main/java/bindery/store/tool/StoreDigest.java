@@ -1,7 +1,5 @@
 package bindery.store.tool;
 
-import bindery.log.v1.Link;
-import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.store.StoreView;
 import bindery.store.rocks.MetaRowCodec;
@@ -12,12 +10,9 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.Tombstone;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
@@ -67,54 +62,45 @@ public record StoreDigest(
     StoreDigest run(long revision) {
       long bindings = 0;
       long leases = 0;
-      try (RangeScan scan = scan(ColumnFamily.BINDING)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
         while (next(scan)) {
-          BindingRecord binding = BindingCodec.decode(BindingKey.parse(key(scan), 0), row(scan));
+          BindingRecord binding =
+              BindingCodec.decode(BindingKey.parse(scan.copyKey(), 0), scan.copyValue());
           hash.add(binding);
           bindings++;
           leases += binding.leases().size();
         }
       }
-      try (RangeScan scan = scan(ColumnFamily.LEASE)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LEASE)) {
         while (next(scan)) {
-          byte[] row = row(scan);
+          byte[] row = scan.copyValue();
           Tombstone tombstone =
               LeaseOwnerRow.isOwned(row) ? null : LeaseOwnerRow.decode(row).tombstone();
           if (tombstone != null) {
-            byte[] key = key(scan);
+            byte[] key = scan.copyKey();
             hash.add(Keys.space(key), Keys.parseLease(key), tombstone);
           }
         }
       }
       long links = 0;
-      try (RangeScan scan = scan(ColumnFamily.LINK)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LINK)) {
         for (; next(scan); links++) {
-          Link link = MetaRowCodec.parseLink(row(scan));
-          hash.add(link);
+          hash.add(MetaRowCodec.parseLink(scan.copyValue()));
         }
       }
       long sources = 0;
-      try (RangeScan scan = scan(ColumnFamily.SOURCE)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.SOURCE)) {
         for (; next(scan); sources++) {
-          Source source = MetaRowCodec.parseSource(row(scan));
-          hash.add(source);
+          hash.add(MetaRowCodec.parseSource(scan.copyValue()));
         }
       }
-      try (RangeScan scan = scan(ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
+      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
         while (next(scan)) {
-          hash.addHistory(key(scan), row(scan));
+          hash.addHistory(scan.copyKey(), scan.copyValue());
         }
       }
       hash.addCluster(pinned.reader());
       return new StoreDigest(revision, bindings, leases, links, sources, hash.finish());
-    }
-
-    private RangeScan scan(ColumnFamily family) {
-      return scan(family, KeyRange.ALL);
-    }
-
-    private RangeScan scan(ColumnFamily family, KeyRange range) {
-      return new RangeScan(pinned, family, true, RangeScan.READAHEAD_BYTES, List.of(range));
     }
 
     private boolean next(RangeScan scan) {
@@ -122,15 +108,6 @@ public record StoreDigest(
         throw new CancellationException("hashing of the store was cancelled");
       }
       return scan.next();
-    }
-
-    private static byte[] key(RangeScan scan) {
-      return scan.copyKey();
-    }
-
-    private static byte[] row(RangeScan scan) {
-      int size = scan.readValue(); // may replace the array
-      return Arrays.copyOf(scan.value(), size);
     }
   }
 }

@@ -38,7 +38,7 @@ public final class StoreVerifier {
   private final RowReader reader;
   private final PinnedSnapshot pinned;
   private final long now;
-  private final VerificationErrors errors = new VerificationErrors(ERRORS_MAX);
+  private final VerificationErrors errors = new VerificationErrors();
   private final ContentHasher hasher = new ContentHasher();
   private long bindings;
   private long leases;
@@ -106,8 +106,7 @@ public final class StoreVerifier {
       while (scan.next()) {
         bindings++;
         byte[] key = scan.copyKey();
-        int size = scan.readValue();
-        byte[] row = Arrays.copyOf(scan.value(), size);
+        byte[] row = scan.copyValue();
         try {
           BindingRecord binding = BindingCodec.decode(BindingKey.parse(key, 0), row);
           leases += binding.leases().size();

@@ -8,14 +8,9 @@ import java.util.List;
  */
 final class VerificationErrors {
   private final List<String> messages = new ArrayList<>();
-  private final int limit;
-
-  VerificationErrors(int limit) {
-    this.limit = limit;
-  }
 
   void add(String message) {
-    if (messages.size() < limit) {
+    if (messages.size() < StoreVerifier.ERRORS_MAX) {
       messages.add(message);
     }
   }

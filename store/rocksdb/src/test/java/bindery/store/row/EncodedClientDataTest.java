@@ -93,7 +93,7 @@ class EncodedClientDataTest {
     byte[] page = new byte[capacity + 10];
     while (clientData.hasMoreLeases(now)) {
       Arrays.fill(page, (byte) 0x5a);
-      int end = clientData.copyLeases(page, 4, capacity, now);
+      int end = clientData.copyLeases(page, 4, capacity, now, now);
       int position = 4;
       while (position < end) {
         byte[] option = expected.get(next++);
@@ -107,7 +107,7 @@ class EncodedClientDataTest {
       }
     }
     assertThat(next).isEqualTo(expected.size());
-    assertThat(clientData.copyLeases(page, 4, capacity, now)).isEqualTo(4);
+    assertThat(clientData.copyLeases(page, 4, capacity, now, now)).isEqualTo(4);
     clientData.rewind();
     assertThat(clientData.hasMoreLeases(now)).isEqualTo(!expected.isEmpty());
   }
@@ -117,7 +117,7 @@ class EncodedClientDataTest {
       @ForAll("bindings") BindingRecord binding, @ForAll("times") long now) {
     EncodedClientData clientData = wrap(binding);
     byte[] target = new byte[clientData.leasesSize()];
-    int end = clientData.copyLeases(target, 0, target.length, now);
+    int end = clientData.copyLeases(target, 0, target.length, now, now);
     assertThat(end).isEqualTo(live(binding, now).stream().mapToInt(o -> o.length).sum());
     assertThat(clientData.hasMoreLeases(now)).isFalse();
   }
@@ -182,7 +182,7 @@ class EncodedClientDataTest {
                 StoreSamples.lease(infinite, Long.MAX_VALUE, Long.MAX_VALUE),
                 StoreSamples.lease(reversed, 900, 400)));
     byte[] out = new byte[clientData.leasesSize()];
-    assertThat(clientData.copyLeases(out, 0, out.length, 200)).isEqualTo(3 * 28);
+    assertThat(clientData.copyLeases(out, 0, out.length, 200, 200)).isEqualTo(3 * 28);
     ByteBuffer read = ByteBuffer.wrap(out);
     assertThat(read.getInt(20)).isZero();
     assertThat(read.getInt(24)).isEqualTo(100);
@@ -218,7 +218,7 @@ class EncodedClientDataTest {
     byte[] target = new byte[500];
     for (long now : new long[] {0, 1}) {
       clientData.rewind();
-      assertThatThrownBy(() -> clientData.copyLeases(target, 0, 500, now))
+      assertThatThrownBy(() -> clientData.copyLeases(target, 0, 500, now, now))
           .isInstanceOf(StoreException.class);
     }
   }
@@ -258,7 +258,7 @@ class EncodedClientDataTest {
     assertThatThrownBy(() -> clientData.hasMoreLeases(1))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("0 leases");
-    assertThatThrownBy(() -> clientData.copyLeases(new byte[100], 0, 100, 1))
+    assertThatThrownBy(() -> clientData.copyLeases(new byte[100], 0, 100, 1, 1))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("0 leases");
   }

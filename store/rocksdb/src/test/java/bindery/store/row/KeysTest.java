@@ -92,7 +92,7 @@ class KeysTest {
     assertThat(isWithin(Keys.relay(1, a, binding), Keys.relayPrefix(0, a))).isFalse();
     assertThat(isWithin(Keys.relay(0, a, binding), Keys.withLink(Keys.relayPrefix(0, a), 7)))
         .isEqualTo(binding.link() == 7);
-    assertThat(isWithin(binding.toBytes(), Keys.linkPrefix(7))).isEqualTo(binding.link() == 7);
+    assertThat(isWithin(binding.toBytes(), Keys.link(7))).isEqualTo(binding.link() == 7);
   }
 
   private static boolean isWithin(byte[] key, byte[] prefix) {

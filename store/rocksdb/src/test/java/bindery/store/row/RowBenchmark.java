@@ -56,7 +56,7 @@ public class RowBenchmark {
   public int patch() {
     clientData.wrap(row, 0, row.length);
     clientData.rewind();
-    return clientData.copyLeases(page, 0, page.length, NOW);
+    return clientData.copyLeases(page, 0, page.length, NOW, NOW);
   }
 
   /** Builds the index keys of a binding. */

@@ -71,7 +71,7 @@ public final class RowCodecFuzz {
     for (long now : new long[] {0, binding.cltt(), binding.earliestEnd()}) {
       clientData.rewind();
       byte[] page = new byte[clientData.leasesSize()];
-      int end = clientData.copyLeases(page, 0, page.length, now);
+      int end = clientData.copyLeases(page, 0, page.length, now, now);
       int offset = 0;
       for (LeaseRecord lease : binding.leases().values()) {
         check(clientData.isLive(lease.key(), now) == lease.isLive(now), "live or not: " + lease);
@@ -116,7 +116,7 @@ public final class RowCodecFuzz {
             "live without leases, or the reverse");
         int head = clientData.copyHead(page, 0, now);
         for (int turns = 0; clientData.hasMoreLeases(now) && turns < 100; turns++) {
-          int end = clientData.copyLeases(page, head, 4 << 10, now);
+          int end = clientData.copyLeases(page, head, 4 << 10, now, now);
           check(end >= head && end <= head + (4 << 10), "copied up to " + end);
         }
       }

@@ -55,7 +55,7 @@ class RowEncodingTest {
 
   @Example
   void leaseRow_workedExamples_areTheDocumentedHex() {
-    LeaseOwnerRow owned = LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.CLIENT));
+    LeaseOwnerRow owned = LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.CLIENT), 0);
     assertHex(owned.encode(), "01 01 00000007 000300010a0b0c0d0e0f");
     assertThat(LeaseOwnerRow.decode(owned.encode())).isEqualTo(owned);
     assertThat(LeaseOwnerRow.isOwned(owned.encode())).isTrue();
@@ -64,7 +64,8 @@ class RowEncodingTest {
     assertThat(LeaseOwnerRow.decode(withSource.encode())).isEqualTo(withSource);
     assertThat(LeaseOwnerRow.isOwned(withSource.encode())).isTrue();
     assertHex(
-        LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(), "01 02 00 14 03 05 28");
+        LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(false),
+        "01 02 00 14 03 05 28");
     FormerBinding former = new FormerBinding(7, List.of(), List.of(), Bytes.EMPTY);
     LeaseOwnerRow withFormer = LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20, null, former));
     assertHex(withFormer.encode(true), "02 02 00 14 03 05 28 07 00 00");
@@ -87,7 +88,8 @@ class RowEncodingTest {
         .isEqualTo(-5);
     assertThat(MetaRowCodec.encodeMarker()).containsExactly(1);
     Settings settings = Settings.newBuilder().setRetainEndedSeconds(5).build();
-    assertThat(MetaRowCodec.parseSettings(MetaRowCodec.encodeMessage(settings)))
+    assertThat(
+            MetaRowCodec.parse("settings", Settings.parser(), MetaRowCodec.encodeMessage(settings)))
         .isEqualTo(settings);
   }
 
@@ -113,11 +115,11 @@ class RowEncodingTest {
     RowBatch batch = new RowBatch(ids, new RowBounds());
     batch.delete(ColumnFamily.LINK, Keys.link(7));
     assertHex(batch.serialized(), "0000000000000000 01000000 04 07 04 00000007");
-    assertThat(batch.count()).isEqualTo(1);
+    assertThat(batch.serialized()[8]).as("count").isEqualTo((byte) 1);
     assertThat(batch.touches(ColumnFamily.LINK)).isTrue();
-    assertThat(batch.sizeBytes()).isEqualTo(7);
+    assertThat(batch.serialized()).hasSize(12 + 7);
     batch.clear();
-    assertThat(batch.count()).isZero();
+    assertThat(batch.serialized()).isEqualTo(new byte[12]);
     assertThat(batch.touches(ColumnFamily.LINK)).isFalse();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> batch.delete(ColumnFamily.META, MetaKey.LEVEL.toBytes()));

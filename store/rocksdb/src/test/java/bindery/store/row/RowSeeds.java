@@ -40,9 +40,9 @@ public final class RowSeeds {
     return List.of(
         seed(0, row),
         seed(2, row),
-        seed(1, LeaseOwnerRow.ownedBy(binding.key()).encode()),
-        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 300).encode()),
-        seed(1, LeaseOwnerRow.ended(explicit).encode()),
+        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 0).encode(false)),
+        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 300).encode(false)),
+        seed(1, LeaseOwnerRow.ended(explicit).encode(false)),
         seed(1, LeaseOwnerRow.ended(inferred).encode(true)));
   }
 

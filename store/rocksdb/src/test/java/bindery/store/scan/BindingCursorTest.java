@@ -293,7 +293,8 @@ class BindingCursorTest {
             batch.put(
                 ColumnFamily.LEASE,
                 Keys.lease(0, tombstoned),
-                LeaseOwnerRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1)).encode());
+                LeaseOwnerRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1))
+                    .encode(false));
           });
       try (StoreView view = fixture.view()) {
         for (String text : List.of("2001:db8::1", "2001:db8::2", "2001:db8::4")) {
@@ -379,7 +380,9 @@ class BindingCursorTest {
           batch -> {
             batch.put(ColumnFamily.REMOTE, Keys.remote(0, StoreSamples.REMOTE, gone));
             batch.put(
-                ColumnFamily.LEASE, Keys.lease(0, lease), LeaseOwnerRow.ownedBy(gone).encode());
+                ColumnFamily.LEASE,
+                Keys.lease(0, lease),
+                LeaseOwnerRow.ownedBy(gone, 0).encode(false));
           });
       try (StoreView view = fixture.view();
           BindingCursor cursor =

@@ -59,7 +59,9 @@ class StoreVerifierTest {
         MetaRowCodec.encodeApplied(new AppliedIndex(1, 9)));
     Tombstone tombstone = new Tombstone(StoreSamples.CLIENT, 5, 1, 1, 20);
     batch.put(
-        ColumnFamily.LEASE, Keys.lease(0, TOMBSTONED), LeaseOwnerRow.ended(tombstone).encode());
+        ColumnFamily.LEASE,
+        Keys.lease(0, TOMBSTONED),
+        LeaseOwnerRow.ended(tombstone).encode(false));
     batch.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, TOMBSTONED));
     Link link = Link.newBuilder().setId(7).setName("edge").build();
     batch.put(ColumnFamily.LINK, Keys.link(7), MetaRowCodec.encodeMessage(link));
@@ -129,7 +131,7 @@ class StoreVerifierTest {
 
   @Test
   void verify_leaseRowWithAnotherSource_reportsIt() {
-    byte[] row = LeaseOwnerRow.ownedBy(KEY, 99).encode();
+    byte[] row = LeaseOwnerRow.ownedBy(KEY, 99).encode(false);
 
     assertThat(verify(b -> b.put(ColumnFamily.LEASE, Keys.lease(0, ADDRESS), row)).errors())
         .singleElement()
@@ -149,7 +151,7 @@ class StoreVerifierTest {
                 b.put(
                     ColumnFamily.LEASE,
                     Keys.lease(0, StoreSamples.address("2001:db8::2")),
-                    LeaseOwnerRow.ownedBy(KEY).encode()),
+                    LeaseOwnerRow.ownedBy(KEY, 0).encode(false)),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(151, KEY)),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, PREFIX)));
     List<String> labels = List.of("client", "relay", "remote", "lease", "expiry", "expiry");
@@ -183,8 +185,8 @@ class StoreVerifierTest {
                         b.put(
                             ColumnFamily.LEASE,
                             Keys.lease(0, ADDRESS),
-                            LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.client(1)))
-                                .encode()))
+                            LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.client(1)), 0)
+                                .encode(false)))
                 .errors())
         .anyMatch(error -> error.contains("but the lease index assigns it to"));
     BindingRecord late = binding();
@@ -259,7 +261,7 @@ class StoreVerifierTest {
                         b.put(
                             ColumnFamily.LEASE,
                             Keys.lease(0, TOMBSTONED),
-                            LeaseOwnerRow.ended(later).encode()))
+                            LeaseOwnerRow.ended(later).encode(false)))
                 .contentHash())
         .isNotEqualTo(plain.contentHash());
     Settings settings = Settings.newBuilder().setRetainEndedSeconds(60).build();
