@@ -88,16 +88,7 @@ public record LeaseQuery(
    *     QueryKey.ByLink}, which needs {@link #byLink}
    */
   public static LeaseQuery of(int transactionId, Duid requestor, QueryKey key) {
-    return new LeaseQuery(
-        transactionId,
-        requestor,
-        key,
-        Ipv6Address.UNSPECIFIED,
-        Collections.emptySortedSet(),
-        false,
-        OptionalLong.empty(),
-        OptionalLong.empty(),
-        Optional.empty());
+    return withoutOptions(transactionId, requestor, key, Ipv6Address.UNSPECIFIED);
   }
 
   /**
@@ -107,10 +98,15 @@ public record LeaseQuery(
    * @throws IllegalArgumentException if a value is out of range
    */
   public static LeaseQuery byLink(int transactionId, Duid requestor, Ipv6Address linkAddress) {
+    return withoutOptions(transactionId, requestor, new QueryKey.ByLink(), linkAddress);
+  }
+
+  private static LeaseQuery withoutOptions(
+      int transactionId, Duid requestor, QueryKey key, Ipv6Address linkAddress) {
     return new LeaseQuery(
         transactionId,
         requestor,
-        new QueryKey.ByLink(),
+        key,
         linkAddress,
         Collections.emptySortedSet(),
         false,
@@ -197,16 +193,7 @@ public record LeaseQuery(
   public LeaseQuery withoutRelayData() {
     TreeSet<Integer> codes = new TreeSet<>(requestedOptions);
     codes.remove(OptionCode.LQ_RELAY_DATA);
-    return new LeaseQuery(
-        transactionId,
-        requestor,
-        key,
-        linkAddress,
-        codes,
-        baseTimeRequested,
-        startTime,
-        endTime,
-        vss);
+    return requesting(codes);
   }
 
   /** Returns the query type. */

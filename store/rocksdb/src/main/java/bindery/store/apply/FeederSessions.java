@@ -2,6 +2,7 @@ package bindery.store.apply;
 
 import bindery.base.Plural;
 import bindery.log.v1.Feeder;
+import bindery.log.v1.Identity;
 import bindery.log.v1.Job;
 import bindery.log.v1.OpenResult;
 import bindery.log.v1.OpenSession;
@@ -14,6 +15,7 @@ import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
+import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowIterator;
@@ -21,13 +23,11 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +54,9 @@ public final class FeederSessions {
   private final Map<String, Source.Builder> sources = new LinkedHashMap<>();
   private final SourceGapLog gaps;
   private final CoverageTracker coverage;
+  // The ids that this entry has assigned, or 0. An entry opens at most one session.
   private long sourceId;
   private long feederId;
-  private boolean isSourceIdAssigned;
-  private boolean isFeederIdAssigned;
 
   FeederSessions(RowReader reader, LevelRules rules, SourceGapLog gaps, ClusterTime time) {
     this.reader = reader;
@@ -79,18 +78,15 @@ public final class FeederSessions {
     return sources;
   }
 
-  record OpenOutcome(@Nullable OpenResult result, @Nullable Refusal refusal) {}
-
   /**
    * Opens a session. The stored epoch resumes, a higher one restarts the sequence, and a lower one
    * is fenced.
    */
-  OpenOutcome open(OpenSession request, long index, Optional<ByteString> incarnation) {
+  OpenResult open(OpenSession request, long index, RowBatch batch) throws RefusedException {
     Source.Builder source = findSource(request.getSource());
     Feeder.Builder feeder = source == null ? null : findFeeder(source, request.getFeeder());
     if (feeder != null && request.getEpoch() < feeder.getEpoch()) {
-      return new OpenOutcome(
-          null,
+      throw new RefusedException(
           fenced(
               "the feeder opened a session with epoch "
                   + request.getEpoch()
@@ -100,26 +96,25 @@ public final class FeederSessions {
     }
     if (source == null) {
       if (isAtSourceLimit()) {
-        return new OpenOutcome(
-            null,
-            tooMany(
-                "cannot add a source: the cluster has reached the limit of "
-                    + Plural.of(limits.sources(), "source")
-                    + "; remove an unused one with bindery source remove"));
+        throw new RefusedException(
+            Refusal.Code.TOO_MANY_ROWS,
+            "cannot add a source: the cluster has reached the limit of "
+                + Plural.of(limits.sources(), "source")
+                + "; remove an unused one with bindery source remove");
       }
       source = addSource(request.getSource());
     }
     if (feeder == null) {
       evictSilentFeeders(source);
       if (source.getFeedersCount() >= limits.feeders()) {
-        return new OpenOutcome(
-            null,
-            tooMany(
-                "cannot add a feeder: source "
-                    + request.getSource()
-                    + " has reached the limit of "
-                    + Plural.of(limits.feeders(), "feeder")
-                    + " active in the last hour; let a restarted feeder reuse its previous name"));
+        writeTo(batch); // saves when the feeders were last seen
+        throw new RefusedException(
+            Refusal.Code.TOO_MANY_ROWS,
+            "cannot add a feeder: source "
+                + request.getSource()
+                + " has reached the limit of "
+                + Plural.of(limits.feeders(), "feeder")
+                + " active in the last hour; let a restarted feeder reuse its previous name");
       }
       feeder = addFeeder(source, request.getFeeder());
     }
@@ -143,8 +138,11 @@ public final class FeederSessions {
             .setSession(index)
             .setLastSequence(feeder.getLastSequence())
             .setSyncOpen(feeder.getSyncOpen());
-    incarnation.ifPresent(result::setIncarnation);
-    return new OpenOutcome(result.build(), null);
+    MetaRowCodec.readIdentity(reader)
+        .map(Identity::getIncarnation)
+        .ifPresent(result::setIncarnation);
+    writeTo(batch);
+    return result.build();
   }
 
   // Sources that are being removed count until their job finishes.
@@ -184,29 +182,22 @@ public final class FeederSessions {
     }
   }
 
-  /** Writes a feeder's new findings, or returns why it cannot. */
-  Optional<Refusal> replaceFindings(ReportFindings report, RowBatch batch) {
+  /** Writes a feeder's new findings. */
+  void replaceFindings(ReportFindings report, RowBatch batch) throws RefusedException {
     if (!rules.storesFindings()) {
-      return Optional.of(
-          Refusal.newBuilder()
-              .setCode(Refusal.Code.NOT_SUPPORTED)
-              .setMessage(
-                  "the cluster's level is too low for findings; run bindery upgrade finalize")
-              .build());
+      throw new RefusedException(
+          Refusal.Code.NOT_SUPPORTED,
+          "the cluster's level is too low for findings; run bindery upgrade finalize");
     }
     Source.Builder source = findSource(report.getSource());
     Feeder.Builder feeder = source == null ? null : findFeeder(source, report.getFeeder());
     if (source == null || feeder == null) {
-      return Optional.of(
-          Refusal.newBuilder()
-              .setCode(Refusal.Code.NOT_FOUND)
-              .setMessage("feeder " + report.getFeeder() + " has not opened a session yet")
-              .build());
+      throw new RefusedException(
+          Refusal.Code.NOT_FOUND, "feeder " + report.getFeeder() + " has not opened a session yet");
     }
     coverage.beforeFindings(source, feeder, report.getFindingsList());
     feeder.clearFindings().addAllFindings(report.getFindingsList());
     writeTo(batch);
-    return Optional.empty();
   }
 
   void markSeen(Feeder.Builder feeder) {
@@ -253,11 +244,8 @@ public final class FeederSessions {
   }
 
   private Source.Builder addSource(String name) {
-    if (!isSourceIdAssigned) {
-      sourceId = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID);
-      isSourceIdAssigned = true;
-    }
-    Source.Builder source = Source.newBuilder().setName(name).setId((int) ++sourceId);
+    sourceId = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID) + 1;
+    Source.Builder source = Source.newBuilder().setName(name).setId((int) sourceId);
     if (rules.provesHistory()) {
       coverage.onSourceAdded(source);
     }
@@ -266,15 +254,8 @@ public final class FeederSessions {
   }
 
   private Feeder.Builder addFeeder(Source.Builder source, String name) {
-    if (!isFeederIdAssigned) {
-      feederId = MetaRowCodec.readNumber(reader, MetaKey.FEEDER_ID);
-      isFeederIdAssigned = true;
-    }
-    return source.addFeedersBuilder().setName(name).setId((int) ++feederId);
-  }
-
-  private static Refusal tooMany(String message) {
-    return Refusal.newBuilder().setCode(Refusal.Code.TOO_MANY_ROWS).setMessage(message).build();
+    feederId = MetaRowCodec.readNumber(reader, MetaKey.FEEDER_ID) + 1;
+    return source.addFeedersBuilder().setName(name).setId((int) feederId);
   }
 
   static Refusal fenced(String message, long heldEpoch) {
@@ -295,13 +276,13 @@ public final class FeederSessions {
   void writeTo(RowBatch batch) {
     sources.values().forEach(source -> write(batch, source));
     gaps.writeTo(batch);
-    if (isSourceIdAssigned && rules.countsLeases()) {
+    if (sourceId != 0 && rules.countsLeases()) {
       LeaseCounts.create(batch, (int) sourceId);
     }
-    if (isSourceIdAssigned) {
+    if (sourceId != 0) {
       batch.put(MetaKey.SOURCE_ID, sourceId);
     }
-    if (isFeederIdAssigned) {
+    if (feederId != 0) {
       batch.put(MetaKey.FEEDER_ID, feederId);
     }
   }

@@ -39,45 +39,32 @@ final class LinkChangeApplier {
   }
 
   /**
-   * Holds the link that was put or deleted, or the reason for the refusal.
+   * Holds the link that was put or deleted.
    *
-   * @param after the new topology; null if refused
+   * @param after the new topology
    * @param affected links that leases may leave or move to; may be empty
    */
-  record Change(
-      @Nullable Link link,
-      @Nullable Topology after,
-      Set<Integer> affected,
-      @Nullable Refusal refusal) {}
+  record Change(Link link, Topology after, Set<Integer> affected) {}
 
-  Change put(PutLink request, RowBatch batch) {
-    try {
-      Link requested = request.getLink();
-      Link existing = before.byName(requested.getName()).orElse(null);
-      LinkRules.checkPut(request, existing);
-      checkLinksChanged(request);
-      checkWellFormed(requested);
-      LinkRules.checkSubnets(
-          requested, subnet -> before.bySubnet(subnet.getSource(), subnet.getSubnetId()));
-      checkParts(requested, existing);
-      int id = existing == null ? nextId(batch) : existing.getId();
-      Link link =
-          requested.toBuilder().setId(id).setVersion(LinkRules.version(existing) + 1).build();
-      batch.put(ColumnFamily.LINK, Keys.link(id), MetaRowCodec.encodeMessage(link));
-      return buildChange(link, existing, link);
-    } catch (RefusedException e) {
-      return new Change(null, null, Set.of(), e.refusal());
-    }
+  Change put(PutLink request, RowBatch batch) throws RefusedException {
+    Link requested = request.getLink();
+    Link existing = before.byName(requested.getName()).orElse(null);
+    LinkRules.checkPut(request, existing);
+    checkLinksChanged(request);
+    checkWellFormed(requested);
+    LinkRules.checkSubnets(
+        requested, subnet -> before.bySubnet(subnet.getSource(), subnet.getSubnetId()));
+    checkParts(requested, existing);
+    int id = existing == null ? nextId(batch) : existing.getId();
+    Link link = requested.toBuilder().setId(id).setVersion(LinkRules.version(existing) + 1).build();
+    batch.put(ColumnFamily.LINK, Keys.link(id), MetaRowCodec.encodeMessage(link));
+    return buildChange(link, existing, link);
   }
 
-  Change delete(DeleteLink request, RowBatch batch) {
-    try {
-      Link existing = LinkRules.checkDelete(request, before.byName(request.getName()).orElse(null));
-      batch.delete(ColumnFamily.LINK, Keys.link(existing.getId()));
-      return buildChange(existing, existing, null);
-    } catch (RefusedException e) {
-      return new Change(null, null, Set.of(), e.refusal());
-    }
+  Change delete(DeleteLink request, RowBatch batch) throws RefusedException {
+    Link existing = LinkRules.checkDelete(request, before.byName(request.getName()).orElse(null));
+    batch.delete(ColumnFamily.LINK, Keys.link(existing.getId()));
+    return buildChange(existing, existing, null);
   }
 
   private Change buildChange(Link subject, @Nullable Link existing, @Nullable Link link) {
@@ -86,7 +73,7 @@ final class LinkChangeApplier {
     if (link != null) {
       links.add(link);
     }
-    return new Change(subject, Topology.of(links), affectedLinks(existing, link), null);
+    return new Change(subject, Topology.of(links), affectedLinks(existing, link));
   }
 
   private void checkLinksChanged(PutLink request) throws RefusedException {

@@ -24,6 +24,7 @@ import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
+import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
@@ -32,7 +33,6 @@ import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,157 +94,124 @@ public final class LogEntryApplier {
     HistoryCoverage.closeGap(reader, batch, time);
     HistoryBuffer.attachedTo(reader.database())
         .start(() -> HistoryCoverage.firstWholeSecond(reader, time));
-    switch (command.getKindCase()) {
-      case OPEN_SESSION -> openSession(reader, rules, batch, position, command, time, result);
-      case APPLY ->
-          new FeedEntryApplier(reader, position, time, rules)
-              .apply(command.getApply(), batch, writeBatch)
-              .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
-      case PUT_LINK, DELETE_LINK ->
-          changeLink(reader, rules, batch, position, command, time, result);
-      case SET_CLUSTER -> setCluster(reader, rules, batch, command.getSetCluster(), time);
-      case BARRIER -> {}
-      case STEP -> step(reader, rules, batch, command.getStep(), time, result);
-      case ACCEPT_SWEEP ->
-          acceptSweep(reader, rules, batch, command.getAcceptSweep(), time, result);
-      case REMOVE_SOURCE ->
-          removeSource(reader, rules, batch, command.getRemoveSource(), time, result);
-      case REMOVE_FEEDER ->
-          removeFeeder(reader, rules, batch, command.getRemoveFeeder(), time, result);
-      case REPORT_FINDINGS ->
-          newSessions(reader, rules, time)
-              .replaceFindings(command.getReportFindings(), batch)
-              .ifPresent(result::setRefusal);
-      case FORCE_RESYNC -> forceResync(reader, rules, batch, command.getForceResync(), time);
-      case SKIPPED -> skip(reader, batch, position, result);
-      case KIND_NOT_SET ->
-          result.setRefusal(
-              Refusal.newBuilder()
-                  .setCode(Refusal.Code.NOT_SUPPORTED)
-                  .setMessage("the log entry has a type that this cluster level does not support"));
+    try {
+      new CommandApplier(reader, batch, position, rules, time, result).apply(command, writeBatch);
+    } catch (RefusedException e) {
+      result.setRefusal(e.refusal());
     }
     batch.put(MetaKey.CLUSTER_TIME, time.unixMillis());
     return result.build();
   }
 
-  // Items that were written before the node crashed in this entry stay applied.
-  private static void skip(
-      RowReader reader, RowBatch batch, AppliedIndex position, Result.Builder result) {
-    List<Long> skipped = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.SKIPPED));
-    skipped.add(position.index());
-    batch.put(MetaKey.SKIPPED, skipped);
-    batch.delete(MetaKey.PART);
-    result.setRefusal(
-        Refusal.newBuilder()
-            .setCode(Refusal.Code.NOT_SUPPORTED)
-            .setMessage(
-                "log entry "
-                    + position.index()
-                    + " was not applied because an operator chose to skip it"));
-  }
+  /** Applies the command of one entry. A refusal does not undo what is already in the batch. */
+  private final class CommandApplier {
+    private final RowReader reader;
+    private final RowBatch batch;
+    private final AppliedIndex position;
+    private final LevelRules rules;
+    private final ClusterTime time;
+    private final Result.Builder result;
 
-  private void openSession(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      AppliedIndex position,
-      Command command,
-      ClusterTime time,
-      Result.Builder result) {
-    byte[] identity = reader.get(MetaKey.IDENTITY);
-    Optional<ByteString> incarnation =
-        identity == null
-            ? Optional.empty()
-            : Optional.of(MetaRowCodec.parseIdentity(identity).getIncarnation());
-    FeederSessions sessions = newSessions(reader, rules, time);
-    FeederSessions.OpenOutcome outcome =
-        sessions.open(command.getOpenSession(), position.index(), incarnation);
-    if (outcome.refusal() != null) {
-      result.setRefusal(outcome.refusal());
-      if (outcome.refusal().getCode() == Refusal.Code.TOO_MANY_ROWS) {
-        sessions.writeTo(batch); // saves when the feeders were last seen
+    CommandApplier(
+        RowReader reader,
+        RowBatch batch,
+        AppliedIndex position,
+        LevelRules rules,
+        ClusterTime time,
+        Result.Builder result) {
+      this.reader = reader;
+      this.batch = batch;
+      this.position = position;
+      this.rules = rules;
+      this.time = time;
+      this.result = result;
+    }
+
+    void apply(Command command, Runnable writeBatch) throws RefusedException {
+      switch (command.getKindCase()) {
+        case OPEN_SESSION ->
+            result.setOpen(newSessions().open(command.getOpenSession(), position.index(), batch));
+        case APPLY ->
+            new FeedEntryApplier(reader, position, time, rules)
+                .apply(command.getApply(), batch, writeBatch)
+                .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
+        case PUT_LINK, DELETE_LINK -> changeLink(command);
+        case SET_CLUSTER -> setCluster(command.getSetCluster());
+        case BARRIER -> {}
+        case STEP -> step(command.getStep());
+        case ACCEPT_SWEEP -> acceptSweep(command.getAcceptSweep());
+        case REMOVE_SOURCE -> removeSource(command.getRemoveSource());
+        case REMOVE_FEEDER -> removeFeeder(command.getRemoveFeeder());
+        case REPORT_FINDINGS -> newSessions().replaceFindings(command.getReportFindings(), batch);
+        case FORCE_RESYNC -> forceResync(command.getForceResync());
+        case SKIPPED -> skip();
+        case KIND_NOT_SET ->
+            throw new RefusedException(
+                Refusal.Code.NOT_SUPPORTED,
+                "the log entry has a type that this cluster level does not support");
       }
-    } else if (outcome.result() != null) {
-      result.setOpen(outcome.result());
+    }
+
+    // Items that were written before the node crashed in this entry stay applied.
+    private void skip() throws RefusedException {
+      List<Long> skipped = new ArrayList<>(MetaRowCodec.readNumbers(reader, MetaKey.SKIPPED));
+      skipped.add(position.index());
+      batch.put(MetaKey.SKIPPED, skipped);
+      batch.delete(MetaKey.PART);
+      throw new RefusedException(
+          Refusal.Code.NOT_SUPPORTED,
+          "log entry "
+              + position.index()
+              + " was not applied because an operator chose to skip it");
+    }
+
+    private void forceResync(ForceResync request) {
+      if (rules.repairsItself()) {
+        List<Source.Builder> sources =
+            FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
+        ForcedResync.apply(reader, batch, sources, request.getIncarnation(), time);
+        sources.forEach(source -> FeederSessions.write(batch, source));
+      }
+    }
+
+    private FeederSessions newSessions() {
+      return new FeederSessions(reader, rules, SourceGapLog.of(reader, rules, time), time);
+    }
+
+    private void removeFeeder(RemoveFeeder request) throws RefusedException {
+      if (!rules.provesHistory()) {
+        throw new RefusedException(
+            Refusal.Code.NOT_SUPPORTED,
+            "removing a feeder needs cluster level "
+                + LevelRules.LEVEL_OF_COVERAGE
+                + "; run bindery upgrade finalize");
+      }
+      FeederSessions sessions = newSessions();
+      Source.Builder source = sessions.findSource(request.getSource());
+      Feeder.Builder feeder =
+          source == null ? null : FeederSessions.findFeeder(source, request.getFeeder());
+      if (source == null || feeder == null) {
+        throw new RefusedException(
+            Refusal.Code.NOT_FOUND,
+            "no feeder named "
+                + request.getFeeder()
+                + " in source "
+                + request.getSource()
+                + " (see bindery source list)");
+      }
+      sessions.remove(source, feeder.build());
       sessions.writeTo(batch);
     }
-  }
 
-  private static void forceResync(
-      RowReader reader, LevelRules rules, RowBatch batch, ForceResync request, ClusterTime time) {
-    if (rules.repairsItself()) {
-      List<Source.Builder> sources =
-          FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
-      ForcedResync.apply(reader, batch, sources, request.getIncarnation(), time);
-      sources.forEach(source -> FeederSessions.write(batch, source));
-    }
-  }
-
-  private static FeederSessions newSessions(RowReader reader, LevelRules rules, ClusterTime time) {
-    return new FeederSessions(reader, rules, SourceGapLog.of(reader, rules, time), time);
-  }
-
-  private static void removeFeeder(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      RemoveFeeder request,
-      ClusterTime time,
-      Result.Builder result) {
-    if (!rules.provesHistory()) {
-      result.setRefusal(
-          Refusal.newBuilder()
-              .setCode(Refusal.Code.NOT_SUPPORTED)
-              .setMessage(
-                  "removing a feeder needs cluster level "
-                      + LevelRules.LEVEL_OF_COVERAGE
-                      + "; run bindery upgrade finalize"));
-      return;
-    }
-    FeederSessions sessions = newSessions(reader, rules, time);
-    Source.Builder source = sessions.findSource(request.getSource());
-    Feeder.Builder feeder =
-        source == null ? null : FeederSessions.findFeeder(source, request.getFeeder());
-    if (source == null || feeder == null) {
-      result.setRefusal(
-          notFound(
-              "no feeder named "
-                  + request.getFeeder()
-                  + " in source "
-                  + request.getSource()
-                  + " (see bindery source list)"));
-      return;
-    }
-    sessions.remove(source, feeder.build());
-    sessions.writeTo(batch);
-  }
-
-  private void changeLink(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      AppliedIndex position,
-      Command command,
-      ClusterTime time,
-      Result.Builder result) {
-    Topology before = reader.topology();
-    LinkChangeApplier changes = new LinkChangeApplier(reader, before, rules);
-    LinkChangeApplier.Change change =
-        command.hasPutLink()
-            ? changes.put(command.getPutLink(), batch)
-            : changes.delete(command.getDeleteLink(), batch);
-    if (change.refusal() != null) {
-      result.setRefusal(change.refusal());
-      return;
-    }
-    if (change.after() != null) {
+    private void changeLink(Command command) throws RefusedException {
+      Topology before = reader.topology();
+      LinkChangeApplier changes = new LinkChangeApplier(reader, before, rules);
+      LinkChangeApplier.Change change =
+          command.hasPutLink()
+              ? changes.put(command.getPutLink(), batch)
+              : changes.delete(command.getDeleteLink(), batch);
       reader.database().topologyCache().put(position.index(), change.after());
-    }
-    LinkResult.Builder linkResult = LinkResult.newBuilder();
-    if (change.link() != null) {
-      linkResult.setLink(change.link());
-    }
-    if (change.link() != null && change.after() != null) {
+      LinkResult.Builder linkResult = LinkResult.newBuilder().setLink(change.link());
       int id = change.link().getId();
       JobCommandApplier jobApplier =
           new JobCommandApplier(reader, change.after(), jobLimits, rules, time);
@@ -257,140 +224,117 @@ public final class LogEntryApplier {
             .setJob(step.getDone() ? 0 : jobApplier.startedJobId());
       }
       jobApplier.writeTo(batch);
+      result.setLink(linkResult);
     }
-    result.setLink(linkResult);
-  }
 
-  private JobCommandApplier newJobApplier(RowReader reader, LevelRules rules, ClusterTime time) {
-    return new JobCommandApplier(reader, reader.topology(), jobLimits, rules, time);
-  }
+    private JobCommandApplier newJobApplier(LevelRules rules) {
+      return new JobCommandApplier(reader, reader.topology(), jobLimits, rules, time);
+    }
 
-  private void step(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      Step request,
-      ClusterTime time,
-      Result.Builder result) {
-    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
-    result.setStep(jobApplier.step(request));
-    jobApplier.writeTo(batch);
-  }
-
-  private void acceptSweep(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      AcceptSweep request,
-      ClusterTime time,
-      Result.Builder result) {
-    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
-    Optional<StepResult> step = jobApplier.acceptSweep(request.getSource());
-    if (step.isPresent()) {
-      writeSourceResult(step.get(), jobApplier, batch, result);
-    } else {
-      result.setRefusal(
-          notFound("source " + request.getSource() + " has no sweep that is waiting for approval"));
-    }
-  }
-
-  private void removeSource(
-      RowReader reader,
-      LevelRules rules,
-      RowBatch batch,
-      RemoveSource request,
-      ClusterTime time,
-      Result.Builder result) {
-    byte[] key = Keys.source(request.getSource());
-    byte[] row = reader.get(ColumnFamily.SOURCE, key);
-    if (row == null) {
-      result.setRefusal(notFound("no source named " + request.getSource()));
-      return;
-    }
-    batch.delete(ColumnFamily.SOURCE, key);
-    Source source = MetaRowCodec.parseSource(row);
-    SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
-    gaps.onRemoved(source);
-    gaps.writeTo(batch);
-    SyncMarks.deleteAll(reader, batch, source.getId());
-    JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
-    writeSourceResult(jobApplier.startRemoval(source), jobApplier, batch, result);
-    if (rules.countsLeases()) {
-      LeaseCounts.delete(batch, source.getId());
-    }
-  }
-
-  private static void writeSourceResult(
-      StepResult step, JobCommandApplier jobApplier, RowBatch batch, Result.Builder result) {
-    jobApplier.writeTo(batch);
-    result.setSource(
-        SourceResult.newBuilder().setJob(step.getDone() ? 0 : jobApplier.startedJobId()));
-  }
-
-  private static Refusal notFound(String message) {
-    return Refusal.newBuilder().setCode(Refusal.Code.NOT_FOUND).setMessage(message).build();
-  }
-
-  private void setCluster(
-      RowReader reader, LevelRules rules, RowBatch batch, SetCluster request, ClusterTime time) {
-    if (request.getLevel() != 0) {
-      raiseLevel(reader, rules, batch, request.getLevel(), time);
-    }
-    if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
-      Identity identity = request.getIdentity();
-      batch.put(MetaKey.IDENTITY, identity);
-    }
-    if (request.hasSettings()) {
-      Settings current = StoreSettings.read(reader);
-      batch.put(MetaKey.SETTINGS, current.toBuilder().mergeFrom(request.getSettings()).build());
-    }
-  }
-
-  private void raiseLevel(
-      RowReader reader, LevelRules before, RowBatch batch, long level, ClusterTime time) {
-    LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
-    Topology topology = reader.topology();
-    if ((!before.matchesInterfaceIds() && after.matchesInterfaceIds() && topology.hasInterfaceIds())
-        || (!before.followsServerSubnet()
-            && after.followsServerSubnet()
-            && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0))) {
-      rehomeAllLinks(reader, after, batch, time);
-    } else if (!before.prefersLinkAddress() && after.prefersLinkAddress()) {
-      // Released programs run this first step without the rules of any later level.
-      rehomeAllLinks(reader, new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits), batch, time);
-    }
-    if (!before.storesHistory() && after.storesHistory()) {
-      HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
-    }
-    if (!before.resetsCarriedIds() && after.resetsCarriedIds()) {
-      resetIdsOfRemovedSources(reader, batch);
-    }
-    if (before.storesTimeline() != after.storesTimeline()
-        || before.provesHistory() != after.provesHistory()) {
-      HistoryCoverage.startTimeline(reader, batch, time);
-    }
-    batch.put(MetaKey.LEVEL, after.level());
-  }
-
-  // Earlier levels kept these markers when a source was removed.
-  private static void resetIdsOfRemovedSources(RowReader reader, RowBatch batch) {
-    if (FeederSessions.readSources(reader).size()
-        < MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID)) {
-      CarriedIdTracker carried = new CarriedIdTracker(reader);
-      carried.resetUnused(binding -> false);
-      carried.writeTo(batch);
-    }
-  }
-
-  // For a level that changes the rules that assign a lease to a link.
-  private void rehomeAllLinks(
-      RowReader reader, LevelRules rules, RowBatch batch, ClusterTime time) {
-    Topology topology = reader.topology();
-    Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
-    if (!all.isEmpty()) {
-      JobCommandApplier jobApplier = newJobApplier(reader, rules, time);
-      var unused = jobApplier.startRehoming(all, Set.of());
+    private void step(Step request) {
+      JobCommandApplier jobApplier = newJobApplier(rules);
+      result.setStep(jobApplier.step(request));
       jobApplier.writeTo(batch);
+    }
+
+    private void acceptSweep(AcceptSweep request) throws RefusedException {
+      JobCommandApplier jobApplier = newJobApplier(rules);
+      Optional<StepResult> step = jobApplier.acceptSweep(request.getSource());
+      if (step.isPresent()) {
+        writeSourceResult(step.get(), jobApplier);
+      } else {
+        throw new RefusedException(
+            Refusal.Code.NOT_FOUND,
+            "source " + request.getSource() + " has no sweep that is waiting for approval");
+      }
+    }
+
+    private void removeSource(RemoveSource request) throws RefusedException {
+      byte[] key = Keys.source(request.getSource());
+      byte[] row = reader.get(ColumnFamily.SOURCE, key);
+      if (row == null) {
+        throw new RefusedException(
+            Refusal.Code.NOT_FOUND, "no source named " + request.getSource());
+      }
+      batch.delete(ColumnFamily.SOURCE, key);
+      Source source = MetaRowCodec.parseSource(row);
+      SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
+      gaps.onRemoved(source);
+      gaps.writeTo(batch);
+      SyncMarks.deleteAll(reader, batch, source.getId());
+      JobCommandApplier jobApplier = newJobApplier(rules);
+      writeSourceResult(jobApplier.startRemoval(source), jobApplier);
+      if (rules.countsLeases()) {
+        LeaseCounts.delete(batch, source.getId());
+      }
+    }
+
+    private void writeSourceResult(StepResult step, JobCommandApplier jobApplier) {
+      jobApplier.writeTo(batch);
+      result.setSource(
+          SourceResult.newBuilder().setJob(step.getDone() ? 0 : jobApplier.startedJobId()));
+    }
+
+    private void setCluster(SetCluster request) {
+      if (request.getLevel() != 0) {
+        raiseLevel(rules, request.getLevel());
+      }
+      if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
+        Identity identity = request.getIdentity();
+        batch.put(MetaKey.IDENTITY, identity);
+      }
+      if (request.hasSettings()) {
+        Settings current = StoreSettings.read(reader);
+        batch.put(MetaKey.SETTINGS, current.toBuilder().mergeFrom(request.getSettings()).build());
+      }
+    }
+
+    private void raiseLevel(LevelRules before, long level) {
+      LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
+      Topology topology = reader.topology();
+      if ((!before.matchesInterfaceIds()
+              && after.matchesInterfaceIds()
+              && topology.hasInterfaceIds())
+          || (!before.followsServerSubnet()
+              && after.followsServerSubnet()
+              && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0))) {
+        rehomeAllLinks(after);
+      } else if (!before.prefersLinkAddress() && after.prefersLinkAddress()) {
+        // Released programs run this first step without the rules of any later level.
+        rehomeAllLinks(new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits));
+      }
+      if (!before.storesHistory() && after.storesHistory()) {
+        HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
+      }
+      if (!before.resetsCarriedIds() && after.resetsCarriedIds()) {
+        resetIdsOfRemovedSources();
+      }
+      if (before.storesTimeline() != after.storesTimeline()
+          || before.provesHistory() != after.provesHistory()) {
+        HistoryCoverage.startTimeline(reader, batch, time);
+      }
+      batch.put(MetaKey.LEVEL, after.level());
+    }
+
+    // Earlier levels kept these markers when a source was removed.
+    private void resetIdsOfRemovedSources() {
+      if (FeederSessions.readSources(reader).size()
+          < MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID)) {
+        CarriedIdTracker carried = new CarriedIdTracker(reader);
+        carried.resetUnused(binding -> false);
+        carried.writeTo(batch);
+      }
+    }
+
+    // For a level that changes the rules that assign a lease to a link.
+    private void rehomeAllLinks(LevelRules rules) {
+      Topology topology = reader.topology();
+      Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
+      if (!all.isEmpty()) {
+        JobCommandApplier jobApplier = newJobApplier(rules);
+        var unused = jobApplier.startRehoming(all, Set.of());
+        jobApplier.writeTo(batch);
+      }
     }
   }
 }

@@ -16,14 +16,19 @@ import org.jspecify.annotations.Nullable;
  * <p>In every method, {@code existing} is the current link of that name, or null if there is none.
  */
 public final class LinkRules {
+  /** Thrown when any command is refused. The refusal becomes the result of its log entry. */
   public static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Refusal refusal;
 
     public RefusedException(Refusal.Code code, String message) {
-      super(message, null, false, false);
-      refusal = Refusal.newBuilder().setCode(code).setMessage(message).build();
+      this(Refusal.newBuilder().setCode(code).setMessage(message).build());
+    }
+
+    public RefusedException(Refusal refusal) {
+      super(refusal.getMessage(), null, false, false);
+      this.refusal = refusal;
     }
 
     public Refusal refusal() {
