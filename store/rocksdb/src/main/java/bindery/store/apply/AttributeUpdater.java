@@ -72,7 +72,7 @@ final class AttributeUpdater {
     boolean isMove = isMove(binding);
     if (isMove) {
       periods.move(binding);
-    } else if (periods.changesDetails(binding, binding)) {
+    } else if (periods.hasEarlierPeriod(binding) && periods.changesDetails(binding, binding)) {
       periods.restart(binding, Reason.UPDATED);
     } else if (isRepeated(binding) && binding.hardwareAddress().equals(hardwareAddress)) {
       return;

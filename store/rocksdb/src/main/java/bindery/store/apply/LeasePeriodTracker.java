@@ -237,6 +237,11 @@ final class LeasePeriodTracker {
     restart(binding, reasonForLeaving(binding, binding.key()));
   }
 
+  /** Returns false if {@link #restart} has nothing to do, as for a new client. */
+  boolean hasEarlierPeriod(BindingRecord binding) {
+    return !started.containsAll(binding.leases().keySet());
+  }
+
   /** Restarts those periods of a binding that this exchange has not started. */
   void restart(BindingRecord binding, Reason reason) {
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {

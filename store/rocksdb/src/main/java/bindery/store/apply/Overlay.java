@@ -218,26 +218,30 @@ final class Overlay {
    */
   void prefetch(Map<BindingKey, DecodedExchange> likely) {
     prefetched.clear(); // left over from exchanges that were rejected before their lookup
-    List<Map.Entry<BindingKey, DecodedExchange>> unread =
-        likely.entrySet().stream().filter(each -> !bindings.containsKey(each.getKey())).toList();
-    List<byte @Nullable []> found =
-        reader.getAll(
-            ColumnFamily.BINDING, unread.stream().map(each -> each.getKey().toBytes()).toList());
+    List<Map.Entry<BindingKey, DecodedExchange>> unread = new ArrayList<>();
+    List<byte[]> bindingKeys = new ArrayList<>();
+    for (Map.Entry<BindingKey, DecodedExchange> each : likely.entrySet()) {
+      if (!bindings.containsKey(each.getKey())) {
+        unread.add(each);
+        bindingKeys.add(each.getKey().toBytes());
+      }
+    }
+    List<byte @Nullable []> found = reader.getAll(ColumnFamily.BINDING, bindingKeys);
     List<LeaseKey> leases = new ArrayList<>();
+    List<byte[]> leaseKeys = new ArrayList<>();
     for (int i = 0; i < unread.size(); i++) {
       byte[] row = found.get(i);
       prefetched.put(unread.get(i).getKey(), row == null ? ABSENT : row);
       if (row == null) {
-        unread.get(i).getValue().leases().stream()
-            .map(DecodedExchange.DecodedLease::key)
-            .filter(lease -> !leasesRead.containsKey(lease))
-            .forEach(leases::add);
+        for (DecodedExchange.DecodedLease lease : unread.get(i).getValue().leases()) {
+          if (!leasesRead.containsKey(lease.key())) {
+            leases.add(lease.key());
+            leaseKeys.add(Keys.lease(Keys.GLOBAL_SPACE, lease.key()));
+          }
+        }
       }
     }
-    List<byte @Nullable []> owners =
-        reader.getAll(
-            ColumnFamily.LEASE,
-            leases.stream().map(lease -> Keys.lease(Keys.GLOBAL_SPACE, lease)).toList());
+    List<byte @Nullable []> owners = reader.getAll(ColumnFamily.LEASE, leaseKeys);
     for (int i = 0; i < leases.size(); i++) {
       leasesRead.put(leases.get(i), decodeOwner(owners.get(i)));
     }

@@ -31,7 +31,12 @@ public final class PendingJobs {
   }
 
   Optional<Job> find(Predicate<Job> condition) {
-    return all().stream().filter(condition).findFirst();
+    for (int i = 0; i < jobs.getJobsCount(); i++) {
+      if (condition.test(jobs.getJobs(i))) {
+        return Optional.of(jobs.getJobs(i));
+      }
+    }
+    return Optional.empty();
   }
 
   Job add(Job.Builder job) {
