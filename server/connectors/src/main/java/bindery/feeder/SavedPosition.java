@@ -24,6 +24,10 @@ import java.util.zip.CRC32;
  * row-bytes, row-crc32     the last row, including its line feed
  * crc32                    checksum of all preceding lines
  * }</pre>
+ *
+ * <p>If the cluster remembers less, the tailer resyncs. Otherwise it harmlessly resends the later
+ * rows, up to a second of them, with new sequence numbers. A position always follows a row, because
+ * the next file may have the same header and inode.
  */
 record SavedPosition(
     Owner owner,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * then has Kea stopped writing to it. The new file is accepted as the successor if the previous
  * file is now {@code .1}, since Kea renames nothing while a {@code .1} exists. It is also accepted
  * if the cleanup's output files changed and the last poll was too recent for two cleanups to have
- * run. Anything else is a gap.
+ * run. Anything else is a gap, even a pause of this host for a second during a cleanup.
  *
  * <p>Holds at most {@value #FILES_MAX} open files. Not thread-safe; the caller closes it.
  */
