@@ -10,6 +10,10 @@ import java.util.OptionalLong;
 /**
  * Determines which sources are silent: those that continuously follow a server but have sent
  * nothing for longer than {@code source-silent-after}. A one-time import is never silent.
+ *
+ * <p>A silent source's server may have renewed its leases, so an empty answer is withheld if the
+ * scan skipped a lease that was live when a source went silent. Pre-encoded rows do not name their
+ * source, so another source's expired lease also counts.
  */
 public final class SourceLiveness {
   private SourceLiveness() {}
