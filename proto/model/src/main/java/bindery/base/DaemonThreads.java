@@ -2,11 +2,7 @@ package bindery.base;
 
 import java.util.concurrent.ThreadFactory;
 
-/**
- * Creates daemon threads that all have the same name. Thread-safe.
- *
- * @param name the thread name
- */
+/** Creates daemon threads that all have the given name. Thread-safe. */
 public record DaemonThreads(String name) implements ThreadFactory {
   @Override
   public Thread newThread(Runnable task) {

@@ -3,10 +3,7 @@ package bindery.base;
 import bindery.model.NodeApi;
 import java.util.Optional;
 
-/**
- * Defines the port numbers of a development cluster ({@code bindery dev}). The ports of node i are
- * 10 (i - 1) above the first node's.
- */
+/** Defines the ports of {@code bindery dev}. Each node's are 10 above the previous node's. */
 public final class DevPorts {
   /** The default base port. */
   public static final int BASE = 15_470;

@@ -16,10 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Provides crash-safe file operations (atomic replacement, fsync), and creates directories that
- * only their owner can access.
- */
+/** Replaces and fsyncs files in a crash-safe way, and creates owner-only directories. */
 public final class DurableFiles {
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));

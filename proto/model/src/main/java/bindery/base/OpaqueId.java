@@ -7,9 +7,7 @@ import java.util.HexFormat;
 public final class OpaqueId {
   private OpaqueId() {}
 
-  /**
-   * Returns the identifier as text if it {@link #isText}, otherwise as 0x and hexadecimal digits.
-   */
+  /** Returns the identifier as text if it {@link #isText}, otherwise as 0x and hex digits. */
   public static String format(byte[] id) {
     return isText(id)
         ? new String(id, StandardCharsets.ISO_8859_1)

@@ -9,12 +9,7 @@ import java.net.Socket;
 public final class PortProbe {
   private PortProbe() {}
 
-  /**
-   * Returns whether the connection is actively refused. A timeout or an unreachable host returns
-   * false.
-   *
-   * @param timeoutMillis the connect timeout
-   */
+  /** Returns true if the connection is refused, but not on a timeout or an unreachable host. */
   public static boolean isRefused(InetSocketAddress address, int timeoutMillis) {
     try (Socket probe = new Socket()) {
       probe.connect(address, timeoutMillis);

@@ -249,10 +249,7 @@ final class Housekeeping {
     }
   }
 
-  /**
-   * Reports a fatal error if this node applies nothing while others advance, so that it is
-   * restarted.
-   */
+  /** Forces a restart with a fatal error if this node applies nothing while others advance. */
   private void exitIfStalled() {
     long applied = parts.store.applied().index();
     // A node that is waiting to join makes no progress either.

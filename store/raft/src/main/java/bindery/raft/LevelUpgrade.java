@@ -30,10 +30,7 @@ public record LevelUpgrade(
     obstacles = List.copyOf(obstacles);
   }
 
-  /**
-   * Attempts the upgrade. The caller must have passed a read barrier, since the local store is
-   * read.
-   */
+  /** Reads the local store, so the caller must have passed a read barrier. */
   static CompletableFuture<LevelUpgrade> attempt(ReplicaAssembly parts) {
     int supported = parts.store.levelSupported();
     int current;
@@ -87,11 +84,8 @@ public record LevelUpgrade(
     long ageNanos = nowNanos - lastReply.get().nanos();
     if (ageNanos > HEARTBEAT_AGE_MAX.toNanos()) {
       return Optional.of(
-          "member "
-              + member
-              + " last answered a peer heartbeat "
-              + TimeUnit.NANOSECONDS.toSeconds(ageNanos)
-              + " s ago");
+          "member %s last answered a peer heartbeat %s s ago"
+              .formatted(member, TimeUnit.NANOSECONDS.toSeconds(ageNanos)));
     }
     int supported = lastReply.get().progress().getLevelSupported();
     return supported >= target

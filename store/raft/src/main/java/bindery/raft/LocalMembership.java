@@ -64,10 +64,7 @@ final class LocalMembership {
     }
   }
 
-  /**
-   * Marks the data directory as joined once this node is an admitted member and has applied an
-   * entry.
-   */
+  /** Marks the data directory as joined once this member is admitted and has applied an entry. */
   void markJoined() throws IOException {
     // A joining node receives entries before it is a member.
     if (store.applied().index() >= 0 && admission.isAdmitted() && isMember) {

@@ -189,11 +189,8 @@ final class PeerService implements GrpcServices.Customizer {
         reject(
             request,
             Outcome.REFUSED,
-            "the forwarded command is too large: "
-                + request.getCommand().size()
-                + " bytes (expected at most "
-                + CommandLimits.COMMAND_BYTES_MAX
-                + ")");
+            "the forwarded command is too large: %s bytes (expected at most %s)"
+                .formatted(request.getCommand().size(), CommandLimits.COMMAND_BYTES_MAX));
         return;
       }
       if (request.getClient().size() != 16) {
@@ -270,15 +267,9 @@ final class PeerService implements GrpcServices.Customizer {
       reply.onError(
           failure(
               Status.FAILED_PRECONDITION,
-              "the read index request reached node "
-                  + self.getNode()
-                  + " of cluster "
-                  + self.getCluster()
-                  + " (expected "
-                  + request.getNode()
-                  + " of "
-                  + request.getCluster()
-                  + ")"));
+              "the read index request reached node %s of cluster %s (expected %s of %s)"
+                  .formatted(
+                      self.getNode(), self.getCluster(), request.getNode(), request.getCluster())));
       return;
     }
     Supplier<Optional<ReadIndexReply>> current = readIndexResponder;
@@ -388,25 +379,16 @@ final class PeerService implements GrpcServices.Customizer {
     return switch (admission.verify(caller)) {
       case WELCOME -> null;
       case OTHER_CLUSTER ->
-          member
-              + " belongs to cluster "
-              + self.getCluster()
-              + " (expected "
-              + caller.getCluster()
-              + "); check the cluster name and the member addresses";
+          "%s belongs to cluster %s (expected %s); check the cluster name and the member addresses"
+              .formatted(member, self.getCluster(), caller.getCluster());
       case OTHER_FOLDER ->
-          member
-              + " has recorded a different data directory for "
-              + caller.getNode()
-              + "; replace "
-              + caller.getNode()
-              + " (bindery member replace)";
+          "%s has recorded a different data directory for %s; replace %s (bindery member replace)"
+              .formatted(member, caller.getNode(), caller.getNode());
       default ->
-          member
-              + " does not list "
-              + caller.getNode()
-              + " as a member; check with bindery member list whether it was removed or not yet"
-              + " added";
+          String.format(
+              "%s does not list %s as a member; check with bindery member list whether it was"
+                  + " removed or not yet added",
+              member, caller.getNode());
     };
   }
 

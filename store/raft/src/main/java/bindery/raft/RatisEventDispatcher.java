@@ -13,10 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Forwards state machine events, such as leader changes, to the replica's other components. Runs on
- * Ratis's threads.
- */
+/** Forwards state machine events to the replica's other components, on Ratis's threads. */
 final class RatisEventDispatcher implements BindingStateMachine.Listener {
   private final BindingStore store;
   private final CheckpointFetcher checkpointFetcher;

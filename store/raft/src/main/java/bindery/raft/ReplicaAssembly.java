@@ -325,16 +325,15 @@ public final class ReplicaAssembly {
     boolean isRestored = marker.state() == DirectoryMarker.State.NEW && marker.checkpoint() >= 0;
     if (isRestored && (identity.members().size() != 1 || identity.isJoining())) {
       throw new IOException(
-          "the data directory "
-              + directory.path()
-              + " was restored from a snapshot and must bootstrap a new cluster alone: start it"
-              + " with "
-              + identity.node()
-              + " as its only member and without join (configured: "
-              + Plural.of(identity.members().size(), "member")
-              + ", join: "
-              + identity.isJoining()
-              + "), then add each other node with an empty data directory (bindery member add)");
+          String.format(
+              "the data directory %s was restored from a snapshot and must bootstrap a new cluster"
+                  + " alone: start it with %s as its only member and without join (configured: %s,"
+                  + " join: %s), then add each other node with an empty data directory (bindery"
+                  + " member add)",
+              directory.path(),
+              identity.node(),
+              Plural.of(identity.members().size(), "member"),
+              identity.isJoining()));
     }
   }
 

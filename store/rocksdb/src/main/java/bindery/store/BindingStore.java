@@ -148,19 +148,13 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
 
   /**
    * Reads the applied index of a closed store or checkpoint; {@link AppliedIndex#NONE} if there is
-   * none.
-   *
-   * @throws StoreException if it is corrupt or incomplete
+   * none. Throws {@link StoreException} if it is corrupt or incomplete.
    */
   public static AppliedIndex readAppliedIndex(Path directory) {
     return StoreCheckpoints.readAppliedIndex(directory);
   }
 
-  /**
-   * Verifies all checksums of a closed store or checkpoint.
-   *
-   * @throws StoreException if it is damaged
-   */
+  /** Throws {@link StoreException} if any checksum of a closed store or checkpoint is wrong. */
   public static void verifyChecksums(Path directory) {
     StoreChecksums.verifyClosed(directory);
   }
@@ -292,11 +286,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private void checkAboveApplied(long index) {
     if (index <= applied.index()) {
       throw new IllegalArgumentException(
-          "cannot apply log entry "
-              + index
-              + " (expected an index above the applied index "
-              + applied.index()
-              + ")");
+          "cannot apply log entry %s (expected an index above the applied index %s)"
+              .formatted(index, applied.index()));
     }
   }
 
@@ -424,12 +415,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       AppliedIndex checkpointIndex = readAppliedIndex(checkpoint);
       if (checkpointIndex.index() < applied.index()) {
         throw new StoreException(
-            "cannot install the checkpoint in "
-                + checkpoint
-                + ": it ends at log entry "
-                + checkpointIndex.index()
-                + ", but this node has already applied entry "
-                + applied.index());
+            String.format(
+                "cannot install the checkpoint in %s: it ends at log entry %s, but this node has"
+                    + " already applied entry %s",
+                checkpoint, checkpointIndex.index(), applied.index()));
       }
       Path from = StoreDirectory.requireDatabase(checkpoint);
       Path databasePath = storeDirectory.nextDatabase();

@@ -3,10 +3,7 @@ package bindery.store;
 import bindery.store.row.BindingChange;
 import java.util.List;
 
-/**
- * Receives the bindings that each applied log entry changed. Called on the apply thread, so it must
- * never block.
- */
+/** Receives the bindings that each entry changed. Runs on the apply thread and must not block. */
 public interface ChangeListener {
   /**
    * Called after an entry is applied. Every view opened from now on includes it.
@@ -17,9 +14,6 @@ public interface ChangeListener {
    */
   void onApplied(long revision, long clusterTimeMillis, List<BindingChange> changes);
 
-  /**
-   * Called when the changes up to a revision are unknown, as after installing another member's
-   * checkpoint.
-   */
+  /** Called when the changes up to a revision are unknown, as after installing a checkpoint. */
   void onReplaced(long revision);
 }

@@ -4,10 +4,7 @@ import java.time.Duration;
 
 /** Notifies registered listeners of each applied log entry. Thread-safe. */
 public interface ChangeSource {
-  /**
-   * How long cluster time may stall. While there is a quorum, an entry advances it on every node
-   * every 5 s.
-   */
+  /** How long cluster time may stall. With a quorum, it advances on all nodes every 5 s. */
   Duration STALL_TIMEOUT = Duration.ofSeconds(15);
 
   String STALL_REASON =

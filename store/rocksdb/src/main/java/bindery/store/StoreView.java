@@ -247,9 +247,7 @@ public final class StoreView implements AutoCloseable {
         && !rules().followsServerClock();
   }
 
-  /**
-   * Returns the cluster time at which lost updates were last found, in milliseconds; 0 if never.
-   */
+  /** Returns when lost updates were last found, in milliseconds of cluster time; 0 if never. */
   public synchronized long dataLostMillis() {
     return MetaRowCodec.readNumber(checkOpen(), MetaKey.DATA_LOST);
   }
@@ -288,10 +286,7 @@ public final class StoreView implements AutoCloseable {
     return checkOpen().get(MetaKey.CARRIED_REMOTE_ID) != null;
   }
 
-  /**
-   * Returns this node's diagnostics for a source. They reflect the live store, but use this
-   * snapshot's links.
-   */
+  /** Returns this node's diagnostics, from the live store but with this snapshot's links. */
   public synchronized SourceObservation observation(Source source) {
     LinkResolver links = new LinkResolver(checkOpen().topology(), List::of, rules());
     links.registerSource(source.getId(), source.getName());
@@ -303,10 +298,7 @@ public final class StoreView implements AutoCloseable {
             effectiveSettings().getSourceSilentAfterSeconds());
   }
 
-  /**
-   * Returns the lease conflicts that this node has seen. Reflects the live store, not this
-   * snapshot.
-   */
+  /** Returns the lease conflicts that this node has seen in the live store, not this snapshot. */
   public synchronized List<LeaseConflict> conflicts() {
     return SourceObserver.attachedTo(checkOpen().database()).conflicts(time.second());
   }
@@ -379,10 +371,8 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Opens the history from the given time on. The caller closes the cursor.
-   *
-   * @param since seconds since 2000, inclusive
-   * @return empty if changes since then may be missing from the history
+   * Opens a cursor, which the caller closes, from the given time on (seconds since 2000,
+   * inclusive). Returns empty if changes since then may be missing from the history.
    */
   public synchronized Optional<HistoryCursor> historySince(long since) {
     checkOpen();

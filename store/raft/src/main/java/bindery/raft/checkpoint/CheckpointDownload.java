@@ -35,11 +35,7 @@ final class CheckpointDownload {
   private final BooleanSupplier cancelled;
 
   interface ChunkSource {
-    /**
-     * Returns the bytes of a checkpoint file from an offset.
-     *
-     * @throws StatusRuntimeException on failure; {@code NOT_FOUND} is permanent
-     */
+    /** Fails with a {@link StatusRuntimeException}, of which {@code NOT_FOUND} is permanent. */
     Chunk fetch(FetchChunk request);
   }
 
@@ -61,13 +57,10 @@ final class CheckpointDownload {
     long free = Math.max(0, Files.getFileStore(directory).getUsableSpace() - reservedBytes);
     if (!CheckpointFetcher.fits(size, free)) {
       throw new IOException(
-          "not enough disk space for a checkpoint of "
-              + size
-              + " bytes: "
-              + directory
-              + " has "
-              + Plural.of(free, "byte")
-              + " free (expected 1.2 times the size of the checkpoint)");
+          String.format(
+              "not enough disk space for a checkpoint of %s bytes: %s has %s free (expected 1.2"
+                  + " times the size of the checkpoint)",
+              size, directory, Plural.of(free, "byte")));
     }
     for (CheckpointFile file : checkpoint.getFilesList()) {
       downloadFile(file, resolveTarget(directory, file.getPath()));
@@ -94,14 +87,12 @@ final class CheckpointDownload {
         ByteBuffer bytes = chunk.getOctets().asReadOnlyByteBuffer();
         if (!bytes.hasRemaining() || bytes.remaining() > file.getSize() - offset) {
           throw new IOException(
-              "checkpoint file "
-                  + file.getPath()
-                  + " does not have the announced size of "
-                  + Plural.of(file.getSize(), "byte")
-                  + ": received "
-                  + Plural.of(bytes.remaining(), "byte")
-                  + " at offset "
-                  + offset);
+              "checkpoint file %s does not have the announced size of %s: received %s at offset %s"
+                  .formatted(
+                      file.getPath(),
+                      Plural.of(file.getSize(), "byte"),
+                      Plural.of(bytes.remaining(), "byte"),
+                      offset));
         }
         digest.update(bytes.duplicate());
         offset += bytes.remaining();
@@ -131,12 +122,8 @@ final class CheckpointDownload {
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() == Status.Code.NOT_FOUND || failures >= FAILURES_MAX) {
           throw new IOException(
-              "cannot fetch checkpoint file "
-                  + file.getPath()
-                  + " at offset "
-                  + offset
-                  + ": "
-                  + e.getMessage(),
+              "cannot fetch checkpoint file %s at offset %s: %s"
+                  .formatted(file.getPath(), offset, e.getMessage()),
               e);
         }
         LockSupport.parkNanos(

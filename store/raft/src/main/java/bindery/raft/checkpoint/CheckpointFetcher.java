@@ -86,10 +86,7 @@ public final class CheckpointFetcher implements AutoCloseable {
         || (fetched != null && nanoTime.getAsLong() - fetched <= INSTALL_TIMEOUT.toNanos());
   }
 
-  /**
-   * Returns the last index of a fetched checkpoint that should have been installed by now, if there
-   * is one. Thread-safe.
-   */
+  /** Returns the last index of a checkpoint whose installation is overdue. Thread-safe. */
   public OptionalLong overdueIndex() {
     Long fetched = fetchedNanos;
     return !isFetching && fetched != null && nanoTime.getAsLong() - fetched > INSTALL_DUE.toNanos()
@@ -127,10 +124,8 @@ public final class CheckpointFetcher implements AutoCloseable {
   }
 
   /**
-   * Deletes a checkpoint that Ratis has not installed within a minute, once the store has caught up
-   * from the log instead. Thread-safe.
-   *
-   * @param applied the store's applied index
+   * Deletes a checkpoint that Ratis has not installed within a minute, once the store's applied
+   * index has caught up from the log instead. Thread-safe.
    */
   public synchronized void deleteIfUnused(long applied) throws IOException {
     if (fetchedNanos != null && !isInProgress() && applied >= fetchedIndex) {
@@ -314,13 +309,8 @@ public final class CheckpointFetcher implements AutoCloseable {
       AppliedIndex position = BindingStore.readAppliedIndex(downloadDirectory);
       if (position.index() != checkpoint.getIndex() || position.index() < minIndex) {
         throw new IOException(
-            "the checkpoint ends at entry "
-                + position.index()
-                + " (announced "
-                + checkpoint.getIndex()
-                + ", expected at least "
-                + minIndex
-                + ")");
+            "the checkpoint ends at entry %s (announced %s, expected at least %s)"
+                .formatted(position.index(), checkpoint.getIndex(), minIndex));
       }
       DurableFiles.move(downloadDirectory, target);
       LOG.info(
@@ -337,9 +327,7 @@ public final class CheckpointFetcher implements AutoCloseable {
 
   /**
    * Replaces the store with the fetched checkpoint, if that is newer. No entry may be applied
-   * meanwhile.
-   *
-   * @throws StoreException if the checkpoint cannot be opened
+   * meanwhile. Throws {@link StoreException} if the checkpoint cannot be opened.
    */
   public synchronized void install(BindingStore store) throws IOException {
     Optional<Path> candidate = candidate();

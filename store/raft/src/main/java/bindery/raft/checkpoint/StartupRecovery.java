@@ -153,14 +153,10 @@ public record StartupRecovery(
       throws IOException {
     if (applied > log.last()) {
       throw new IOException(
-          "the Raft log in "
-              + directory.log()
-              + " is truncated: it ends at entry "
-              + log.last()
-              + ", but the store has applied entry "
-              + applied
-              + ". "
-              + lostLogAdvice(directory.marker()));
+          String.format(
+              "the Raft log in %s is truncated: it ends at entry %s, but the store has applied"
+                  + " entry %s. %s",
+              directory.log(), log.last(), applied, lostLogAdvice(directory.marker())));
     }
   }
 
@@ -193,14 +189,10 @@ public record StartupRecovery(
     if (marker.state() == DirectoryMarker.State.JOINED
         && watermark > Math.max(log.last(), Math.max(storedIndex, marker.checkpoint()))) {
       throw new IOException(
-          "the Raft log in "
-              + directory.log()
-              + " is truncated: it ends at entry "
-              + log.last()
-              + " but once contained entry "
-              + watermark
-              + ", so entries that this node acknowledged are lost. "
-              + lostLogAdvice(marker));
+          String.format(
+              "the Raft log in %s is truncated: it ends at entry %s but once contained entry %s,"
+                  + " so entries that this node acknowledged are lost. %s",
+              directory.log(), log.last(), watermark, lostLogAdvice(marker)));
     }
   }
 

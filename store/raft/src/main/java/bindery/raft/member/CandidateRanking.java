@@ -37,10 +37,8 @@ final class CandidateRanking {
   private CandidateRanking() {}
 
   /**
-   * Returns the voters that may receive leadership, best first. Only caught-up voters qualify,
-   * because no write is accepted during a transfer.
-   *
-   * @param committed the leader's commit index
+   * Returns the voters that may receive leadership, best first. They must have caught up with the
+   * leader's commit index, because no write is accepted during a transfer.
    */
   static List<String> eligibleSuccessors(
       Map<String, PeerHeartbeats.Reply> replies, Set<String> excluded, long committed) {

@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Transfers leadership away from this node because of a disk problem, a stalled follower or a
- * partition, and logs the outcome.
- */
+/** Gives up leadership on a disk problem, stalled follower or partition, and logs the outcome. */
 public final class LeaderStepDown {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStepDown.class);
   private static final Duration DISK_RETRY_INTERVAL = Duration.ofMinutes(1);
@@ -27,11 +24,7 @@ public final class LeaderStepDown {
     this.ratis = ratis;
   }
 
-  /**
-   * Transfers leadership because of a disk problem, at most once a minute.
-   *
-   * @param fitMin how many other voters must be fit to lead
-   */
+  /** Transfers leadership at most once a minute, if {@code fitMin} other voters can lead. */
   public void forDisk(int fitMin, String problem) {
     long now = System.nanoTime();
     Long last = lastDiskAttemptNanos;

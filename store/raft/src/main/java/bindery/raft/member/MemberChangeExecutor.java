@@ -187,15 +187,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
       if (member.name().equals(joining.getName())
           || member.address().equals(joining.getAddress())) {
         throw new MemberChangeRefusedException(
-            "cannot add "
-                + joining.getName()
-                + " at "
-                + joining.getAddress()
-                + ": "
-                + member.name()
-                + " at "
-                + member.address()
-                + " is already a member (expected a new name and an unused address)");
+            String.format(
+                "cannot add %s at %s: %s at %s is already a member (expected a new name and an"
+                    + " unused address)",
+                joining.getName(), joining.getAddress(), member.name(), member.address()));
       }
     }
     admission.beginJoin(joining.getName());
@@ -225,11 +220,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
     }
     if (!isCaughtUp(name)) {
       throw new MemberChangeRefusedException(
-          "cannot promote "
-              + name
-              + ": it has not caught up with the leader, or has not responded for "
-              + HEARTBEAT_AGE_MAX.toSeconds()
-              + " s; retry when bindery member list shows that it has caught up");
+          String.format(
+              "cannot promote %s: it has not caught up with the leader, or has not responded for"
+                  + " %s s; retry when bindery member list shows that it has caught up",
+              name, HEARTBEAT_AGE_MAX.toSeconds()));
     }
     List<Member> before = ratis.members();
     List<Member> after = new ArrayList<>(before);
@@ -257,11 +251,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
     }
     if (voters.size() - silent.size() < Quorum.of(voters.size())) {
       throw new MemberChangeRefusedException(
-          "the cluster would lose its quorum: the voters would be "
-              + voters
-              + ", and there is no response from "
-              + silent
-              + " (expected a majority of them to be running)");
+          String.format(
+              "the cluster would lose its quorum: the voters would be %s, and there is no response"
+                  + " from %s (expected a majority of them to be running)",
+              voters, silent));
     }
   }
 

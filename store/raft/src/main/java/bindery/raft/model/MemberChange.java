@@ -7,10 +7,8 @@ import bindery.peer.v1.Replacement;
 /** Describes a requested membership change or leadership transfer. */
 public sealed interface MemberChange {
   /**
-   * Adds a node as a learner. It must already be running with an empty data directory, waiting to
-   * join.
-   *
-   * @param address its Raft endpoint
+   * Adds the node at a Raft address as a learner. It must already be running with an empty data
+   * directory, waiting to join.
    */
   record Add(String name, String address) implements MemberChange {}
 
@@ -21,19 +19,12 @@ public sealed interface MemberChange {
   record Remove(String name) implements MemberChange {}
 
   /**
-   * Replaces a voter with another node, which is first added as a learner unless it is one.
-   *
-   * @param name the voter to remove
-   * @param newName a new name, or a learner's
-   * @param address the new node's Raft endpoint
+   * Replaces the voter {@code name} with the node {@code newName} at the given Raft address. That
+   * node is either a learner, or has a new name and is first added as one.
    */
   record Replace(String name, String newName, String address) implements MemberChange {}
 
-  /**
-   * Transfers leadership to another voter.
-   *
-   * @param successor its name, or empty for the most up-to-date voter
-   */
+  /** Transfers leadership to a voter, or to the most up-to-date one if the name is empty. */
   record MoveLeader(String successor) implements MemberChange {}
 
   default ReconfigureRequest.Builder toRequest() {

@@ -14,11 +14,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public interface PeerTls {
   interface ExpectedMembers {
-    /**
-     * Returns the names of the members at an address; empty if there is none.
-     *
-     * @param endpoint host and port, as dialed
-     */
+    /** Returns the names of the members, if any, at a host and port as they were dialed. */
     Set<String> at(String endpoint);
   }
 

@@ -1,8 +1,4 @@
 package bindery.raft.model;
 
-/**
- * Identifies a revision at which every node has pinned a store snapshot.
- *
- * @param token the snapshot's random id; never 0
- */
+/** Identifies a store snapshot that every node has pinned. The token is random and never 0. */
 public record PinnedRevision(long token, long revision) {}

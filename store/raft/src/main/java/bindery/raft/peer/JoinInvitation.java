@@ -33,24 +33,15 @@ public final class JoinInvitation {
     this.joiningMember = joiningMember;
   }
 
-  /**
-   * Checks that the expected node answers at its address, without changing it.
-   *
-   * @throws MemberChangeRefusedException if it does not answer, or another node does
-   */
+  /** Checks that the expected node, and no other, answers at its address. Changes nothing. */
   public void checkReachable() throws MemberChangeRefusedException, InterruptedException {
     HelloRequest request = HelloRequest.newBuilder().setIdentity(admission.identity()).build();
     HelloReply reply = invoke(client -> client.heartbeat(request, REPLY_TIMEOUT));
     String found = reply.getIdentity().getNode();
     if (!found.equals(joiningMember.getName())) {
       throw new MemberChangeRefusedException(
-          "the node at "
-              + joiningMember.getAddress()
-              + " is "
-              + found
-              + " (expected "
-              + joiningMember.getName()
-              + ", with an empty data directory and join: true)");
+          "the node at %s is %s (expected %s, with an empty data directory and join: true)"
+              .formatted(joiningMember.getAddress(), found, joiningMember.getName()));
     }
   }
 
@@ -85,11 +76,10 @@ public final class JoinInvitation {
       return call.apply(client).get(2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new MemberChangeRefusedException(
-          joiningMember.getName()
-              + " does not respond at "
-              + joiningMember.getAddress()
-              + " (expected a running node with an empty data directory and join: true): "
-              + FutureFailure.rootText(e));
+          String.format(
+              "%s does not respond at %s (expected a running node with an empty data directory and"
+                  + " join: true): %s",
+              joiningMember.getName(), joiningMember.getAddress(), FutureFailure.rootText(e)));
     }
   }
 }

@@ -35,10 +35,8 @@ public final class LastQueriesExchange {
   }
 
   /**
-   * Requests the queries of all members, including this node.
-   *
-   * @return the replies by member name; each completes within 5 s, or fails with a message for the
-   *     operator
+   * Requests the queries of all members, including this node, by member name. Each reply completes
+   * within 5 s, or fails with a message for the operator.
    */
   public Map<String, CompletableFuture<List<RequestorQuery>>> collect(Peers peers) {
     Map<String, CompletableFuture<List<RequestorQuery>>> replies = new HashMap<>();

@@ -63,7 +63,8 @@ public final class MemberAdmission implements ServerInterceptor {
   private final KnownMembers knownMembers;
   private final Predicate<String> isMember;
 
-  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<String> acceptedBy = new HashSet<>();
 
   private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
   private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();
@@ -86,11 +87,7 @@ public final class MemberAdmission implements ServerInterceptor {
         .build();
   }
 
-  /**
-   * Checks another node's identity, and records its directory id on first contact.
-   *
-   * @throws IOException if the id cannot be recorded
-   */
+  /** Checks another node's identity, and records its directory id on first contact. */
   public Verdict verify(Identity other) throws IOException {
     if (!other.getCluster().equals(directory.marker().cluster())) {
       return Verdict.OTHER_CLUSTER;
@@ -118,11 +115,7 @@ public final class MemberAdmission implements ServerInterceptor {
     joiningNames.add(name);
   }
 
-  /**
-   * Ends {@link #beginJoin}, whether or not the node was added.
-   *
-   * @param members the current members; the ids of all others are forgotten
-   */
+  /** Ends {@link #beginJoin}, successful or not, and keeps only the current members' ids. */
   public void endJoin(String name, Set<String> members) throws IOException {
     joiningNames.remove(name);
     knownMembers.retain(members);
@@ -139,12 +132,8 @@ public final class MemberAdmission implements ServerInterceptor {
     DirectoryMarker own = directory.marker();
     if (!request.getIdentity().getCluster().equals(own.cluster())) {
       return Optional.of(
-          own.node()
-              + " is configured for cluster "
-              + own.cluster()
-              + " (expected "
-              + request.getIdentity().getCluster()
-              + ")");
+          "%s is configured for cluster %s (expected %s)"
+              .formatted(own.node(), own.cluster(), request.getIdentity().getCluster()));
     }
     if (!request.getNode().equals(own.node())) {
       return Optional.of(
@@ -193,22 +182,19 @@ public final class MemberAdmission implements ServerInterceptor {
       // A lagging member may not know of a joining member yet.
       case WELCOME, NOT_A_MEMBER, VERDICT_UNSPECIFIED, UNRECOGNIZED -> null;
       case OTHER_FOLDER ->
-          "member "
-              + member
-              + " has recorded a different data directory for "
-              + own.node()
-              + "; this one is new or was replaced. A voter that lost its disk must not vote again"
-              + " under its old name. Recover the original data directory of "
-              + own.node()
-              + " from its own disk, never from a backup, which lacks its latest votes, or replace"
-              + " the member with one that has a new name (bindery member replace). The other"
-              + " members keep running meanwhile";
+          String.format(
+              "member %s has recorded a different data directory for %s; this one is new or was"
+                  + " replaced. A voter that lost its disk must not vote again under its old name."
+                  + " Recover the original data directory of %s from its own disk, never from a"
+                  + " backup, which lacks its latest votes, or replace the member with one that"
+                  + " has a new name (bindery member replace). The other members keep running"
+                  + " meanwhile",
+              member, own.node(), own.node());
       case OTHER_CLUSTER ->
-          "the node at the address of member "
-              + member
-              + " does not belong to cluster "
-              + own.cluster()
-              + "; check `members` in the configuration";
+          String.format(
+              "the node at the address of member %s does not belong to cluster %s; check `members`"
+                  + " in the configuration",
+              member, own.cluster());
     };
   }
 

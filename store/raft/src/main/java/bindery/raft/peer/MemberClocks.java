@@ -69,9 +69,7 @@ public final class MemberClocks implements InstantSource {
     }
   }
 
-  /**
-   * Returns whether a majority of the clocks, this node's included, has been read since startup.
-   */
+  /** Returns whether a majority of the clocks, counting this node's, was read since startup. */
   public boolean isKnown() {
     List<String> names = otherMembers.get();
     return 1 + names.stream().filter(readings::containsKey).count() >= majority(names);

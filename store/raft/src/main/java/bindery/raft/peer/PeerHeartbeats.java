@@ -66,11 +66,7 @@ public final class PeerHeartbeats {
   // The last logged TLS error of each member.
   private final Map<String, String> tlsErrors = new ConcurrentHashMap<>();
 
-  /**
-   * A member's latest reply.
-   *
-   * @param nanos when it arrived, by {@link System#nanoTime}
-   */
+  /** Holds a member's latest reply and the {@link System#nanoTime} of its arrival. */
   public record Reply(long nanos, Progress progress) {
     // A backlog that is applied without noticeable delay.
     private static final long LAG_ENTRIES_MAX = 1_000;
@@ -106,11 +102,7 @@ public final class PeerHeartbeats {
     this.fatal = fatal;
   }
 
-  /**
-   * Sends one heartbeat to every member during startup, and waits at most 2 s.
-   *
-   * @throws IOException if a member rejects this data directory
-   */
+  /** Sends each member a heartbeat and waits up to 2 s. Throws if one rejects this directory. */
   public void sendAtStartup() throws IOException {
     admission.admitIfSoleVoter(peers.majority());
     List<CompletableFuture<String>> errors = new ArrayList<>();
@@ -125,11 +117,7 @@ public final class PeerHeartbeats {
     }
   }
 
-  /**
-   * Sends a heartbeat to every member that has none in flight.
-   *
-   * @param replyAgeMax members that replied within this time are skipped
-   */
+  /** Skips members that have a heartbeat in flight or replied within {@code replyAgeMax}. */
   public void sendToAll(Duration replyAgeMax) {
     long since = System.nanoTime() - replyAgeMax.toNanos();
     for (String member : peers.others()) {
@@ -319,11 +307,7 @@ public final class PeerHeartbeats {
     return !responsive.isEmpty() && notMemberSinceNanos.keySet().containsAll(responsive);
   }
 
-  /**
-   * Sends heartbeats to the given members now.
-   *
-   * @return the replies to these heartbeats that arrived within {@code timeout}; never fails
-   */
+  /** Sends heartbeats now, and returns those of their replies that come in time. Never fails. */
   public CompletableFuture<Map<String, Reply>> poll(Collection<String> names, Duration timeout) {
     Map<String, Reply> replies = new ConcurrentHashMap<>();
     CompletableFuture<?>[] requests =

@@ -56,11 +56,10 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
           refuse(
               call,
               Status.PERMISSION_DENIED,
-              "a node with the certificate of "
-                  + name
-                  + " identifies itself as "
-                  + claimed.get()
-                  + " (expected the same name; check node and tls.cert in its configuration)");
+              String.format(
+                  "a node with the certificate of %s identifies itself as %s (expected the same"
+                      + " name; check node and tls.cert in its configuration)",
+                  name, claimed.get()));
           super.onCancel();
         }
         if (!isRefused) {

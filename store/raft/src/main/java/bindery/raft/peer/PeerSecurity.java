@@ -29,10 +29,7 @@ public record PeerSecurity(Optional<PeerTls> tls, PeerTls.ExpectedMembers expect
   public static final PeerSecurity PLAINTEXT =
       new PeerSecurity(Optional.empty(), endpoint -> Set.of());
 
-  /**
-   * Returns a copy that also accepts the given node at a member's address, in order to replace that
-   * member.
-   */
+  /** Returns a copy that also accepts a node at the address of the member that it replaces. */
   PeerSecurity alsoExpecting(String joiningName) {
     return new PeerSecurity(
         tls,

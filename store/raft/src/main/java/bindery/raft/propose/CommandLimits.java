@@ -7,11 +7,7 @@ import bindery.log.v1.Item;
 import bindery.store.model.EntryLimits;
 import java.util.Optional;
 
-/**
- * Checks a command's size and level before it is proposed.
- *
- * @param levelSupported the highest cluster level that this version supports
- */
+/** Checks a command's size, and that this version supports its level, before it is proposed. */
 public record CommandLimits(int levelSupported) {
   /** The maximum size of an encoded command. */
   public static final int COMMAND_BYTES_MAX = 256 << 10;
@@ -30,11 +26,8 @@ public record CommandLimits(int levelSupported) {
     }
     if (size > COMMAND_BYTES_MAX) {
       return Optional.of(
-          "the command is too large: "
-              + size
-              + " bytes (expected at most "
-              + COMMAND_BYTES_MAX
-              + ")");
+          "the command is too large: %s bytes (expected at most %s)"
+              .formatted(size, COMMAND_BYTES_MAX));
     }
     return checkRules(command);
   }
@@ -46,11 +39,10 @@ public record CommandLimits(int levelSupported) {
   Optional<String> checkRules(Command command) {
     if (command.getLevel() > levelSupported) {
       return Optional.of(
-          "the command requires cluster level "
-              + command.getLevel()
-              + ", which this version does not support (expected at most "
-              + levelSupported
-              + ")");
+          String.format(
+              "the command requires cluster level %s, which this version does not support"
+                  + " (expected at most %s)",
+              command.getLevel(), levelSupported));
     }
     for (Group group : command.getApply().getGroupsList()) {
       for (Item item : group.getItemsList()) {
@@ -58,13 +50,10 @@ public record CommandLimits(int levelSupported) {
         long bytes = (long) exchange.getRelayIdsCount() * exchange.getSerializedSize();
         if (bytes > AMPLIFIED_BYTES_MAX) {
           return Optional.of(
-              "an exchange from source "
-                  + group.getSource()
-                  + " is too large: it is stored once for each relay-ID and would take "
-                  + bytes
-                  + " bytes (expected at most "
-                  + AMPLIFIED_BYTES_MAX
-                  + ")");
+              String.format(
+                  "an exchange from source %s is too large: it is stored once for each relay-ID"
+                      + " and would take %s bytes (expected at most %s)",
+                  group.getSource(), bytes, AMPLIFIED_BYTES_MAX));
         }
       }
     }

@@ -16,10 +16,7 @@ final class FollowerQuota {
    */
   static final Duration STALL_MAX = Duration.ofMillis(500);
 
-  /**
-   * While a follower catches up, the leader admits one byte for this many bytes that the follower
-   * applies.
-   */
+  /** The leader admits one byte for this many that a follower applies while it catches up. */
   private static final int CATCH_UP_RATIO = 2;
 
   /** A follower is too slow if the cluster without it could go this many times as fast. */
@@ -47,11 +44,7 @@ final class FollowerQuota {
     this.positions = positions;
   }
 
-  /**
-   * Records the follower's applied index.
-   *
-   * @param ceiling the highest limit that catching up can earn, so that credit does not pile up
-   */
+  /** Records the applied index. Catch-up credit cannot lift the limit above {@code ceiling}. */
   void report(long index, long roundTrip, long ceiling, long now) {
     long position = positions.positionOf(index);
     if (isAvailable) {
@@ -120,9 +113,7 @@ final class FollowerQuota {
     return appliedIndex;
   }
 
-  /**
-   * Returns the shortest recent round trip, which approximates the network delay without queueing.
-   */
+  /** Returns the shortest recent round trip, roughly the network delay without queueing. */
   long roundTripNanos() {
     return roundTripNanos;
   }

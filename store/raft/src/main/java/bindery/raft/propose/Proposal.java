@@ -78,11 +78,7 @@ final class Proposal {
     }
   }
 
-  /**
-   * Records that the command is about to be sent or appended.
-   *
-   * @return false if it has been withdrawn, and so must not be
-   */
+  /** Call before sending or appending the command. Returns false if it has been withdrawn. */
   synchronized boolean tryStartAttempt() {
     isAttemptRunning = !isWithdrawn;
     return isAttemptRunning;

@@ -361,11 +361,7 @@ public final class ProposalDispatcher implements AutoCloseable {
         });
   }
 
-  /**
-   * Appends a proposal that another member forwarded.
-   *
-   * @param onReply receives the outcome, on any thread
-   */
+  /** Appends another member's proposal. {@code onReply} may be called on any thread. */
   public void appendForwarded(
       ProposeRequest request, Command command, Consumer<ProposeReply> onReply) {
     Optional<String> error = limits.checkRules(command);

@@ -29,10 +29,8 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
   private boolean connected; // confined to the sending thread
 
   /**
-   * Creates a stream without opening it.
-   *
-   * @param onReply called once for each proposal sent
-   * @param onReady called when the stream can accept proposals
+   * Creates a stream without opening it. It calls {@code onReply} once for each proposal sent, and
+   * {@code onReady} when it can accept proposals.
    */
   ProposalStream(
       String leader,
@@ -54,10 +52,8 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
   }
 
   /**
-   * Sends a proposal, unless it has been withdrawn. Call from one thread only, which determines the
-   * order.
-   *
-   * @return false if it was not sent because there is no connection
+   * Sends a proposal, unless it has been withdrawn. Returns false if there is no connection. Call
+   * from one thread only, which determines the order.
    */
   boolean send(Proposal proposal) {
     ClientCallStreamObserver<ProposeRequest> stream = requests;

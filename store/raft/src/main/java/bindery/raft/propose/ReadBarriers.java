@@ -185,11 +185,10 @@ public final class ReadBarriers {
     long entries = Math.max(1, point.revision() - waiters.appliedIndex());
     return new ProposalException(
         ProposalException.Kind.BEHIND,
-        "this node is behind the cluster: after "
-            + timeout.toMillis()
-            + " ms it still had "
-            + Plural.of(entries, "committed entry", "committed entries")
-            + " to apply; use another node until it has caught up");
+        String.format(
+            "this node is behind the cluster: after %s ms it still had %s to apply; use another"
+                + " node until it has caught up",
+            timeout.toMillis(), Plural.of(entries, "committed entry", "committed entries")));
   }
 
   /** Returns the result of the newest successful barrier of either kind, or null. */

@@ -50,12 +50,7 @@ public final class ReadIndex {
     this.timeout = timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX;
   }
 
-  /**
-   * Requests the read index.
-   *
-   * @return the leader's confirmed reply; fails within {@link #TIMEOUT_MAX} if it cannot be
-   *     confirmed
-   */
+  /** Returns the leader's confirmed reply, or fails within {@link #TIMEOUT_MAX}. */
   CompletableFuture<ReadIndexReply> request() {
     Optional<ReadIndexReply> localReply = localResponder.get();
     Map<String, PeerClient> clients = new HashMap<>();

@@ -18,18 +18,17 @@ import java.util.concurrent.CompletableFuture;
 final class ReadIndexQuorum {
   private final CompletableFuture<ReadIndexReply> outcome = new CompletableFuture<>();
 
-  @GuardedBy("this") private final Map<String, ReadIndexReply> replies = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<String, ReadIndexReply> replies = new HashMap<>();
 
-  @GuardedBy("this") private int outstanding;
+  @GuardedBy("this")
+  private int outstanding;
 
   ReadIndexQuorum(int memberCount) {
     outstanding = memberCount;
   }
 
-  /**
-   * Returns the leader's confirmed reply. Fails if all members have replied or failed without
-   * confirming it.
-   */
+  /** Returns the leader's confirmed reply, or fails once no member is left to confirm it. */
   CompletableFuture<ReadIndexReply> outcome() {
     return outcome;
   }

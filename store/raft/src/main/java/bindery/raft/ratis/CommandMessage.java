@@ -19,10 +19,7 @@ public final class CommandMessage implements Message {
   private final byte[] encoded;
   private volatile boolean logged;
 
-  /**
-   * Wraps a command that has no timestamp yet. The caller must not modify {@code encoded}
-   * afterwards.
-   */
+  /** Wraps a command that has no timestamp yet, and takes ownership of {@code encoded}. */
   public CommandMessage(Command command, byte[] encoded) {
     this.command = command;
     this.encoded = encoded;
@@ -41,9 +38,7 @@ public final class CommandMessage implements Message {
     return command.toBuilder().setProposedAtMillis(proposedAtMillis).build();
   }
 
-  /**
-   * Returns the encoding with the timestamp field appended, which parses to {@link #withTimestamp}.
-   */
+  /** Returns the encoding plus the timestamp field, which parses to {@link #withTimestamp}. */
   ByteString encodeWithTimestamp(long proposedAtMillis) {
     int stampSize =
         CodedOutputStream.computeUInt64Size(
@@ -64,10 +59,7 @@ public final class CommandMessage implements Message {
     logged = true;
   }
 
-  /**
-   * Returns whether the command may be in the log; if so, its outcome is unknown until it is
-   * applied.
-   */
+  /** Returns whether the command may be in the log, with an unknown outcome until applied. */
   public boolean mayBeLogged() {
     return logged;
   }

@@ -72,11 +72,7 @@ public final class RatisServer implements Leadership {
     Thread.setDefaultUncaughtExceptionHandler(handler);
   }
 
-  /**
-   * Builds the server without starting it.
-   *
-   * @throws IOException if the port cannot be bound or the directory cannot be used
-   */
+  /** Builds the server without starting it. Throws if the port or the directory is unusable. */
   public static RatisServer create(
       ReplicaOptions options,
       DataDirectory directory,
@@ -141,13 +137,11 @@ public final class RatisServer implements Leadership {
       server.start();
     } catch (IOException | RuntimeException e) {
       throw new IOException(
-          "cannot start the Raft server (Ratis) with the log in "
-              + directory
-              + ": "
-              + FutureFailure.root(e)
-              + "; if files are damaged, replace the member with one that has a new name and an"
-              + " empty data directory (bindery member replace); the other members keep running"
-              + " meanwhile",
+          String.format(
+              "cannot start the Raft server (Ratis) with the log in %s: %s; if files are damaged,"
+                  + " replace the member with one that has a new name and an empty data directory"
+                  + " (bindery member replace); the other members keep running meanwhile",
+              directory, FutureFailure.root(e)),
           e);
     }
   }
@@ -232,10 +226,8 @@ public final class RatisServer implements Leadership {
   }
 
   /**
-   * Changes the Raft configuration. Ratis first catches up new members, for as long as they make
-   * progress.
-   *
-   * @param before the expected current members; the change fails if they differ
+   * Changes the Raft configuration, or fails if the current members differ from {@code before}.
+   * Ratis first catches up new members, for as long as they make progress.
    */
   public CompletableFuture<RaftClientReply> setMembers(List<Member> before, List<Member> after) {
     SetConfigurationRequest.Arguments change =
@@ -294,10 +286,8 @@ public final class RatisServer implements Leadership {
   }
 
   /**
-   * Makes Ratis install the checkpoint that this follower has fetched, as the leader's next
-   * notification would. Does nothing while no other node is known to lead.
-   *
-   * @param index the last entry that the checkpoint contains
+   * Makes Ratis install this follower's fetched checkpoint, which ends at {@code index}, as the
+   * leader's next notification would. Does nothing while no other node is known to lead.
    */
   public void installFetchedCheckpoint(long index) throws IOException {
     RaftServer.Division division = division();

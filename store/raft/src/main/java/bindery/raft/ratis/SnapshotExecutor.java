@@ -43,10 +43,8 @@ final class SnapshotExecutor {
   }
 
   /**
-   * Flushes the store and purges the log.
-   *
-   * @param timeout when the returned future fails; a flush that has begun continues
-   * @return the last entry that the snapshot covers
+   * Flushes the store, purges the log and returns the last entry that the snapshot covers. The
+   * future fails after the timeout, but a flush that has begun continues.
    */
   CompletableFuture<Long> take(Duration timeout) {
     return CompletableFuture.supplyAsync(this::takeNow, worker)

@@ -37,10 +37,7 @@ public final class ApplyMarkerFile {
     interruptedRuns = interruptedIndex == 0 ? 0 : buffer.getLong(COUNT_OFFSET);
   }
 
-  /**
-   * Opens the file at startup, and logs an error if several consecutive runs ended in the same
-   * entry.
-   */
+  /** Opens the file at startup. Logs an error if several runs in a row ended in one entry. */
   public static ApplyMarkerFile open(Path dataDirectory) throws IOException {
     ApplyMarkerFile marker = new ApplyMarkerFile(map(dataDirectory));
     if (marker.interruptedRuns > 1) {

@@ -55,13 +55,17 @@ public final class CheckpointProvider {
   private final Path tmp;
   private final SecureRandom random = new SecureRandom();
 
-  @GuardedBy("this") private final Map<Long, Transfer> transfers = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Long, Transfer> transfers = new HashMap<>();
 
-  @GuardedBy("this") private boolean hasReleased;
+  @GuardedBy("this")
+  private boolean hasReleased;
 
-  @GuardedBy("this") private long releasedNanos;
+  @GuardedBy("this")
+  private long releasedNanos;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /** Creates checkpoints under {@code tmp}, which must be on the store's file system. */
   public CheckpointProvider(
@@ -96,20 +100,13 @@ public final class CheckpointProvider {
     }
   }
 
-  /**
-   * Creates a checkpoint.
-   *
-   * @throws RefusedException if this store is too far behind, or too many are open
-   */
+  /** Creates a checkpoint, or refuses if this store is too far behind or too many are open. */
   public Checkpoint open(OpenCheckpoint request) throws RefusedException, IOException {
     long applied = appliedIndex.getAsLong();
     if (applied < request.getIndexMin()) {
       throw new RefusedException(
-          "that member has applied the log only up to entry "
-              + applied
-              + " (expected at least "
-              + request.getIndexMin()
-              + ")");
+          "that member has applied the log only up to entry %s (expected at least %s)"
+              .formatted(applied, request.getIndexMin()));
     }
     long id;
     Path directory;
@@ -118,11 +115,8 @@ public final class CheckpointProvider {
         throw new RefusedException(
             closed
                 ? "that member is stopping"
-                : "that member is already sending "
-                    + Plural.of(transfers.size(), "checkpoint")
-                    + " (limit "
-                    + OPEN_MAX
-                    + ")");
+                : "that member is already sending %s (limit %s)"
+                    .formatted(Plural.of(transfers.size(), "checkpoint"), OPEN_MAX));
       }
       id = random.nextLong() >>> 1;
       directory = tmp.resolve("lent-" + Long.toHexString(id));
@@ -178,11 +172,7 @@ public final class CheckpointProvider {
     return UnsafeByteOperations.unsafeWrap(digest.digest());
   }
 
-  /**
-   * Reads one chunk of a checkpoint file; empty at the end of the file.
-   *
-   * @throws RefusedException if the checkpoint or the file does not exist
-   */
+  /** Reads a chunk, which is empty at the file's end. Refuses an unknown checkpoint or file. */
   public Chunk fetch(FetchChunk request) throws RefusedException, IOException {
     Path file;
     synchronized (this) {

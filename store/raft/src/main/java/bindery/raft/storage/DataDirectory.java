@@ -61,10 +61,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates the directory if necessary, locks it and verifies its owner.
-   *
-   * @throws IOException if it is in use, belongs to another cluster or node, or has data but no
-   *     marker; the message gives the remedy
+   * Creates the directory if necessary and locks it. Throws, with the remedy in the message, if it
+   * is in use, belongs to another cluster or node, or has data but no marker.
    */
   public static DataDirectory open(Path root, String cluster, String node) throws IOException {
     try {
@@ -72,13 +70,10 @@ public final class DataDirectory implements AutoCloseable {
     } catch (FileSystemException e) {
       String reason = e instanceof AccessDeniedException ? "permission denied" : e.getReason();
       throw new IOException(
-          "cannot use the data directory "
-              + root
-              + ": "
-              + e.getFile()
-              + ": "
-              + (reason == null ? e.getClass().getSimpleName() : reason)
-              + " (expected a directory that this user can write to or create)",
+          String.format(
+              "cannot use the data directory %s: %s: %s (expected a directory that this user can"
+                  + " write to or create)",
+              root, e.getFile(), reason == null ? e.getClass().getSimpleName() : reason),
           e);
     }
   }
@@ -120,11 +115,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
-   * Records that this process uses the directory.
-   *
-   * @throws IOException if it already does
-   */
+  /** Records that this process uses the directory, or throws if it already does. */
   static void claim(Path realPath) throws IOException {
     if (!LOCKED.add(realPath)) {
       throw inUseError(realPath, ProcessHandle.current().pid() + " (this process)");
@@ -137,11 +128,8 @@ public final class DataDirectory implements AutoCloseable {
 
   static IOException inUseError(Path root, String pid) {
     return new IOException(
-        "the data directory "
-            + root
-            + " is in use by process "
-            + pid
-            + "; stop that process first");
+        "the data directory %s is in use by process %s; stop that process first"
+            .formatted(root, pid));
   }
 
   private static void restrictPermissions(Path root) {
@@ -206,15 +194,10 @@ public final class DataDirectory implements AutoCloseable {
   private static IOException wrongOwnerError(
       Path root, String kind, String stored, String expected) {
     return new IOException(
-        "the data directory "
-            + root
-            + " belongs to "
-            + kind
-            + " "
-            + stored
-            + " (expected "
-            + expected
-            + "); give each node its own data directory");
+        String.format(
+            "the data directory %s belongs to %s %s (expected %s); give each node its own data"
+                + " directory",
+            root, kind, stored, expected));
   }
 
   public Path path() {

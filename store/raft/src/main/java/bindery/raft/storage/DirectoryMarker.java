@@ -67,11 +67,7 @@ public record DirectoryMarker(
     return new DirectoryMarker(cluster, node, group, directoryId, state, index);
   }
 
-  /**
-   * Reads the marker; empty if there is none.
-   *
-   * @throws IOException if it is unreadable, corrupt, or of a newer format
-   */
+  /** Reads the marker, if any. Throws if it is unreadable, corrupt or of a newer format. */
   public static Optional<DirectoryMarker> read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(FILE);
     String text;
@@ -110,12 +106,8 @@ public record DirectoryMarker(
       int version = Integer.parseInt(first.substring(FORMAT.length() + 1));
       if (version > VERSION) {
         throw new IOException(
-            file
-                + " has format version "
-                + version
-                + " (this version of Bindery supports "
-                + VERSION
-                + "); run a newer version");
+            "%s has format version %s (this version of Bindery supports %s); run a newer version"
+                .formatted(file, version, VERSION));
       }
     }
   }

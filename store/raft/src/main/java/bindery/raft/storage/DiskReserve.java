@@ -33,11 +33,7 @@ public final class DiskReserve {
     file = dataDirectory.resolve("reserve");
   }
 
-  /**
-   * Creates the reserve file unless it exists.
-   *
-   * @throws IOException if too little space is free, or the write fails
-   */
+  /** Creates the reserve file unless it exists. Throws if too little space is free. */
   public void allocate() throws IOException {
     long free = Files.getFileStore(dataDirectory).getUsableSpace();
     if (free < FREE_BYTES_MIN) {
@@ -59,13 +55,10 @@ public final class DiskReserve {
   }
 
   public static String lowSpaceMessage(Path dataDirectory, long free) {
-    return "the disk of the data directory "
-        + dataDirectory
-        + " has only "
-        + Plural.of(free, "byte")
-        + " free (expected at least "
-        + FREE_BYTES_MIN
-        + "); free disk space, then start this node again";
+    return String.format(
+        "the disk of the data directory %s has only %s free (expected at least %s); free disk"
+            + " space, then start this node again",
+        dataDirectory, Plural.of(free, "byte"), FREE_BYTES_MIN);
   }
 
   /** Deletes the reserve file if it exists. Thread-safe. */

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 public final class KnownMembers {
   private final Path file;
 
-  @GuardedBy("this") private final Map<String, Bytes> directoryIds;
+  @GuardedBy("this")
+  private final Map<String, Bytes> directoryIds;
 
   private KnownMembers(Path file, Map<String, Bytes> directoryIds) {
     this.file = file;
@@ -32,12 +33,10 @@ public final class KnownMembers {
         int space = line.lastIndexOf(' ');
         if (space < 1) {
           throw new IOException(
-              "corrupt file "
-                  + file
-                  + ": invalid line \""
-                  + line
-                  + "\" (expected a member name and its data directory ID)"
-                  + DirectoryMarker.REMEDY);
+              String.format(
+                  "corrupt file %s: invalid line \"%s\" (expected a member name and its data"
+                      + " directory ID)%s",
+                  file, line, DirectoryMarker.REMEDY));
         }
         directoryIds.put(line.substring(0, space), Bytes.parseHex(line.substring(space + 1)));
       }
@@ -50,10 +49,7 @@ public final class KnownMembers {
     return new KnownMembers(file, directoryIds);
   }
 
-  /**
-   * Returns whether the id matches the member's recorded one. The first id seen for a name is
-   * recorded durably.
-   */
+  /** Returns whether the id is the first one seen for this name, which is recorded durably. */
   public synchronized boolean recognize(String name, Bytes directoryId) throws IOException {
     Bytes recorded = directoryIds.get(name);
     if (recorded != null) {
@@ -75,7 +71,8 @@ public final class KnownMembers {
     }
   }
 
-  @GuardedBy("this") private void write() throws IOException {
+  @GuardedBy("this")
+  private void write() throws IOException {
     StringBuilder text = new StringBuilder();
     directoryIds.forEach(
         (name, directoryId) ->

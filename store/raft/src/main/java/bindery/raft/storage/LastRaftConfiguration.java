@@ -30,11 +30,7 @@ public record LastRaftConfiguration(
     learners = List.copyOf(learners);
   }
 
-  /**
-   * Reads Ratis's configuration file and the log, which may contain a newer configuration.
-   *
-   * @throws IOException if neither contains one
-   */
+  /** Reads the newest configuration from Ratis's file and the log. Throws if neither has one. */
   public static LastRaftConfiguration read(Path logDirectory, RaftLogFiles log) throws IOException {
     LogEntryProto[] last = {readConfigurationFile(logDirectory)};
     var unused =

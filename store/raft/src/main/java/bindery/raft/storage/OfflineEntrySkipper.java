@@ -103,22 +103,16 @@ public final class OfflineEntrySkipper {
     SkippedEntries.Entry entry = text.contains(":") ? parseName(text) : findInLog(text);
     if (entry.index() <= applied) {
       throw new IOException(
-          "the store in "
-              + directory.store()
-              + " has already applied entry "
-              + entry.index()
-              + " (expected an index above "
-              + applied
-              + ")");
+          "the store in %s has already applied entry %s (expected an index above %s)"
+              .formatted(directory.store(), entry.index(), applied));
     }
     if (OfflineStoreCopier.hasPartialEntry(directory.store())) {
       throw new IOException(
-          "the store in "
-              + directory.store()
-              + " has partly applied the entry after "
-              + applied
-              + ", which other members may not have done; skip the entry on the other members and"
-              + " start them, then replace this member (bindery member replace)");
+          String.format(
+              "the store in %s has partly applied the entry after %s, which other members may not"
+                  + " have done; skip the entry on the other members and start them, then replace"
+                  + " this member (bindery member replace)",
+              directory.store(), applied));
     }
     SkippedEntries.read(directory.path()).add(directory.path(), entry);
     return entry.toString();

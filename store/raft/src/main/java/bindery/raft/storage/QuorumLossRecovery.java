@@ -91,11 +91,8 @@ public final class QuorumLossRecovery {
     try (StoppedDataDirectory survivor = StoppedDataDirectory.open(dataDirectory)) {
       if (target.dataDirectory().toAbsolutePath().normalize().startsWith(survivor.path())) {
         throw new IOException(
-            "the new data directory "
-                + target.dataDirectory()
-                + " is inside "
-                + survivor.path()
-                + " (expected a directory outside it)");
+            "the new data directory %s is inside %s (expected a directory outside it)"
+                .formatted(target.dataDirectory(), survivor.path()));
       }
       return new QuorumLossRecovery(survivor).recover(lost, target);
     }
@@ -147,12 +144,11 @@ public final class QuorumLossRecovery {
     }
     if (members.canElectWithout(lost)) {
       throw new IOException(
-          "recovery is not needed: without "
-              + lost
-              + ", a majority of "
-              + members.voters().stream().map(Member::name).toList()
-              + " remains and can elect a leader (expected a permanently lost majority). Start the"
-              + " remaining members, and replace the lost ones (bindery member replace)");
+          String.format(
+              "recovery is not needed: without %s, a majority of %s remains and can elect a leader"
+                  + " (expected a permanently lost majority). Start the remaining members, and"
+                  + " replace the lost ones (bindery member replace)",
+              lost, members.voters().stream().map(Member::name).toList()));
     }
   }
 
@@ -169,11 +165,8 @@ public final class QuorumLossRecovery {
     }
     if (!Member.isName(node) || !Member.isName(cluster)) {
       throw new IOException(
-          "invalid node name "
-              + node
-              + " or cluster name "
-              + cluster
-              + " (expected 1 to 64 letters, digits, . _ -)");
+          "invalid node name %s or cluster name %s (expected 1 to 64 letters, digits, . _ -)"
+              .formatted(node, cluster));
     }
   }
 
@@ -235,15 +228,8 @@ public final class QuorumLossRecovery {
     long usable = Files.getFileStore(target).getUsableSpace();
     if (usable < needed) {
       throw new IOException(
-          "the disk of "
-              + target
-              + " has only "
-              + Plural.of(usable, "byte")
-              + " free (expected at least "
-              + needed
-              + ", for a copy of "
-              + sourceStore
-              + ")");
+          "the disk of %s has only %s free (expected at least %s, for a copy of %s)"
+              .formatted(target, Plural.of(usable, "byte"), needed, sourceStore));
     }
   }
 
@@ -267,11 +253,8 @@ public final class QuorumLossRecovery {
     }
     if (!report.errors().isEmpty()) {
       throw new StoreException(
-          "the store in "
-              + survivor.path()
-              + " is inconsistent: "
-              + String.join("; ", report.errors())
-              + "; use another member's data directory, or a snapshot");
+          "the store in %s is inconsistent: %s; use another member's data directory, or a snapshot"
+              .formatted(survivor.path(), String.join("; ", report.errors())));
     }
     Bytes incarnation = SnapshotRestore.bootstrap(dataDirectory, cluster, node);
     return new RecoveryResult(
@@ -282,11 +265,10 @@ public final class QuorumLossRecovery {
     AppliedIndex flushed = openStore.applied();
     if (log.first() > flushed.index() + 1) {
       warnings.add(
-          "the store ends at entry "
-              + flushed.index()
-              + " and the Raft log begins at entry "
-              + log.first()
-              + "; the entries in between are missing, so the log was not replayed");
+          String.format(
+              "the store ends at entry %s and the Raft log begins at entry %s; the entries in"
+                  + " between are missing, so the log was not replayed",
+              flushed.index(), log.first()));
       return 0;
     }
     Replay replay = new Replay(openStore, flushed, SkippedEntries.read(survivor.path()));
@@ -297,11 +279,10 @@ public final class QuorumLossRecovery {
     damage.ifPresent(
         description ->
             warnings.add(
-                "the Raft log is damaged ("
-                    + description
-                    + "); it was replayed up to entry "
-                    + openStore.applied().index()
-                    + ", and later entries are lost"));
+                String.format(
+                    "the Raft log is damaged (%s); it was replayed up to entry %s, and later"
+                        + " entries are lost",
+                    description, openStore.applied().index())));
     return replay.appliedCount;
   }
 
@@ -322,14 +303,10 @@ public final class QuorumLossRecovery {
       long index = entry.getIndex();
       if (index == flushed.index() && entry.getTerm() != flushed.term()) {
         mismatch =
-            "entry "
-                + index
-                + " has term "
-                + entry.getTerm()
-                + " in the Raft log but term "
-                + flushed.term()
-                + " in the store; the store is another member's checkpoint, so the log was not"
-                + " replayed";
+            String.format(
+                "entry %s has term %s in the Raft log but term %s in the store; the store is"
+                    + " another member's checkpoint, so the log was not replayed",
+                index, entry.getTerm(), flushed.term());
       }
       if (mismatch != null || index <= flushed.index()) {
         return;

@@ -74,11 +74,7 @@ public final class RaftLogFiles {
     }
   }
 
-  /**
-   * Looks for a torn write at the end of the open segment, which {@link #last} then ignores.
-   *
-   * @throws IOException if the segment has other damage
-   */
+  /** Makes {@link #last} ignore a torn tail of the open segment. Throws on other damage. */
   public void inspectTail() throws IOException {
     for (Segment segment : segments) {
       TornTailRepair.Tear found =
@@ -173,10 +169,8 @@ public final class RaftLogFiles {
   }
 
   /**
-   * Passes each entry from {@code from} on to the consumer, and stops at the first damage, which a
-   * crashed machine may have left.
-   *
-   * @return a description of the damage, if any
+   * Passes each entry from {@code from} on to the consumer. Stops at the first damage, which a
+   * crashed machine may have left, and returns its description.
    */
   Optional<String> read(long from, Consumer<LogEntryProto> consumer) {
     long[] next = {-1};
@@ -203,12 +197,8 @@ public final class RaftLogFiles {
       }
       if (last != null && next[0] != last + 1) {
         return Optional.of(
-            segment.file().getFileName()
-                + ": the segment ends before entry "
-                + next[0]
-                + " (expected entries up to "
-                + last
-                + ")");
+            "%s: the segment ends before entry %s (expected entries up to %s)"
+                .formatted(segment.file().getFileName(), next[0], last));
       }
     }
     return Optional.empty();

@@ -41,11 +41,7 @@ public record SkippedEntries(List<Entry> entries) {
       return new Entry(index, term, Bytes.wrap(digest.digest()));
     }
 
-    /**
-     * Parses the output of {@link #toString}.
-     *
-     * @throws IllegalArgumentException if the text is malformed
-     */
+    /** Parses the output of {@link #toString}, or throws {@link IllegalArgumentException}. */
     static Entry parse(String text) {
       String[] parts = text.split(":", -1);
       if (parts.length != 3 || parts[2].length() != 64) {
@@ -65,11 +61,7 @@ public record SkippedEntries(List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
-  /**
-   * Reads the file; a missing file means no entries.
-   *
-   * @throws IOException if it is unreadable or corrupt
-   */
+  /** Reads the file, and throws if it is corrupt. A missing file means no entries. */
   public static SkippedEntries read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(FILE);
     try {

@@ -50,11 +50,7 @@ public final class SnapshotFile {
 
   public record Manifest(String cluster, AppliedIndex applied) {}
 
-  /**
-   * Writes a snapshot, and leaves {@code out} open.
-   *
-   * @param store a checkpoint that does not change meanwhile
-   */
+  /** Writes a checkpoint, which must not change meanwhile, and leaves {@code out} open. */
   public static void write(Path store, Manifest manifest, OutputStream out) throws IOException {
     Sha256TrailerOutput hashed = new Sha256TrailerOutput(out);
     // Buffered, because the deflater writes small pieces.
@@ -88,11 +84,8 @@ public final class SnapshotFile {
   }
 
   /**
-   * Verifies a snapshot's hash and then unpacks it.
-   *
-   * @param target created if missing; must be empty
-   * @throws IOException if the target is not empty, the file is not an intact snapshot, or I/O
-   *     fails; anything unpacked is deleted
+   * Verifies a snapshot's hash and then unpacks it into {@code target}, which must be empty or
+   * missing. On any failure, it deletes what it has unpacked.
    */
   public static Manifest unpack(Path file, Path target) throws IOException {
     Path directory = target.toAbsolutePath().normalize(); // entries must stay inside it

@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives read-only access to a stopped node's data directory, and keeps the node from starting until
- * it is closed.
- */
+/** Reads a stopped node's data directory. The node cannot start until this is closed. */
 final class StoppedDataDirectory implements AutoCloseable {
   private final Path root;
   private final DirectoryMarker marker;

@@ -119,23 +119,14 @@ public final class StoreRepair {
     return recentRepairs().size() >= REPAIRS_MAX;
   }
 
-  /**
-   * Checks that another repair is worthwhile.
-   *
-   * @throws IOException if the store was repaired too often
-   */
+  /** Throws if the store was repaired so often that another repair is not worthwhile. */
   public void checkNotRepeated() throws IOException {
     if (isRepeated()) {
       throw new IOException(
-          "the store in "
-              + directory.store()
-              + " is damaged again, after "
-              + REPAIRS_MAX
-              + " repairs within "
-              + WINDOW.toDays()
-              + " days; replace the disk and the member (bindery member replace), or delete "
-              + repairsFile()
-              + " to repair it once more");
+          String.format(
+              "the store in %s is damaged again, after %s repairs within %s days; replace the disk"
+                  + " and the member (bindery member replace), or delete %s to repair it once more",
+              directory.store(), REPAIRS_MAX, WINDOW.toDays(), repairsFile()));
     }
   }
 

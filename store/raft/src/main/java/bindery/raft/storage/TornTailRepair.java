@@ -46,11 +46,7 @@ final class TornTailRepair {
     this.entryBytesMax = entryBytesMax;
   }
 
-  /**
-   * Describes a torn tail.
-   *
-   * @param entries the number of intact entries before it
-   */
+  /** Describes a torn tail that follows {@code entries} intact entries. */
   record Tear(Path segment, int offset, int written, int entries) {
     void truncate() throws IOException {
       LOG.warn(
@@ -66,11 +62,7 @@ final class TornTailRepair {
     }
   }
 
-  /**
-   * Finds a torn tail, and changes nothing. Reads the whole segment into memory.
-   *
-   * @throws IOException if the segment has other damage, or I/O fails
-   */
+  /** Reads the whole segment into memory to find a torn tail. Throws on any other damage. */
   static Optional<Tear> find(Path segment, int entryBytesMax) throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
     TornTailRepair tail = new TornTailRepair(bytes, entryBytesMax);
@@ -89,13 +81,10 @@ final class TornTailRepair {
     }
     if (!tail.hasZeroSector(offset, written) && !tail.endsPastFile(offset)) {
       throw new IOException(
-          "the Raft log segment "
-              + segment
-              + " is damaged at byte "
-              + offset
-              + " of "
-              + written
-              + ", so entries that this node acknowledged may be lost");
+          String.format(
+              "the Raft log segment %s is damaged at byte %s of %s, so entries that this node"
+                  + " acknowledged may be lost",
+              segment, offset, written));
     }
     return Optional.of(new Tear(segment, offset, written, entries));
   }

@@ -70,20 +70,12 @@ public final class DiskMonitor implements AutoCloseable {
     LOW
   }
 
-  /**
-   * A disk problem.
-   *
-   * @param text states what was measured, what was expected and what to do
-   */
+  /** The text states what was measured, what was expected and what to do. */
   public record Problem(Kind kind, String text) {}
 
   private record SlowProbe(long endedNanos, long durationNanos) {}
 
-  /**
-   * Creates a monitor without starting it.
-   *
-   * @param freeBytesMin the minimum free space in bytes; 0 disables the check
-   */
+  /** Creates a monitor without starting it. A {@code freeBytesMin} of 0 disables that check. */
   public DiskMonitor(
       DiskProbe probe,
       String node,
@@ -104,11 +96,7 @@ public final class DiskMonitor implements AutoCloseable {
         worker.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Starts watching log writes.
-   *
-   * @param unsynced supplies the oldest entry that is not fsynced yet, or -1
-   */
+  /** Starts watching log writes. The supplier gives the oldest entry not yet fsynced, or -1. */
   public void watchLog(LongSupplier unsynced) {
     oldestUnsyncedIndex = unsynced;
   }
@@ -187,12 +175,11 @@ public final class DiskMonitor implements AutoCloseable {
       return Optional.of(
           new Problem(
               Kind.LOW,
-              "the disk of this node's data directory has only "
-                  + mebibytes(free)
-                  + " free (expected at least "
-                  + mebibytes(freeBytesMin)
-                  + ", set by raft.free-space-min); free disk space, because the node exits when"
-                  + " the disk is full"));
+              String.format(
+                  "the disk of this node's data directory has only %s free (expected at least %s,"
+                      + " set by raft.free-space-min); free disk space, because the node exits"
+                      + " when the disk is full",
+                  mebibytes(free), mebibytes(freeBytesMin))));
     }
     SlowProbe last = lastSlowProbe;
     if (last != null && now - last.endedNanos() <= SLOW_FOR.toNanos()) {

@@ -28,10 +28,7 @@ public final class PeriodicBarrierTask implements PeriodicTask {
     this.barriers = barriers;
   }
 
-  /**
-   * Returns whether a barrier has succeeded, which implies that this node is admitted and knows the
-   * time.
-   */
+  /** Returns whether a barrier has succeeded, so this node is admitted and knows the time. */
   public boolean hasSucceeded() {
     return appliedIndex >= 0;
   }

@@ -10,10 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Triggers a Raft snapshot when the log has grown by the configured size or the interval has
- * passed.
- */
+/** Triggers a Raft snapshot after the configured log growth or interval. */
 public final class SnapshotTask implements PeriodicTask {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTask.class);
   // During a checkpoint transfer the log may grow to this multiple of its usual size, or to this

@@ -37,9 +37,7 @@ final class AttributeUpdater {
     this.now = now;
   }
 
-  /**
-   * Returns true if the exchange came through a line to which the binding's leases did not move.
-   */
+  /** Returns true if the binding's leases did not move to the line of this exchange. */
   boolean isFromOtherLine(BindingRecord binding) {
     if (!rules.storesLinePerLease()
         || !exchange.relayed()

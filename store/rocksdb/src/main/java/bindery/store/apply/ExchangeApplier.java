@@ -63,11 +63,8 @@ final class ExchangeApplier {
   }
 
   /**
-   * Creates the applier for one entry.
-   *
-   * @param rehomer first moves the leases that an exchange touches, while a re-homing job is
-   *     pending; otherwise null
-   * @param now cluster time, in seconds since 2000
+   * Creates the applier for one entry at cluster time {@code now}, in seconds since 2000. While a
+   * re-homing job is pending, {@code rehomer} first moves the leases that an exchange touches.
    */
   ExchangeApplier(
       Overlay overlay,
@@ -85,11 +82,7 @@ final class ExchangeApplier {
     this.now = now;
   }
 
-  /**
-   * Applies an exchange.
-   *
-   * @return null if it was accepted in full
-   */
+  /** Applies an exchange, and returns null if it was accepted in full. */
   ItemResult.@Nullable Builder apply(
       ExchangePrefetcher prefetcher, int item, ItemOrigin origin, CurrentStateRule current) {
     try {
@@ -194,9 +187,7 @@ final class ExchangeApplier {
     return decisions;
   }
 
-  /**
-   * Finds the lease's holder. Usually that is the binding the hint points to, which saves a read.
-   */
+  /** Finds the lease's holder. The hint usually points to it, which saves a read. */
   private void findHolder(LeaseDecision decision, @Nullable Duid client, OptionalInt link) {
     LeaseKey key = decision.update.key();
     if (client != null && link.isPresent()) {

@@ -113,11 +113,8 @@ final class ExchangeSizeCheck {
     if (growth.leases > 0 && binding.leases().size() + growth.leases > BindingRecord.LEASES_MAX) {
       throw new RejectedItemException(
           RejectReason.TOO_MANY_LEASES,
-          "the binding of "
-              + binding.key()
-              + " would have too many leases (expected at most "
-              + BindingRecord.LEASES_MAX
-              + ")");
+          "the binding of %s would have too many leases (expected at most %s)"
+              .formatted(binding.key(), BindingRecord.LEASES_MAX));
     }
     long before = binding.rowBytes();
     long bytes =
@@ -129,13 +126,10 @@ final class ExchangeSizeCheck {
     if (bytes > limits.bindingBytes() && bytes > before) {
       throw new RejectedItemException(
           RejectReason.TOO_LARGE,
-          "the binding of "
-              + binding.key()
-              + " would use "
-              + bytes
-              + " bytes in the store, including one copy per relay-ID (expected at most "
-              + limits.bindingBytes()
-              + "); send fewer leases, options or relay-IDs");
+          String.format(
+              "the binding of %s would use %s bytes in the store, including one copy per relay-ID"
+                  + " (expected at most %s); send fewer leases, options or relay-IDs",
+              binding.key(), bytes, limits.bindingBytes()));
     }
     return bytes;
   }

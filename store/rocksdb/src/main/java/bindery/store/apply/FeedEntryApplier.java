@@ -134,10 +134,8 @@ final class FeedEntryApplier {
   }
 
   /**
-   * Applies a group.
-   *
-   * @param first index of the first item to apply
-   * @param onFull called with the next item's index when the overlay is full
+   * Applies a group from item {@code first} on. Calls {@code onFull} with the next item's index
+   * when the overlay is full.
    */
   private GroupResult applyGroup(Group group, int first, IntConsumer onFull) {
     Source.Builder source = sessions.findSource(group.getSource());
@@ -169,11 +167,8 @@ final class FeedEntryApplier {
     if (first == 0 && group.getFirstSequence() > last + 1) {
       return resendAfter(
           last,
-          "gap in the feeder's sequence numbers: the batch starts at "
-              + group.getFirstSequence()
-              + " (expected "
-              + (last + 1)
-              + ")");
+          "gap in the feeder's sequence numbers: the batch starts at %s (expected %s)"
+              .formatted(group.getFirstSequence(), last + 1));
     }
     if (first == 0 && isOutdated(group, source, last)) {
       return resendAfter(
@@ -354,10 +349,7 @@ final class FeedEntryApplier {
         "the item is empty (expected an exchange, begin_sync, end_sync or alive)");
   }
 
-  /**
-   * A source that never syncs is complete after its first exchange; one that syncs, after its first
-   * sync.
-   */
+  /** A source is complete after its first sync or, if it never syncs, its first exchange. */
   private void markFedUnlessSyncing(Source.Builder source) {
     if (!source.getFed() && !source.getPartlyFed() && !FeederSessions.hasOpenSync(source)) {
       markFed(source);
@@ -369,10 +361,7 @@ final class FeedEntryApplier {
     source.setFed(true).setPartlyFed(false);
   }
 
-  /**
-   * Starts a sweep of the leases that were not marked since this feeder's sync began, unless the
-   * sync was incomplete.
-   */
+  /** After a complete sync, starts a sweep of the leases not marked since that sync began. */
   private ItemResult.@Nullable Builder endSync(
       Source.Builder source, Feeder.Builder feeder, boolean isIncomplete) {
     if (!feeder.getSyncOpen()) {

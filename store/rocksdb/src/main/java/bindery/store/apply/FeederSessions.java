@@ -78,10 +78,7 @@ public final class FeederSessions {
     return sources;
   }
 
-  /**
-   * Opens a session. The stored epoch resumes, a higher one restarts the sequence, and a lower one
-   * is fenced.
-   */
+  /** The stored epoch resumes, a higher one restarts the sequence, and a lower one is fenced. */
   OpenResult open(OpenSession request, long index, RowBatch batch) throws RefusedException {
     Source.Builder source = findSource(request.getSource());
     Feeder.Builder feeder = source == null ? null : findFeeder(source, request.getFeeder());
@@ -110,11 +107,10 @@ public final class FeederSessions {
         writeTo(batch); // saves when the feeders were last seen
         throw new RefusedException(
             Refusal.Code.TOO_MANY_ROWS,
-            "cannot add a feeder: source "
-                + request.getSource()
-                + " has reached the limit of "
-                + Plural.of(limits.feeders(), "feeder")
-                + " active in the last hour; let a restarted feeder reuse its previous name");
+            String.format(
+                "cannot add a feeder: source %s has reached the limit of %s active in the last"
+                    + " hour; let a restarted feeder reuse its previous name",
+                request.getSource(), Plural.of(limits.feeders(), "feeder")));
       }
       feeder = addFeeder(source, request.getFeeder());
     }

@@ -42,11 +42,8 @@ final class JobStepRunner {
   private @Nullable Source sweptSource;
 
   /**
-   * Creates the runner for one entry.
-   *
-   * @param links resolves links with this entry's topology and knows every source
-   * @param sources all sources
-   * @param now cluster time, in seconds since 2000
+   * Creates the runner for one entry at cluster time {@code now}, in seconds since 2000. {@code
+   * links} has this entry's topology; both it and {@code sources} cover every source.
    */
   JobStepRunner(
       RowReader reader,

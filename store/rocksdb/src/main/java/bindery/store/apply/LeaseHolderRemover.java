@@ -41,9 +41,7 @@ final class LeaseHolderRemover {
     this.now = now;
   }
 
-  /**
-   * Removes the matching holders of one lease, and returns the approximate number of rows written.
-   */
+  /** Removes the matching holders of one lease, and returns about how many rows it wrote. */
   int removeFrom(BindingRecord binding, LeaseRecord lease) {
     List<HoldingSource> remaining = new ArrayList<>(lease.holders());
     if (!remaining.removeIf(shouldRemove)) {

@@ -38,12 +38,7 @@ final class LinkChangeApplier {
     this.rules = rules;
   }
 
-  /**
-   * Holds the link that was put or deleted.
-   *
-   * @param after the new topology
-   * @param affected links that leases may leave or move to; may be empty
-   */
+  /** Holds a put or deleted link, the new topology, and any links that may lose or gain leases. */
   record Change(Link link, Topology after, Set<Integer> affected) {}
 
   Change put(PutLink request, RowBatch batch) throws RefusedException {
@@ -109,13 +104,10 @@ final class LinkChangeApplier {
     if (LinkRules.exceedsLimit(link, existing, total, rules)) {
       throw new RefusedException(
           Refusal.Code.TOO_MANY_ROWS,
-          "cannot save link "
-              + link.getName()
-              + ": all links together would have "
-              + total
-              + " prefixes, pools, aliases and subnets (expected at most "
-              + rules.limits().linkParts()
-              + ")");
+          String.format(
+              "cannot save link %s: all links together would have %s prefixes, pools, aliases and"
+                  + " subnets (expected at most %s)",
+              link.getName(), total, rules.limits().linkParts()));
     }
   }
 

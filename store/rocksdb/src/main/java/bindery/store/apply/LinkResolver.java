@@ -55,11 +55,8 @@ public final class LinkResolver {
   private Optional<Link> lastSubnet = Optional.empty();
 
   /**
-   * Creates a resolver.
-   *
-   * @param sources supplies all sources; called at most once, and only for a source that was not
-   *     registered
-   * @param rules select the order of the rules
+   * The level's {@code rules} select the order of resolution. The supplier of all sources is called
+   * at most once, and only for a source that was not registered.
    */
   public LinkResolver(Topology topology, Supplier<List<Source>> sources, LevelRules rules) {
     this.topology = topology;
@@ -239,10 +236,7 @@ public final class LinkResolver {
     return lastSubnet;
   }
 
-  /**
-   * Chooses which hint to store: the later one, unless it is empty or only the earlier one matches
-   * a link.
-   */
+  /** Returns the later hint, unless it is empty or only the earlier one matches a link. */
   LinkHint chooseHint(LinkHint earlier, LinkHint later) {
     if (later.equals(earlier)) {
       return later;
@@ -257,11 +251,8 @@ public final class LinkResolver {
   }
 
   /**
-   * Resolves and sets the link of each lease of an exchange.
-   *
-   * @param decisions the leases, with their stored state looked up
-   * @param hint the exchange's link information
-   * @param relayData the exchange's relay data; may be empty
+   * Sets the link of each lease from its exchange's hint and relay data, which may be empty. The
+   * stored state of the leases must have been looked up.
    */
   void resolve(List<LeaseDecision> decisions, LinkHint hint, Bytes relayData) {
     OptionalInt hinted = isSubnetFirst ? byHint(hint) : OptionalInt.empty();

@@ -58,12 +58,7 @@ public final class LogEntryApplier {
   private final EntryLimits entryLimits;
   private final ClockGuard clock;
 
-  /**
-   * Creates an applier.
-   *
-   * @param jobLimits bounds one job step
-   * @param entryLimits bounds one entry, from the cluster level that enforces these limits
-   */
+  /** The limits bound one job step and, from the cluster level that enforces it, one entry. */
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
     this(jobLimits, entryLimits, new ClockGuard(ClockGuard.JUMP_MIN));
   }
@@ -193,11 +188,8 @@ public final class LogEntryApplier {
       if (source == null || feeder == null) {
         throw new RefusedException(
             Refusal.Code.NOT_FOUND,
-            "no feeder named "
-                + request.getFeeder()
-                + " in source "
-                + request.getSource()
-                + " (see bindery source list)");
+            "no feeder named %s in source %s (see bindery source list)"
+                .formatted(request.getFeeder(), request.getSource()));
       }
       sessions.remove(source, feeder.build());
       sessions.writeTo(batch);

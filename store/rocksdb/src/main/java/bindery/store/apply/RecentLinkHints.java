@@ -7,10 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Remembers the eight most recent distinct link hints of a source, each with an example lease, for
- * diagnostics.
- */
+/** Keeps a source's last eight distinct link hints for diagnostics, each with a sample lease. */
 final class RecentLinkHints {
   static final int HINTS_MAX = 8;
 

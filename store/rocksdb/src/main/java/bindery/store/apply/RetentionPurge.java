@@ -40,12 +40,7 @@ public final class RetentionPurge {
   private int visited;
   private int writes;
 
-  /**
-   * Creates the purge for one step.
-   *
-   * @param sources all sources
-   * @param now cluster time, in seconds since 2000
-   */
+  /** Prepares one step, given all sources and the cluster time in seconds since 2000. */
   RetentionPurge(
       RowReader reader,
       Overlay overlay,

@@ -79,11 +79,7 @@ final class SourceCounters {
     return Arrays.stream(skewsMillis).limit(skewSamples).max();
   }
 
-  /**
-   * Builds the result of {@link SourceObserver#observation}, omitting hints that now match a link.
-   *
-   * @param heartbeatsSince heartbeats before this time are ignored
-   */
+  /** Omits hints that now match a link, and heartbeats before {@code heartbeatsSince}. */
   SourceObservation observation(LinkResolver links, long now, long heartbeatsSince) {
     List<Alive> feeders =
         heartbeats.values().stream()

@@ -22,9 +22,7 @@ public final class SourceLiveness {
     return source.getFollows() && isIdle(source, settings, time);
   }
 
-  /**
-   * Returns true if the source has sent nothing for too long, whether or not it follows a server.
-   */
+  /** Returns true if the source has sent nothing for too long, even if it follows no server. */
   public static boolean isIdle(Source source, Settings settings, ClusterTime time) {
     return StoreSettings.isSilentSince(ClusterTime.ofLastItem(source), settings, time);
   }

@@ -115,11 +115,8 @@ public final class SourceObserver {
   }
 
   /**
-   * Returns the diagnostics of a source.
-   *
-   * @param links resolves hints against the current links
-   * @param now cluster time, in seconds since 2000
-   * @param silentAfterSeconds how long a heartbeat stays valid
+   * Returns a source's diagnostics with the current links at cluster time {@code now}, in seconds
+   * since 2000. A heartbeat stays valid for {@code silentAfterSeconds}.
    */
   public synchronized SourceObservation observation(
       int source, LinkResolver links, long now, long silentAfterSeconds) {

@@ -41,9 +41,7 @@ public final class HistoryCoverage {
     batch.put(MetaKey.TIMELINE_FROM, firstWholeSecond(reader, entry));
   }
 
-  /**
-   * Returns the times for which a {@link LeaseTimeline} is incomplete whatever the sources sent.
-   */
+  /** Returns when a {@link LeaseTimeline} is incomplete, whatever the sources sent. */
   static List<Unknown> unknownTimes(RowReader reader, long now) {
     long start =
         !MetaRowCodec.readRules(reader).provesHistory()
@@ -98,9 +96,7 @@ public final class HistoryCoverage {
     return gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1);
   }
 
-  /**
-   * Returns the start of a lease's period. One that began at a wrong time begins after that gap.
-   */
+  /** Returns the start of a lease's period, moved past the gap if it began at a wrong time. */
   static long periodStart(RowReader reader, LeaseRecord lease, long now) {
     return lease.since() > now && MetaRowCodec.readRules(reader).repairsItself()
         ? Math.min(now, lastGapEnd(reader))

@@ -46,11 +46,7 @@ public final class HistoryCursor implements AutoCloseable {
     return Optional.of(new HistoryCursor(pinned, stored, List.of()));
   }
 
-  /**
-   * Returns the next record, or null at the end.
-   *
-   * @throws StoreException if RocksDB reports an error or the record is corrupt
-   */
+  /** Returns the next record, or null at the end. Throws {@link StoreException} if unreadable. */
   public @Nullable HistoryEntry next() {
     if (stored != null) {
       return stored.next() ? HistoryEntry.decode(stored.value()) : null;

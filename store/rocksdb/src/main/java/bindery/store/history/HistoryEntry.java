@@ -21,10 +21,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decodes one stored lease history record into model types. Methods throw {@link StoreException} if
- * the record is corrupt.
- */
+/** Decodes a stored history record. Methods throw {@link StoreException} if it is corrupt. */
 public record HistoryEntry(HistoryRecord record) {
   public static HistoryEntry decode(byte[] row) {
     return new HistoryEntry(MetaRowCodec.parse("history row", HistoryRecord.parser(), row));

@@ -135,9 +135,7 @@ public final class HistoryWriter {
         .setLength(lease.prefix().length());
   }
 
-  /**
-   * Records an update that came too late to change the lease, and the time that it puts in doubt.
-   */
+  /** Records an update that came too late to change the lease, and the time it puts in doubt. */
   public void addLate(
       LeaseKey lease, @Nullable Duid client, boolean isEnd, long cltt, long since, long until) {
     LateUpdate.Builder late =

@@ -32,9 +32,7 @@ final class RelatedLeaseFinder {
     this.target = target;
   }
 
-  /**
-   * Returns candidates, which may have no row. If there are more than the limit, some are missing.
-   */
+  /** Returns candidates, which may have no row. Above the limit, the result is incomplete. */
   static Set<LeaseKey> find(RowReader reader, Ipv6Prefix target) {
     RelatedLeaseFinder finder = new RelatedLeaseFinder(reader, target);
     Set<Integer> lengths = new TreeSet<>(reader.database().bounds().prefixLengths());

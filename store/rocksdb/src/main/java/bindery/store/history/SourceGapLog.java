@@ -126,9 +126,7 @@ public sealed class SourceGapLog permits Level5GapLog {
         .build();
   }
 
-  /**
-   * Writes a gap for the times that the cluster passes a second time, after its time was set back.
-   */
+  /** Writes a gap for the times that the cluster repeats after its time was set back. */
   public void addRepeated(List<Source.Builder> sources, ClusterTime until, RowBatch batch) {
     sources.forEach(source -> add(source, Reason.MISSED, now, until.unixSeconds()));
     writeTo(batch);

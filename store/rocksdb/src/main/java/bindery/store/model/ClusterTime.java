@@ -11,9 +11,7 @@ import bindery.model.DhcpTime;
  * DhcpTime}).
  */
 public record ClusterTime(long unixMillis) {
-  /**
-   * A smaller step back is only jitter between clocks. A larger one means that time was set back.
-   */
+  /** A smaller step back is jitter between clocks. A larger one means that time was set back. */
   public static final long REWIND_MILLIS_MIN = 60_000;
 
   /**

@@ -65,11 +65,7 @@ public final class LinkRules {
     }
   }
 
-  /**
-   * Refuses a link that has a subnet of another link.
-   *
-   * @param owners returns the link that currently has a subnet
-   */
+  /** Refuses a link that has a subnet which currently belongs to another link. */
   public static void checkSubnets(Link link, Function<SourceSubnet, Optional<Link>> owners)
       throws RefusedException {
     for (SourceSubnet subnet : link.getSubnetsList()) {
@@ -77,13 +73,8 @@ public final class LinkRules {
       if (other.isPresent() && !other.get().getName().equals(link.getName())) {
         throw new RefusedException(
             Refusal.Code.CONFLICT,
-            "subnet "
-                + subnet.getSource()
-                + "/"
-                + subnet.getSubnetId()
-                + " already belongs to link "
-                + other.get().getName()
-                + "; remove it from that link first");
+            "subnet %s/%s already belongs to link %s; remove it from that link first"
+                .formatted(subnet.getSource(), subnet.getSubnetId(), other.get().getName()));
       }
     }
   }

@@ -36,17 +36,9 @@ public record RocksDbStats(
     lookups = List.copyOf(lookups);
   }
 
-  /**
-   * Holds the size of one column family.
-   *
-   * @param rows an estimate; exact after a flush and compaction
-   */
+  /** Holds a column family's size. The row count is exact only after a flush and compaction. */
   public record FamilyStats(String name, long rows, long fileBytes) {}
 
-  /**
-   * Counts the block cache hits and misses for one kind of block.
-   *
-   * @param kind data, index or filter
-   */
+  /** Counts the block cache hits and misses for one kind of block: data, index or filter. */
   public record CacheLookups(String kind, long hits, long misses) {}
 }

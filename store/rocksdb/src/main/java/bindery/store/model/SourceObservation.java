@@ -43,11 +43,8 @@ public record SourceObservation(
   }
 
   /**
-   * Describes a link hint that matches no link.
-   *
-   * @param subnetId the source's subnet id; empty if not given
-   * @param linkAddress the innermost link-address; null if not given
-   * @param lease the last lease with this hint
+   * Describes a link hint that matches no link: the source's subnet id and the innermost
+   * link-address, where given, and the last lease with this hint.
    */
   public record Unlinked(
       OptionalLong subnetId, @Nullable Ipv6Address linkAddress, LeaseKey lease) {}

@@ -91,20 +91,12 @@ public final class Topology {
     return new Topology(links.stream().sorted(Comparator.comparing(Link::getName)).toList());
   }
 
-  /**
-   * Converts a stored prefix.
-   *
-   * @throws IllegalArgumentException if it is invalid
-   */
+  /** Converts a stored prefix, or throws {@link IllegalArgumentException} if it is invalid. */
   public static Ipv6Prefix of(Prefix prefix) {
     return new Ipv6Prefix(of(prefix.getAddress()), prefix.getLength());
   }
 
-  /**
-   * Converts a stored address.
-   *
-   * @throws IllegalArgumentException if it does not have 16 bytes
-   */
+  /** Converts a stored address of 16 bytes, or throws {@link IllegalArgumentException}. */
   public static Ipv6Address of(ByteString address) {
     return Ipv6Address.of(address.toByteArray());
   }
@@ -127,10 +119,8 @@ public final class Topology {
   }
 
   /**
-   * Returns every link that has an on-link prefix containing the link-address, or has it as an
-   * alias (RFC 5460 5.3.2; S-60, S-66).
-   *
-   * @return link ids in ascending order; may be empty
+   * Returns, in ascending order, the ids of any links that have an on-link prefix containing the
+   * link-address, or have it as an alias (RFC 5460 5.3.2; S-60, S-66).
    */
   public List<Integer> containing(Ipv6Address linkAddress) {
     Set<Integer> ids = new TreeSet<>();
@@ -144,10 +134,7 @@ public final class Topology {
         || ranges().pools.longestMatch(address).length() >= 0;
   }
 
-  /**
-   * Returns the link with the longest on-link prefix or alias that matches; empty if none does or
-   * several tie.
-   */
+  /** Returns the link with the longest matching on-link prefix or alias, unless several tie. */
   public Optional<Link> byLinkAddress(Ipv6Address linkAddress) {
     return unique(ranges().prefixes.longestMatch(linkAddress).values());
   }

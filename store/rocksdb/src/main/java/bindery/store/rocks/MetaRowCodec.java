@@ -164,10 +164,8 @@ public final class MetaRowCodec {
   }
 
   /**
-   * Parses a value that {@link #encodeMessage} encoded.
-   *
-   * @param rowName names the row in error messages
-   * @throws StoreException if it is corrupt or has a newer format
+   * Parses the output of {@link #encodeMessage}. Throws a {@link StoreException} that names the row
+   * if it is corrupt or has a newer format.
    */
   public static <T> T parse(String rowName, Parser<T> parser, byte[] row) {
     RowDecoder in = new RowDecoder(rowName, row);

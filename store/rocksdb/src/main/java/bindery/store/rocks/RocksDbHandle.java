@@ -59,11 +59,7 @@ public final class RocksDbHandle {
   private final Set<ColumnFamily> pausedFamilies = EnumSet.noneOf(ColumnFamily.class);
   private volatile Runnable onClosed = () -> {};
 
-  /**
-   * Opens the database, creating it if necessary.
-   *
-   * @throws StoreException if another process has it open or a file is corrupt
-   */
+  /** Opens or creates the database. Throws {@link StoreException} if it is in use or corrupt. */
   public RocksDbHandle(Path directory, Cache cache, StoreOptions options) {
     this(directory, cache, options, false);
   }
@@ -186,11 +182,7 @@ public final class RocksDbHandle {
     batch.clear();
   }
 
-  /**
-   * Flushes all column families atomically.
-   *
-   * @throws StoreException if RocksDB fails
-   */
+  /** Flushes all column families atomically, or throws {@link StoreException}. */
   public void flush() {
     List<ColumnFamilyHandle> all = new ArrayList<>(handles.values());
     try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true)) {

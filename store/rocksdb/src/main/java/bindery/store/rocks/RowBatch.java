@@ -42,12 +42,7 @@ public final class RowBatch {
   private final Set<ColumnFamily> touched = EnumSet.noneOf(ColumnFamily.class);
   private int count;
 
-  /**
-   * Creates an empty batch.
-   *
-   * @param familyIds RocksDB's id of each column family
-   * @param bounds notified of every put
-   */
+  /** Takes RocksDB's id of each column family, and notifies {@code bounds} of every put. */
   public RowBatch(Map<ColumnFamily, Integer> familyIds, RowBounds bounds) {
     this.bounds = bounds;
     this.familyIds = new EnumMap<>(familyIds);
@@ -102,10 +97,7 @@ public final class RowBatch {
     return this;
   }
 
-  /**
-   * Deletes all rows from {@code from} to before {@code to}, at a cost that their number does not
-   * affect.
-   */
+  /** Deletes all rows from {@code from} to before {@code to}, at a constant cost. */
   @CanIgnoreReturnValue
   public RowBatch deleteRange(ColumnFamily family, byte[] from, byte[] to) {
     begin(DELETE_RANGE, family).lengthPrefixed(from).lengthPrefixed(to);

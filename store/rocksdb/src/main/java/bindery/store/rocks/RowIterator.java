@@ -42,10 +42,8 @@ public final class RowIterator implements AutoCloseable {
   }
 
   /**
-   * Moves to the next row; the first call moves to the first row.
-   *
-   * @return false at the end and on every later call
-   * @throws StoreException if RocksDB fails
+   * Moves to the next row, starting with the first. Returns false at the end and on every later
+   * call, and throws {@link StoreException} if RocksDB fails.
    */
   public boolean next() {
     if (closed) {

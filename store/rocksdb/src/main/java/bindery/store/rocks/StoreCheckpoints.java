@@ -16,9 +16,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/**
- * Creates RocksDB checkpoints of the store, and reads metadata from a checkpoint or closed store.
- */
+/** Creates RocksDB checkpoints, and reads metadata from a checkpoint or closed store. */
 public final class StoreCheckpoints {
   private StoreCheckpoints() {}
 

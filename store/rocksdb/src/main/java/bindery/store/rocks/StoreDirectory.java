@@ -59,11 +59,7 @@ public final class StoreDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /**
-   * Creates the directory if necessary and locks it.
-   *
-   * @throws StoreException if this or another process already has it open
-   */
+  /** Creates the directory if necessary and locks it. Throws if any process has it open. */
   public static StoreDirectory open(Path directory) {
     try {
       Files.createDirectories(directory, OWNER_ONLY);
@@ -100,24 +96,18 @@ public final class StoreDirectory implements AutoCloseable {
       String name = Files.readString(directory.resolve(POINTER), StandardCharsets.US_ASCII).strip();
       if (!DATABASE_NAME.matcher(name).matches()) {
         throw new StoreDamagedException(
-            "corrupt file "
-                + directory.resolve(POINTER)
-                + ": it contains \""
-                + name
-                + "\" (expected rows-NNNNNNNNNN)");
+            "corrupt file %s: it contains \"%s\" (expected rows-NNNNNNNNNN)"
+                .formatted(directory.resolve(POINTER), name));
       }
       return Optional.of(directory.resolve(name));
     } catch (NoSuchFileException e) {
       List<Path> databases = listDatabases(directory);
       if (!databases.isEmpty()) {
         throw new StoreException(
-            "the store in "
-                + directory
-                + " is an incomplete copy: it has "
-                + databases.get(0).getFileName()
-                + " but no file named "
-                + POINTER
-                + "; delete the directory and copy it again");
+            String.format(
+                "the store in %s is an incomplete copy: it has %s but no file named %s; delete the"
+                    + " directory and copy it again",
+                directory, databases.get(0).getFileName(), POINTER));
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -138,11 +128,7 @@ public final class StoreDirectory implements AutoCloseable {
     return String.format("rows-%010d", number);
   }
 
-  /**
-   * Creates a directory that only its owner can access.
-   *
-   * @throws StoreException if it exists or cannot be created
-   */
+  /** Creates a directory that only its owner can access. Throws if it already exists. */
   public static void createPrivate(Path directory) {
     try {
       Files.createDirectory(directory, OWNER_ONLY);
@@ -210,10 +196,7 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the total size of the files below {@code target}, ignoring files that disappear
-   * meanwhile.
-   */
+  /** Returns the total size of the files below {@code target}, ignoring any that disappear. */
   public static long sizeBytes(Path target) {
     long[] total = {0};
     try {

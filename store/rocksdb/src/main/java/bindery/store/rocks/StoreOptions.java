@@ -36,12 +36,10 @@ public record StoreOptions(long cacheBytes, long memtableBytes, int levelSupport
   public void checkLevel(String subject, long level) {
     if (level > levelSupported) {
       throw new StoreException(
-          subject
-              + " requires cluster level "
-              + level
-              + ", but this version of Bindery supports only levels up to "
-              + levelSupported
-              + "; install the version that the cluster was upgraded to");
+          String.format(
+              "%s requires cluster level %s, but this version of Bindery supports only levels up"
+                  + " to %s; install the version that the cluster was upgraded to",
+              subject, level, levelSupported));
     }
   }
 }

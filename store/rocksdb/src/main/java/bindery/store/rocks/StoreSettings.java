@@ -4,9 +4,7 @@ import bindery.log.v1.Settings;
 import bindery.store.model.ClusterTime;
 import bindery.store.row.MetaKey;
 
-/**
- * Reads the cluster-wide settings from the store and supplies defaults for those that are unset.
- */
+/** Reads the cluster-wide settings from the store, with defaults for those that are unset. */
 public final class StoreSettings {
   private static final long RETAIN_ENDED_SECONDS = 24 * 3_600;
   private static final long SOURCE_SILENT_AFTER_SECONDS = 15 * 60;

@@ -178,11 +178,8 @@ public final class BindingRecord {
     LeaseRecord stored = leases.get(lease);
     if (stored == null) {
       throw new StoreDamagedException(
-          "corrupt lease index: "
-              + lease
-              + " is recorded as owned by "
-              + key
-              + ", but that binding does not contain it");
+          "corrupt lease index: %s is recorded as owned by %s, but that binding does not contain it"
+              .formatted(lease, key));
     }
     return stored;
   }

@@ -38,10 +38,7 @@ public record BindingState(
     return List.of(storedLeases);
   }
 
-  /**
-   * Returns the first lease expiry after the given time, or {@link Long#MAX_VALUE} if there is
-   * none.
-   */
+  /** Returns the first lease expiry after the given time, or else {@link Long#MAX_VALUE}. */
   public long nextEnd(long after) {
     long next = Long.MAX_VALUE;
     for (StoredLease lease : storedLeases) {
@@ -50,10 +47,7 @@ public record BindingState(
     return next;
   }
 
-  /**
-   * Returns the addresses and prefixes. Computed on each call, because most changes have no
-   * subscriber.
-   */
+  /** Computes the addresses and prefixes on each call, since most changes have no subscriber. */
   public Set<LeaseKey> leaseKeys() {
     Set<LeaseKey> keys = new LinkedHashSet<>();
     storedLeases.forEach(lease -> keys.add(lease.key()));

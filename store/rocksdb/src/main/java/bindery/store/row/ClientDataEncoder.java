@@ -6,10 +6,7 @@ import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
 import java.util.Collection;
 
-/**
- * Encodes a binding's CLIENT_DATA options in the stored format that {@link EncodedClientData}
- * describes.
- */
+/** Encodes a binding's CLIENT_DATA options in the stored format of {@link EncodedClientData}. */
 final class ClientDataEncoder {
   static final int RELAY_DATA_MAX = 0xffff;
 

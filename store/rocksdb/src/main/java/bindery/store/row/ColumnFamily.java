@@ -2,10 +2,7 @@ package bindery.store.row;
 
 import java.nio.charset.StandardCharsets;
 
-/**
- * Lists the store's RocksDB column families. Their names are part of the on-disk format; {@link
- * Schema} describes their content.
- */
+/** Lists the column families of the {@link Schema}. Their names are part of the disk format. */
 public enum ColumnFamily {
   /** The primary data: one row per binding. */
   BINDING("binding", true),

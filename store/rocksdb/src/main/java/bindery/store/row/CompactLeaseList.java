@@ -32,11 +32,7 @@ public final class CompactLeaseList {
     return tag == ADDRESS ? Ipv6Address.SIZE : (tag + 7) / 8;
   }
 
-  /**
-   * Decodes a list.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
+  /** Decodes a list, or throws {@link IllegalArgumentException} if it is malformed. */
   public static List<LeaseKey> decode(byte[] list) {
     List<LeaseKey> leases = new ArrayList<>(2);
     int offset = 0;

@@ -56,12 +56,8 @@ public record DecodedExchange(
   private static final int HARDWARE_ADDRESS_MAX = 255;
 
   /**
-   * Holds the update for one lease.
-   *
-   * @param preferred lifetime in seconds from {@code granted}; 4294967295 for infinity
-   * @param valid likewise
-   * @param granted seconds since 2000
-   * @param endedAt likewise; 0 if unknown
+   * Holds the update for one lease. Lifetimes are seconds from {@code granted}, or 4294967295 for
+   * infinity. Times are seconds since 2000, and {@code endedAt} is 0 if unknown.
    */
   public record DecodedLease(
       Lease.Operation operation,
@@ -89,11 +85,7 @@ public record DecodedExchange(
     }
   }
 
-  /**
-   * Decodes the message.
-   *
-   * @throws RejectedItemException if a field is invalid or exceeds a limit
-   */
+  /** Decodes the message, or rejects it if a field is invalid or exceeds a limit. */
   public static DecodedExchange decode(Exchange message, EntryLimits limits)
       throws RejectedItemException {
     checkIds(RejectReason.BAD_RELAY_ID, "relay-IDs", message.getRelayIdsCount(), limits);
@@ -198,11 +190,8 @@ public record DecodedExchange(
     if (lease.getHostname().getBytes(StandardCharsets.UTF_8).length > LeaseRecord.HOSTNAME_MAX) {
       throw new RejectedItemException(
           RejectReason.MALFORMED_ITEM,
-          "the hostname of "
-              + key
-              + " is too long (expected at most "
-              + LeaseRecord.HOSTNAME_MAX
-              + " bytes)");
+          "the hostname of %s is too long (expected at most %s bytes)"
+              .formatted(key, LeaseRecord.HOSTNAME_MAX));
     }
     return new DecodedLease(
         lease.getOperation(),

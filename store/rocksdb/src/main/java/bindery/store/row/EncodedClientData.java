@@ -102,11 +102,10 @@ public final class EncodedClientData {
     offset = from;
     if (available > 0 && row[from] > Schema.ROW_FORMAT_NEWEST) {
       throw new StoreException(
-          "stored client data has format "
-              + row[from]
-              + ", but this version of Bindery reads only formats up to "
-              + Schema.ROW_FORMAT_NEWEST
-              + "; install the newer version that wrote it");
+          String.format(
+              "stored client data has format %s, but this version of Bindery reads only formats up"
+                  + " to %s; install the newer version that wrote it",
+              row[from], Schema.ROW_FORMAT_NEWEST));
     }
     if (available < HEADER_SIZE || row[from] < FORMAT_FIRST) {
       throw corrupt(available, "a row of format " + FORMAT_FIRST + " or above");
@@ -134,13 +133,8 @@ public final class EncodedClientData {
   private StoreException corrupt(int available, String expected) {
     int format = available > 0 ? buffer[offset] & 0xff : 0;
     return new StoreDamagedException(
-        "corrupt client data in the store: "
-            + Plural.of(available, "byte")
-            + " in format "
-            + format
-            + " (expected "
-            + expected
-            + ")");
+        "corrupt client data in the store: %s in format %s (expected %s)"
+            .formatted(Plural.of(available, "byte"), format, expected));
   }
 
   int size() {
@@ -200,11 +194,7 @@ public final class EncodedClientData {
     return BigEndian.getLong(buffer, offset + EARLIEST_END);
   }
 
-  /**
-   * Moves the server's times in the buffer.
-   *
-   * @return false if a time needs wide ends, in which case the row must be encoded again
-   */
+  /** Moves the server's times in place; false if the row must be re-encoded with wide ends. */
   boolean shiftBy(long seconds) {
     for (int lease = leasesFrom; !wide && lease < leasesEnd; ) {
       int slots = lease + lifetimesOffset(lease);
@@ -248,10 +238,7 @@ public final class EncodedClientData {
     return false;
   }
 
-  /**
-   * Returns the first lease expiry after the given time, or {@link Long#MAX_VALUE} if there is
-   * none.
-   */
+  /** Returns the first lease expiry after the given time, or else {@link Long#MAX_VALUE}. */
   public long nextEnd(long after) {
     if (earliestEnd() > after) {
       return earliestEnd();
@@ -322,10 +309,8 @@ public final class EncodedClientData {
   }
 
   /**
-   * Writes the CLIENTID and CLT_TIME options. CLT_TIME is the age at {@code now}: 0 for a CLT in
-   * the future, and at most 2^32-1 (S-57).
-   *
-   * @return the offset after them
+   * Writes the CLIENTID and CLT_TIME options, and returns the offset after them. CLT_TIME is the
+   * age at {@code now}: 0 for a CLT in the future, and at most 2^32-1 (S-57).
    */
   public int copyHead(byte[] target, int targetOffset, long now) {
     System.arraycopy(buffer, offset + HEADER_SIZE, target, targetOffset, headSize);
@@ -459,10 +444,7 @@ public final class EncodedClientData {
     return BigEndian.getUnsignedShort(buffer, offset + RELAY_DATA_SIZE);
   }
 
-  /**
-   * Writes the data of OPTION_LQ_RELAY_DATA without the option header, and returns the offset after
-   * it.
-   */
+  /** Writes OPTION_LQ_RELAY_DATA without its option header, and returns the offset after it. */
   public int copyRelayData(byte[] target, int targetOffset) {
     System.arraycopy(buffer, relayDataOffset(), target, targetOffset, relayDataSize());
     return targetOffset + relayDataSize();

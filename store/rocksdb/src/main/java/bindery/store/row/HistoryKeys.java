@@ -19,11 +19,7 @@ public final class HistoryKeys {
 
   private HistoryKeys() {}
 
-  /**
-   * Returns the key of a record.
-   *
-   * @param time cluster time of the change, seconds since 2000; a negative one counts as 0
-   */
+  /** Returns the key of a change at a cluster time in seconds since 2000, or at 0 if negative. */
   public static byte[] record(long time, long serial) {
     return new RowEncoder(RECORD_SIZE).u8(RECORD).u64(Math.max(0, time)).u64(serial).toArray();
   }
@@ -52,11 +48,7 @@ public final class HistoryKeys {
     return record;
   }
 
-  /**
-   * Returns the key of an index row.
-   *
-   * @param index {@link #INDEX_ROWS} or {@link #LATE_INDEX_ROWS}
-   */
+  /** Returns the key of a row in {@link #INDEX_ROWS} or {@link #LATE_INDEX_ROWS}. */
   public static byte[] index(KeyRange index, LeaseKey lease, byte[] record) {
     return new RowEncoder(RECORD_SIZE + Keys.LEASE_SIZE)
         .bytes(indexPrefix(index, lease))

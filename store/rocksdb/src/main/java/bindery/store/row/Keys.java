@@ -107,22 +107,14 @@ public final class Keys {
     return lease[SPACE_SIZE] == LeaseKey.Kind.PREFIX.code() ? lease[SPACE_SIZE + 1] & 0xff : 0;
   }
 
-  /**
-   * Builds the expiry key of a binding.
-   *
-   * @param time seconds since 2000, not negative; an earlier expiry is scheduled at 0
-   */
+  /** Builds a binding's expiry key. The time is in seconds since 2000; pass 0 if earlier. */
   public static byte[] expiry(long time, BindingKey binding) {
     byte[] key = new byte[EXPIRY_HEADER_SIZE + binding.encodedSize()];
     binding.copyTo(key, writeExpiryHeader(key, time, EXPIRY_TYPE_BINDING));
     return key;
   }
 
-  /**
-   * Builds the expiry key of a tombstone.
-   *
-   * @param time seconds since 2000, not negative
-   */
+  /** Builds a tombstone's expiry key. The time is in seconds since 2000, and not negative. */
   public static byte[] expiry(long time, int space, LeaseKey lease) {
     byte[] key = new byte[EXPIRY_HEADER_SIZE + LEASE_SIZE];
     int offset = writeExpiryHeader(key, time, EXPIRY_TYPE_TOMBSTONE);

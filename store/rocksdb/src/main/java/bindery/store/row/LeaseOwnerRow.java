@@ -75,11 +75,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     return owner != null && (source == 0 || source == candidate);
   }
 
-  /**
-   * Decodes a row.
-   *
-   * @throws StoreException if it is corrupt or has a newer format
-   */
+  /** Decodes a row, or throws {@link StoreException} if it is corrupt or has a newer format. */
   public static LeaseOwnerRow decode(byte[] row) {
     RowDecoder in = new RowDecoder("lease row", row);
     int format = in.formatUpTo(FORMAT_WITH_RELAY_DATA);

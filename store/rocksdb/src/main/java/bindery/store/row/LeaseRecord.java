@@ -64,18 +64,12 @@ public record LeaseRecord(
     holders = List.copyOf(holders);
     if (options.size() > OPTIONS_MAX) {
       throw new IllegalArgumentException(
-          "lease options too long: "
-              + options.size()
-              + " octets (expected at most "
-              + OPTIONS_MAX
-              + ")");
+          "lease options too long: %s octets (expected at most %s)"
+              .formatted(options.size(), OPTIONS_MAX));
     }
   }
 
-  /**
-   * Creates a lease with named times. Prefer this to the constructor, whose four consecutive times
-   * are easy to swap.
-   */
+  /** Prefer this to the constructor, whose four consecutive times are easy to swap. */
   static LeaseRecord of(
       LeaseKey key,
       int iaid,

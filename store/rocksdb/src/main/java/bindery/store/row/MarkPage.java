@@ -63,11 +63,7 @@ public final class MarkPage {
     return new RowEncoder(5).u8(KEY_TYPE).u32(source).toArray();
   }
 
-  /**
-   * Decodes a row.
-   *
-   * @throws StoreException if it is corrupt or has a newer format
-   */
+  /** Decodes a row, or throws {@link StoreException} if it is corrupt or has a newer format. */
   public static MarkPage decode(byte[] row) {
     RowDecoder in = new RowDecoder("row of resync marks", row);
     in.expectFormat(FORMAT);

@@ -34,17 +34,8 @@ public final class RowDecoder {
 
   StoreException corrupt(String found, String expected) {
     return new StoreDamagedException(
-        "corrupt "
-            + rowName
-            + " at byte "
-            + position
-            + " of "
-            + end
-            + ": found "
-            + found
-            + " (expected "
-            + expected
-            + ")");
+        "corrupt %s at byte %s of %s: found %s (expected %s)"
+            .formatted(rowName, position, end, found, expected));
   }
 
   private int advance(long count) {
@@ -70,22 +61,15 @@ public final class RowDecoder {
     }
   }
 
-  /**
-   * Reads the format byte of a row that has several formats.
-   *
-   * @return 1..{@code known}
-   * @throws StoreException if the format is too new or invalid
-   */
+  /** Reads a format byte, and throws {@link StoreException} unless it is 1..{@code known}. */
   int formatUpTo(int known) {
     int format = u8();
     if (format > known) {
       throw new StoreException(
-          rowName
-              + " has format "
-              + format
-              + ", but this version of Bindery reads only formats up to "
-              + known
-              + "; install the newer version that wrote it");
+          String.format(
+              "%s has format %s, but this version of Bindery reads only formats up to %s; install"
+                  + " the newer version that wrote it",
+              rowName, format, known));
     }
     if (format == 0) {
       throw corrupt("format 0", "1.." + known);

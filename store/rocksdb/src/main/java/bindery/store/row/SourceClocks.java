@@ -52,11 +52,7 @@ public final class SourceClocks {
     }
   }
 
-  /**
-   * Derives the clocks from the stored state.
-   *
-   * @param unloggedMillis how far the reader's time is ahead of the last log entry
-   */
+  /** Derives the clocks for a reader that is {@code unloggedMillis} ahead of the last entry. */
   public SourceClocks(List<Source> sources, ClockJump jump, long unloggedMillis) {
     long unloggedStep = unloggedMillis > ClusterTime.STEP_MILLIS ? unloggedMillis : 0;
     long jumpMillis = jump.getHoldMillis() > 0 ? jump.getAheadMillis() : 0;
@@ -148,11 +144,7 @@ public final class SourceClocks {
     return lastStepMillis;
   }
 
-  /**
-   * Converts a row in its buffer, if that is possible without knowing its sources.
-   *
-   * @return false if the caller must convert the decoded binding
-   */
+  /** Converts a row in place, or returns false if that needs the decoded binding's sources. */
   public boolean tryConvert(EncodedClientData row, long now) {
     if (hasOffset) {
       return commonOffset != 0 && row.shiftBy(-commonOffset);

@@ -32,11 +32,7 @@ public final class AddressSearch {
     this(pinned, Long.MIN_VALUE, new RowTimeConverter(pinned.reader(), SourceClocks.NONE, 0));
   }
 
-  /**
-   * Searches a snapshot that the caller holds.
-   *
-   * @param now seconds since 2000; leases that have expired by then are ignored
-   */
+  /** Searches the caller's snapshot for leases live at {@code now}, in seconds since 2000. */
   AddressSearch(PinnedSnapshot pinned, long now, RowTimeConverter converter) {
     this.converter = converter;
     this.reader = pinned.reader();

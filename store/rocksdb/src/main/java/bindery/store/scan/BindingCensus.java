@@ -48,11 +48,8 @@ public record BindingCensus(
   }
 
   /**
-   * Counts the bindings. Blocks while it reads up to {@code rowsMax} rows, twice.
-   *
-   * @param pinned held by the caller during the call
-   * @param now seconds since 2000
-   * @param onRow called for each row that is read
+   * Counts the bindings in the caller's snapshot at {@code now}, in seconds since 2000. Blocks
+   * while it reads up to {@code rowsMax} rows twice, and calls {@code onRow} for each read.
    */
   static BindingCensus take(
       PinnedSnapshot pinned,

@@ -27,11 +27,7 @@ public record BindingDetails(
     List<Duid> relayIds,
     List<RemoteId> remoteIds,
     List<LeaseDetails> leases) {
-  /**
-   * Holds one lease of the binding.
-   *
-   * @param sources the ids of the sources that hold it
-   */
+  /** Holds one lease of the binding, and the ids of the sources that hold it. */
   public record LeaseDetails(StoredLease stored, int iaid, List<Integer> sources) {}
 
   static BindingDetails decode(BindingKey key, byte[] row, SourceClocks clocks) {

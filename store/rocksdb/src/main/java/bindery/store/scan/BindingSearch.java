@@ -49,11 +49,7 @@ public final class BindingSearch {
     boolean visit(BindingDetails binding, LeaseDetails lease);
   }
 
-  /**
-   * Searches a snapshot that the caller holds.
-   *
-   * @param onRow called for each row that is read; may pause the search, or throw to abort it
-   */
+  /** Searches the caller's snapshot. {@code onRow} may pause the search, or throw to abort it. */
   public BindingSearch(PinnedSnapshot pinned, SourceClocks clocks, Runnable onRow) {
     this.clocks = clocks;
     this.pinned = pinned;
@@ -118,10 +114,8 @@ public final class BindingSearch {
   }
 
   /**
-   * Returns the remote-IDs that the store may have for an ID without its enterprise number. Takes
-   * one seek for each enterprise number in use.
-   *
-   * @param id 1..1,020 octets
+   * Returns the remote-IDs that the store may have for an ID of 1..1,020 octets without its
+   * enterprise number. Takes one seek for each enterprise number in use.
    */
   public List<RemoteId> withEachEnterprise(Bytes id) {
     byte[] first = Keys.remotePrefix(Keys.GLOBAL_SPACE, remoteId(0, id));
@@ -191,11 +185,7 @@ public final class BindingSearch {
     return true;
   }
 
-  /**
-   * Counts the bindings; see {@link BindingCensus#take}.
-   *
-   * @param now seconds since 2000
-   */
+  /** Runs {@link BindingCensus#take} at {@code now}, in seconds since 2000. */
   public BindingCensus census(long revision, long now, long rowsMax) {
     return BindingCensus.take(pinned, clocks, revision, now, rowsMax, onRow);
   }

@@ -29,11 +29,7 @@ final class IndexedRowSource implements BindingRowSource {
   private int misses;
   private boolean started;
 
-  /**
-   * Scans ranges of the remote-ID index.
-   *
-   * @param bindingOffset offset of the binding key in the index keys
-   */
+  /** Scans the remote-ID index, whose keys have the binding key at {@code bindingOffset}. */
   IndexedRowSource(PinnedSnapshot pinned, boolean bulk, List<KeyRange> ranges, int bindingOffset) {
     index =
         new RangeScan(

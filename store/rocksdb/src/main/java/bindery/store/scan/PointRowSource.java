@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a short list of bindings by key, for queries by client and by address. Skips keys without a
- * row.
- */
+/** Reads a few bindings by key for queries by client or address. Skips keys without a row. */
 final class PointRowSource implements BindingRowSource {
   private final RowReader reader;
   private final Iterator<BindingKey> keys;

@@ -15,11 +15,7 @@ final class RangeRowSource implements BindingRowSource {
   private final RangeScan scan;
   private final int linkOffset;
 
-  /**
-   * Scans ranges of a column family whose values start with client data.
-   *
-   * @param linkOffset offset of the link id in the keys
-   */
+  /** Scans rows that start with client data. Their keys have the link id at the given offset. */
   RangeRowSource(
       PinnedSnapshot pinned,
       ColumnFamily family,

@@ -25,11 +25,7 @@ final class IndexVerifier {
   private final VerificationErrors errors;
   private final ContentHasher hasher;
 
-  /**
-   * Verifies a snapshot that the caller holds.
-   *
-   * @param hasher receives every tombstone
-   */
+  /** Verifies a snapshot that the caller holds, and passes every tombstone to the hasher. */
   IndexVerifier(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
     this.pinned = pinned;
     this.reader = pinned.reader();

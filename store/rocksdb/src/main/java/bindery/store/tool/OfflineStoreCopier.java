@@ -34,9 +34,7 @@ public final class OfflineStoreCopier {
     return StoreDirectory.currentDatabase(store).map(StoreDirectory::sizeBytes).orElse(0L);
   }
 
-  /**
-   * Returns true if the node stopped between two writes of the entry after the last applied one.
-   */
+  /** Returns true if the node stopped between two writes of the first unapplied entry. */
   public static boolean hasPartialEntry(Path store) {
     return StoreCheckpoints.readMeta(store, MetaKey.PART) != null;
   }

@@ -3,9 +3,7 @@ package bindery.store.tool;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Collects the error messages of a store verification, keeping only the first ones up to a limit.
- */
+/** Collects the first error messages of a store verification, up to a limit. */
 final class VerificationErrors {
   private final List<String> messages = new ArrayList<>();
 
