@@ -202,7 +202,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- Netty reports every leaked buffer with the place of its allocation. Recording each access too would be slow. -->
-            <argLine>@{argLine} ${jdk.options} ${short-lived.options} -Xms256m -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
+            <argLine>@{argLine} ${jdk.options} ${short-lived.options} -Xms256m -Xmx1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</argLine>
             <skipTests>${skipUnitTests}</skipTests>
             <runOrder>alphabetical</runOrder> <!-- the same on every machine -->
             <trimStackTrace>false</trimStackTrace>

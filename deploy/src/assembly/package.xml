@@ -79,6 +79,7 @@
     <file><source>../LICENSE</source><outputDirectory>.</outputDirectory></file>
     <file><source>../NOTICE</source><outputDirectory>.</outputDirectory></file>
     <file><source>classes/classes.txt</source><outputDirectory>lib</outputDirectory></file>
+    <file><source>classes/compiler-directives.json</source><outputDirectory>lib</outputDirectory></file>
     <file><source>target/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
     <file><source>debian/default</source><outputDirectory>etc/default</outputDirectory><destName>bindery</destName></file>
     <file><source>debian/default-backup</source><outputDirectory>etc/default</outputDirectory><destName>bindery-backup</destName></file>

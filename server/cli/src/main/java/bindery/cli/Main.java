@@ -16,6 +16,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    CompilerDirectives.load();
     LogbackProvider.install();
     String commandName = arguments.length == 0 ? "" : arguments[0];
     // Runs in parallel with argument parsing, which takes about as long.

@@ -50,9 +50,6 @@ import java.util.function.Supplier;
  * <p>Has no process-wide state, so a process can run several. Thread-safe; only {@link #start},
  * {@link #writeSnapshot} and {@link #close} block. Futures complete on the replica's threads, which
  * callbacks must not block.
- *
- * <p>The process must run with {@code -Djava.util.concurrent.ForkJoinPool.common.parallelism=8}: on
- * two cores or fewer, Ratis would otherwise start a thread for each message.
  */
 public final class Replica implements AutoCloseable {
   public static final int COMMAND_BYTES_MAX = CommandLimits.COMMAND_BYTES_MAX;

@@ -14,7 +14,6 @@ public final class ChildProcess {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
-            "-Djava.util.concurrent.ForkJoinPool.common.parallelism=8",
             "-cp",
             System.getProperty("java.class.path"),
             main.getName());

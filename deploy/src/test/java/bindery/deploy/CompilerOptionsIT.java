@@ -1,0 +1,61 @@
+package bindery.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that the launcher's options have their effect on a node's JIT compilers. They depend on the
+ * JVM's compilation policy, and a node without them only gets slower, which no other test notices.
+ */
+final class CompilerOptionsIT {
+  @Test
+  void node_installedPackage_compilesMostCodeOnceWithC1(@TempDir Path parent) throws Exception {
+    Path directory = Files.createDirectory(parent.resolve("with space"));
+    Path compilations = parent.resolve("compilations");
+    Path log = parent.resolve("log");
+    int port = DevClusterProcess.freeBasePort();
+    List<String> command =
+        new ArrayList<>(
+            PackagedProgram.unpack(directory).commandLine("node", "--data", directory + "/data"));
+    for (String listener : List.of("leasequery", "api", "raft", "http")) {
+      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder
+        .environment()
+        .put("BINDERY_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compilations);
+
+    Process node = builder.start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> Files.readString(log).contains("event=ready"));
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+
+    assertThat(Files.readAllLines(log)).allMatch(line -> line.contains("event="));
+    // The JDK's own classes begin to run before the directives are loaded.
+    Map<String, Long> methodsByTier =
+        Pattern.compile(" ([1-4]) +(io|org|picocli)\\.\\S+ \\(\\d\\d+ bytes\\)\n")
+            .matcher(Files.readString(compilations))
+            .results()
+            .collect(Collectors.groupingBy(match -> match.group(1), Collectors.counting()));
+    assertThat(methodsByTier).containsKey("1").doesNotContainKey("4");
+    assertThat(methodsByTier.get("1"))
+        .as("%s", methodsByTier)
+        .isGreaterThan(methodsByTier.getOrDefault("3", 0L));
+  }
+}
