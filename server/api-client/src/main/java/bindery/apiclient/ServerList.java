@@ -192,6 +192,8 @@ public final class ServerList implements AutoCloseable {
               .eventLoopGroup(loops)
               .channelType(NioSocketChannel.class, InetSocketAddress.class)
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+              // An automatic window would send a ping after most acknowledgements.
+              .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
               .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, ADDRESS_TIMEOUT_MILLIS)
               // A feeder must leave a frozen node before its source counts as disconnected.
               .keepAliveTime(10, TimeUnit.SECONDS)

@@ -365,7 +365,10 @@ public final class FeedStream implements AutoCloseable {
 
   // If it returns true, the timer sends the held items.
   @GuardedBy("this") private boolean isPacing() {
-    long holdNanos = pacer == null ? 0 : pacer.holdNanos(outbox().itemCount(), System.nanoTime());
+    long holdNanos =
+        pacer == null || outbox().isEmpty()
+            ? 0
+            : pacer.holdNanos(outbox().itemCount(), System.nanoTime());
     if (holdNanos > 0 && !isSendScheduled) {
       isSendScheduled = true;
       var unused = timer.schedule(this::sendHeld, holdNanos, TimeUnit.NANOSECONDS);

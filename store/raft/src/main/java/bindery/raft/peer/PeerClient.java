@@ -50,6 +50,7 @@ public final class PeerClient implements AutoCloseable {
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
+  private static final int WINDOW_BYTES = 4 << 20; // several chunks of a checkpoint
   private static final int CONNECTED_TIMEOUTS_MAX =
       3; // consecutive heartbeat timeouts while connected
   private static final int CONNECTING_TIMEOUTS_MAX =
@@ -73,6 +74,8 @@ public final class PeerClient implements AutoCloseable {
         security
             .secure(NettyChannelBuilder.forTarget(address))
             .disableRetry()
+            // An automatic window would send a ping after most replies.
+            .flowControlWindow(WINDOW_BYTES)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .keepAliveTime(30, TimeUnit.SECONDS)
             // Members connect directly, as Ratis does, regardless of the JVM's proxy settings.

@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -48,7 +49,10 @@ public final class LocalLogAppender {
             .build();
     CompletableFuture<RaftClientReply> reply;
     try {
-      reply = server.submitClientRequestAsync(request);
+      // The server would pass the request to another thread, and wait for that thread.
+      reply =
+          ((RaftClientAsynchronousProtocol) server.getDivision(group))
+              .submitClientRequestAsync(request);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.completedFuture(failure(call, message, e));
     }

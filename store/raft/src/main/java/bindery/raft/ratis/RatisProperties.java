@@ -41,6 +41,8 @@ final class RatisProperties {
         settings, List.of(directory.raft().toFile().getAbsoluteFile()));
     GrpcConfigKeys.Server.setHost(settings, listen.getHostString());
     GrpcConfigKeys.Server.setPort(settings, listen.getPort());
+    // One wake-up then sends an entry to all followers.
+    GrpcConfigKeys.Client.setWorkerGroupSize(settings, 1);
     configureElections(settings, options, startsAsSingleNode(options.identity(), directory));
     configureLog(settings, options);
     configureRequests(settings);
