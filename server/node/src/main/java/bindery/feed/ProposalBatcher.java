@@ -48,7 +48,7 @@ final class ProposalBatcher implements AutoCloseable {
 
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final long LINGER_NANOS_MAX = Duration.ofMillis(10).toNanos();
+  private static final long LINGER_NANOS_MAX = Duration.ofMillis(30).toNanos();
 
   private static final int GAP_RETRIES_MAX = 3;
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(50);
@@ -177,14 +177,15 @@ final class ProposalBatcher implements AutoCloseable {
       Set<SessionQueue> queues = new LinkedHashSet<>();
       entry.parts().forEach(part -> queues.add(part.queue()));
       queues.forEach(queue -> collectNotifications(queue, notifications));
-      int openSessions = (int) queues.stream().filter(queue -> !queue.isClosed()).count();
+      List<SessionQueue> openSessions = queues.stream().filter(queue -> !queue.isClosed()).toList();
       linger(scheduler(entry.priority()), openSessions, System.nanoTime() - startNanos);
     }
     notifications.forEach(Runnable::run);
     drain();
   }
 
-  @GuardedBy("this") private void linger(SegmentScheduler scheduler, int openSessions, long latencyNanos) {
+  @GuardedBy("this") private void linger(
+      SegmentScheduler scheduler, List<SessionQueue> openSessions, long latencyNanos) {
     if (scheduler.onEntryCompleted(openSessions) && !closed) {
       long waitNanos = lingerNanos.applyAsLong(latencyNanos);
       scheduler.lingerUntil(System.nanoTime() + waitNanos);

@@ -2,6 +2,7 @@ package bindery.feed;
 
 import bindery.raft.model.ProposalPriority;
 import java.util.LinkedHashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,7 @@ final class SegmentScheduler {
   private long waitingBytes;
   private int inFlight;
 
-  // The next entry lingers for as many sessions as shared the last one.
-  private int lastEntrySessions;
+  private long expectedSessions; // the next entry lingers for this many
   private long lingerUntilNanos = System.nanoTime();
 
   SegmentScheduler(ProposalPriority priority) {
@@ -64,7 +64,7 @@ final class SegmentScheduler {
   }
 
   private boolean isLingering() {
-    return ready.size() < lastEntrySessions && System.nanoTime() - lingerUntilNanos < 0;
+    return ready.size() < expectedSessions && System.nanoTime() - lingerUntilNanos < 0;
   }
 
   private @Nullable ProposedEntry assemble() {
@@ -100,19 +100,19 @@ final class SegmentScheduler {
   /**
    * Records that an entry is no longer in flight.
    *
-   * @param openSessions how many of its sessions are still open
+   * @param openSessions those of its sessions that are still open
    * @return true if the next entry should wait for them; see {@link #lingerUntil}
    */
-  boolean onEntryCompleted(int openSessions) {
+  boolean onEntryCompleted(List<SessionQueue> openSessions) {
     inFlight--;
-    lastEntrySessions = openSessions;
-    return openSessions > 1 && inFlight == 0;
+    // With those that missed this entry, or the sessions would stay split into groups that
+    // alternate.
+    expectedSessions =
+        ready.size() + openSessions.stream().filter(queue -> !ready.contains(queue)).count();
+    return openSessions.size() > 1 && inFlight == 0;
   }
 
-  /**
-   * Delays a small entry until the deadline, or until as many sessions wait as shared the last
-   * entry.
-   */
+  /** Delays a small entry until the deadline, or until the expected number of sessions wait. */
   void lingerUntil(long nanos) {
     lingerUntilNanos = nanos;
   }

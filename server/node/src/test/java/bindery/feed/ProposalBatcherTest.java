@@ -158,6 +158,25 @@ final class ProposalBatcherTest {
   }
 
   @Test
+  void drain_feederMissedTheSharedEntry_nextEntryWaitsForAll() {
+    for (int session = 0; session < 4; session++) {
+      feed(session, 1);
+    }
+    complete(0);
+    await().atMost(Duration.ofSeconds(60)).until(() -> entries.size() == 2);
+    feed(0, 2);
+    complete(1);
+
+    feed(1, 2);
+    feed(2, 2);
+    assertThat(entries).hasSize(2);
+    feed(3, 2);
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> entries.size() == 3);
+    assertThat(groups(2)).isEqualTo(4);
+  }
+
+  @Test
   void drain_sharingFeederStops_lingersOnlyBriefly() {
     batcher.close();
     batcher = newBatcher(Duration.ofMillis(1));
