@@ -11,13 +11,13 @@ enum ConcurrentFault {
   /** No additional failure. */
   CALM {
     @Override
-    void inject(KeaHaPair pair, DhcpLoadGenerator load) {}
+    void inject(KeaHaPair pair) {}
   },
 
   /** One connector is killed and restarted. */
   CONNECTOR {
     @Override
-    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
+    void inject(KeaHaPair pair) {
       RestartableProcess last = pair.connectors().get(pair.connectors().size() - 1);
       last.kill();
       last.start();
@@ -27,7 +27,7 @@ enum ConcurrentFault {
   /** All connectors are killed and restarted without their saved state. */
   CONNECTORS_ANEW {
     @Override
-    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
+    void inject(KeaHaPair pair) {
       pair.connectors().forEach(RestartableProcess::kill);
       SystemCommands.run("rm -rf " + pair.testbed().stateDirectory());
       pair.connectors().forEach(RestartableProcess::start);
@@ -37,14 +37,15 @@ enum ConcurrentFault {
   /** One node is killed and restarted. */
   NODE {
     @Override
-    void inject(KeaHaPair pair, DhcpLoadGenerator load) {
+    void inject(KeaHaPair pair) {
       KeaTestbedNode node = pair.testbed().nodes().get(0);
       node.process().kill();
-      load.startThrottled(node);
+      node.process().start();
+      node.awaitReady();
     }
   };
 
-  abstract void inject(KeaHaPair pair, DhcpLoadGenerator load);
+  abstract void inject(KeaHaPair pair);
 
   static ConcurrentFault of(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class DhcpLoadGenerator implements AutoCloseable {
   private static final Duration EXCHANGES_TIMEOUT = Duration.ofMinutes(2);
   private static final long STOP_TIMEOUT_SECONDS = 60;
-  private static final Duration THROTTLED_INTERVAL = Duration.ofMillis(500);
 
   private final long intervalNanos;
   private final LongAdder served = new LongAdder();
@@ -35,7 +34,6 @@ final class DhcpLoadGenerator implements AutoCloseable {
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
   private volatile @Nullable Throwable failure;
-  private volatile boolean isThrottled;
 
   private DhcpLoadGenerator(long intervalNanos) {
     this.intervalNanos = intervalNanos;
@@ -113,18 +111,7 @@ final class DhcpLoadGenerator implements AutoCloseable {
 
   /** Returns the minimum time between the starts of two exchanges of one relay. */
   long intervalNanos() {
-    return isThrottled ? Math.max(intervalNanos, THROTTLED_INTERVAL.toNanos()) : intervalNanos;
-  }
-
-  /**
-   * Starts a node under a lower load. On a busy machine, the full load leaves it too little CPU
-   * time to catch up.
-   */
-  void startThrottled(KeaTestbedNode node) {
-    isThrottled = true;
-    node.process().start();
-    node.awaitReady();
-    isThrottled = false;
+    return intervalNanos;
   }
 
   boolean isStopping() {

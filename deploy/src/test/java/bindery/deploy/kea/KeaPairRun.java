@@ -69,7 +69,7 @@ final class KeaPairRun {
         load.awaitExchanges(HEALTHY_EXCHANGES);
         fault.inject(pair, load);
         log(fault + " is injected");
-        concurrentFault.inject(pair, load);
+        concurrentFault.inject(pair);
         if (fault.servesClients()) {
           load.awaitExchanges(FAULTY_EXCHANGES);
         }

@@ -78,7 +78,8 @@ final class RandomProcessKiller {
         KeaTestbedNode node = findNode(victim == Victim.LEADER);
         terminate(node.process());
         nodeDown.add(NODE_DOWN_EXCHANGES, load.awaitExchanges(NODE_DOWN_EXCHANGES));
-        load.startThrottled(node);
+        node.process().start();
+        node.awaitReady();
       }
       case KEA -> {
         terminate(testbed.kea().process());
