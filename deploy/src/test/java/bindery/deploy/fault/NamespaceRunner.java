@@ -72,7 +72,7 @@ public final class NamespaceRunner {
     command.addAll(List.of(arguments));
     String text = program.getSimpleName() + " " + String.join(" ", arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    if (program == FaultRun.class) {
+    if (program.getPackage().equals(FaultRun.class.getPackage())) {
       // The guarantees must hold with the launcher's own collector and compilers.
       builder.environment().remove("BINDERY_JAVA_OPTS");
     }
