@@ -1,6 +1,6 @@
 """Runs the outage drill through the whole chain: clients, a real Kea, its feeder, three nodes and relays.
 
-Each part starts new processes with default settings, so all JVMs are cold. Needs root.
+Each part starts new processes with default settings, so all JVMs are cold unless it warms them up. Needs root.
 """
 import contextlib
 import functools
@@ -31,6 +31,9 @@ OVERFLOW_CLIENTS = 70_000
 LONG_STORM_SECONDS, WAIT_SECONDS_MAX = 180, 300
 # The clients of a flood are all behind relay 0, and have higher numbers than those of a storm.
 FLOOD_FIRST = 1_000_000
+WARM_UP_FIRST = 2_000_000
+# A relay repeats a failed query at least this often (BULK_LQ_MAX_RETRY), so a gap costs it at most one more attempt.
+GAP_SECONDS_MAX = 60
 
 
 def seconds_until(holds, what):
@@ -69,9 +72,8 @@ class Site:
             hooks.append(kea.hook("ha", **{"high-availability": [{
                 "this-server-name": peers[number]["name"], "mode": "passive-backup", "peers": peers,
                 "multi-threading": {"enable-multi-threading": True, "http-dedicated-listener": True}, **ha}]}))
-        clients_wait = ha.get("wait-backup-ack") or "mode" in ha
         server = kea.Kea(os.path.join(self.folder, f"kea{number}"), {
-            **({"cache-threshold": 0.0} if clients_wait else {}),
+            "cache-max-age": 0,
             "interfaces-config": {"interfaces": ["lo/::1"]}, "subnet6": [kea.subnet(relay) for relay in range(storm.RELAYS + 1)], "hooks-libraries": hooks,
             "multi-threading": {"enable-multi-threading": True, "thread-pool-size": THREADS}}, kea.SERVER_PORT + 10 * number, leases)
         self.stack.callback(server.stop)
@@ -120,6 +122,9 @@ class Site:
         return {"grants_per_second": round(len(times) / (max(times) - min(times))), "never_granted": storm.RELAYS * load.per_relay - len(times),
                 **(relays.figures() if queried else {}), "kea_mib": self.kea_mib()}
 
+    def warm_up(self):
+        storm.Storm(storm.WARM_UP_RATE, storm.WARM_UP_SECONDS, WARM_UP_FIRST).send()
+
     def flood(self, count):
         """Sends clients as fast as Kea grants their leases, and returns that rate."""
         return round(exchanges.grants_per_second(kea.SERVER_PORT, kea.RELAY_PORT, FLOOD_FIRST, count, FLOOD_IN_FLIGHT)[0])
@@ -137,14 +142,16 @@ def has_resynced(log):
 class Drill:
     """Runs the parts of the drill. Each returns its figures."""
 
-    def __init__(self, folder, program, per_second):
-        self.folder = folder
+    def __init__(self, folder, program, per_second, is_warm=False):
+        self.folder, self.is_warm = folder, is_warm
         self.site = functools.partial(Site, folder, program, per_second)
 
     @functools.cache
     def mib_without_bindery(self, is_pair):
         with self.site() as site:
             site.add_pair(False) if is_pair else site.add_single()
+            if self.is_warm:
+                site.flood(storm.WARM_UP_RATE * storm.WARM_UP_SECONDS)  # as many leases as a warm-up leaves
             return site.storm()["kea_mib"]
 
     def storm(self, is_pair=False, is_leader_killed=False, feeder="kea-ha"):
@@ -152,6 +159,8 @@ class Drill:
         with self.site() as site:
             site.add_pair(True) if is_pair else site.add_single(FEEDER_PORT if feeder == "kea-ha" else None)
             site.add_bindery(feeder)
+            if self.is_warm:
+                site.warm_up()
             killed = bindery.leader(site.cluster) if is_leader_killed else None
             if killed:
                 threading.Timer(storm.SECONDS / 2, site.cluster.end, (killed, signal.SIGKILL)).start()
@@ -183,7 +192,7 @@ class Drill:
             site.add_bindery()
             ours = site.flood(WAITING_CLIENTS)
             late = site.feeder_metric('bindery_kea_leases_total{outcome="late"}')
-        other = etcd.Etcd(os.path.join(self.folder, "etcd"))
+        other = etcd.Etcd(os.path.join(site.folder, "etcd"))
         try:
             theirs = round(other.keys_per_second(WAITING_CLIENTS, THREADS))
         finally:
@@ -258,6 +267,6 @@ PARTS = {
     "highest": ("Kea's highest rate, beside a second Kea as backup", {"ratio": ("at least", 1)}, Drill.highest_rate),
     "wait": ("wait-backup-ack, beside etcd", {"late": ("at most", 0), "ratio": ("at least", 1)}, Drill.waiting),
     "overflow": ("a storm after the feeder's queue overflowed",
-                 {"gap_closed_after_seconds": ("at most", LONG_STORM_SECONDS), "missing": ("at most", 0)}, Drill.overflow),
+                 {"gap_closed_after_seconds": ("at most", GAP_SECONDS_MAX), "missing": ("at most", 0)}, Drill.overflow),
     "behind": ("a backlog in Kea, when all nodes warn", {"true_lag_seconds": ("at most", 40)}, Drill.behind),
 }

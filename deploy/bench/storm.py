@@ -16,17 +16,19 @@ import relay
 # The relays come up one after another. Relay 0 has the leases that Kea starts with.
 RELAYS, SECONDS = 100, 40
 # When a relay queries, counted from its last grant. Faster retries would take the CPU from a cluster that is behind.
-QUERY_SECONDS = (0.4, 2, 4, 10, 30, 60)
+QUERY_SECONDS = (0.2, 0.4, 2, 4, 10, 30, 60)
 GRANT_SECONDS_MAX = 30
+# The ordinary load of a warm run, in clients a second.
+WARM_UP_RATE, WARM_UP_SECONDS = 30, 300
 CLIENT_NUMBER = re.compile(re.escape(relay.option(relay.CLIENT_ID, clients.client_id(0))[:-4]) + b"(....)", re.DOTALL)
 
 
 class Storm:
     """New clients that arrive at a fixed rate, whatever Kea does. A client without a reply repeats its Solicit."""
 
-    def __init__(self, per_second, seconds=SECONDS):
+    def __init__(self, per_second, seconds=SECONDS, first_client=0):
         self.per_second, self.seconds, self.per_relay = per_second, seconds, per_second * seconds // RELAYS
-        self.is_stopped = False
+        self.first_client, self.is_stopped = first_client, False
         self.granted = {}  # the time of each client's reply
 
     def clients_of(self, number):
@@ -35,7 +37,7 @@ class Storm:
     def send(self, on_relay_done=lambda number: None):
         """Sends all clients. Calls `on_relay_done` with a relay's number when all its clients have their reply."""
         numbers = range(self.per_relay, (RELAYS + 1) * self.per_relay)
-        messages = {client: exchanges.solicit(client, client // self.per_relay) for client in numbers}
+        messages = {client: exchanges.solicit(self.first_client + client, client // self.per_relay) for client in numbers}
         waiting, replies, started = collections.deque(), collections.Counter(), 0
         with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as port:
             port.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 << 20)
@@ -53,7 +55,7 @@ class Storm:
                         waiting.append((now + exchanges.RESEND_SECONDS, client))
                 is_readable = select.select([port], [], [], 0.002)[0]
                 now = time.monotonic()
-                if is_readable and messages.pop(client := exchanges.client_of(port.recv(2048)), None):
+                if is_readable and messages.pop(client := exchanges.client_of(port.recv(2048)) - self.first_client, None):
                     self.granted[client] = now
                     replies[client // self.per_relay] += 1
                     if replies[client // self.per_relay] == self.per_relay:
