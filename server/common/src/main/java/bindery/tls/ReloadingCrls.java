@@ -26,11 +26,9 @@ final class ReloadingCrls {
   private final Optional<Path> file;
   private final ReloadingValue<RevocationLists> lists;
 
-  @GuardedBy("this")
-  private List<X509Certificate> issuers;
+  @GuardedBy("this") private List<X509Certificate> issuers;
 
-  @GuardedBy("this")
-  private boolean isOverdueLogged;
+  @GuardedBy("this") private boolean isOverdueLogged;
 
   /** Reads the CRLs of these issuers. Without a file, nothing is revoked. */
   ReloadingCrls(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
@@ -89,8 +87,7 @@ final class ReloadingCrls {
         error);
   }
 
-  @GuardedBy("this")
-  private void logIfOverdue(Path from) {
+  @GuardedBy("this") private void logIfOverdue(Path from) {
     if (!isOverdueLogged && isOverdue()) {
       isOverdueLogged = true;
       LOG.warn("event=tls_revocations_overdue {}", overdueMessage(from));

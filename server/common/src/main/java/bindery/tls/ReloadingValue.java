@@ -21,11 +21,9 @@ public final class ReloadingValue<T> {
   private volatile T value;
   private volatile Optional<String> error = Optional.empty();
 
-  @GuardedBy("this")
-  private List<String> stamps;
+  @GuardedBy("this") private List<String> stamps;
 
-  @GuardedBy("this")
-  private String loggedError = "";
+  @GuardedBy("this") private String loggedError = "";
 
   public ReloadingValue(List<Path> files, Loader<T> loader) throws IOException {
     this.files = List.copyOf(files);

@@ -30,8 +30,7 @@ public final class TlsRejectionLog {
   private final LongSupplier nanos;
   private final LineLimit lines;
 
-  @GuardedBy("this")
-  private final Map<String, Rejection> known =
+  @GuardedBy("this") private final Map<String, Rejection> known =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Rejection> eldest) {

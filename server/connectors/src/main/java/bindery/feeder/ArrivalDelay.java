@@ -28,8 +28,7 @@ public final class ArrivalDelay {
   private final InstantSource serverClock;
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
-  private final Deque<Sample> samples = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Sample> samples = new ArrayDeque<>();
 
   public ArrivalDelay(InstantSource serverClock, LongSupplier nanoClock) {
     this.serverClock = serverClock;

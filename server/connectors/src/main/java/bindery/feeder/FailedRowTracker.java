@@ -24,29 +24,21 @@ final class FailedRowTracker {
 
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
-  private final Set<String> failedLeases = new HashSet<>();
+  @GuardedBy("this") private final Set<String> failedLeases = new HashSet<>();
 
-  @GuardedBy("this")
-  private Duration resyncDelay = RESYNC_DELAY_MIN;
+  @GuardedBy("this") private Duration resyncDelay = RESYNC_DELAY_MIN;
 
-  @GuardedBy("this")
-  private long firstFailureNanos;
+  @GuardedBy("this") private long firstFailureNanos;
 
-  @GuardedBy("this")
-  private boolean isResyncing;
+  @GuardedBy("this") private boolean isResyncing;
 
-  @GuardedBy("this")
-  private boolean hasNewFailure; // since the last resync began
+  @GuardedBy("this") private boolean hasNewFailure; // since the last resync began
 
-  @GuardedBy("this")
-  private boolean hasFailedWhileTailing; // since the last resync ended
+  @GuardedBy("this") private boolean hasFailedWhileTailing; // since the last resync ended
 
-  @GuardedBy("this")
-  private boolean isAfterCleanup;
+  @GuardedBy("this") private boolean isAfterCleanup;
 
-  @GuardedBy("this")
-  private boolean mayCleanupHelp = true;
+  @GuardedBy("this") private boolean mayCleanupHelp = true;
 
   FailedRowTracker(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;

@@ -21,11 +21,9 @@ final class TailerState {
   private volatile @Nullable ResyncStart resync;
 
   // the thread that is waiting for a server; safe to interrupt
-  @GuardedBy("this")
-  private @Nullable Thread waitingThread;
+  @GuardedBy("this") private @Nullable Thread waitingThread;
 
-  @GuardedBy("this")
-  private long waitingSinceNanos;
+  @GuardedBy("this") private long waitingSinceNanos;
 
   /** Requests a stop, and interrupts a thread that is waiting for a server. */
   synchronized void stop() {

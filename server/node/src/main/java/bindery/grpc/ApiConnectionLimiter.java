@@ -33,14 +33,11 @@ final class ApiConnectionLimiter {
   private final int limit;
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-  @GuardedBy("this")
-  private final Map<String, Integer> countByAddress = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Integer> countByAddress = new HashMap<>();
 
-  @GuardedBy("this")
-  private int open;
+  @GuardedBy("this") private int open;
 
-  @GuardedBy("this")
-  private long refused;
+  @GuardedBy("this") private long refused;
 
   ApiConnectionLimiter(int limit) {
     this.limit = limit;

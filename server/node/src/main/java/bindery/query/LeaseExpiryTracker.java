@@ -37,15 +37,12 @@ final class LeaseExpiryTracker {
 
   private final int capacity;
 
-  @GuardedBy("this")
-  private final PriorityQueue<Expiry> queue =
+  @GuardedBy("this") private final PriorityQueue<Expiry> queue =
       new PriorityQueue<>(Comparator.comparingLong(Expiry::end));
 
-  @GuardedBy("this")
-  private long nextScanAt = Long.MIN_VALUE;
+  @GuardedBy("this") private long nextScanAt = Long.MIN_VALUE;
 
-  @GuardedBy("this")
-  private long reportedUntil;
+  @GuardedBy("this") private long reportedUntil;
 
   LeaseExpiryTracker() {
     this(QUEUE_CAPACITY);
@@ -70,8 +67,7 @@ final class LeaseExpiryTracker {
     }
   }
 
-  @GuardedBy("this")
-  private void enqueue(Expiry expiry) {
+  @GuardedBy("this") private void enqueue(Expiry expiry) {
     if (queue.size() < capacity) {
       queue.add(expiry);
     } else {

@@ -64,17 +64,13 @@ final class PendingBindings implements AutoCloseable {
 
   private final AtomicInteger total;
 
-  @GuardedBy("this")
-  private final Map<BindingKey, Item> items = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<BindingKey, Item> items = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private int size;
+  @GuardedBy("this") private int size;
 
-  @GuardedBy("this")
-  private OptionalLong overrunMillis = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong overrunMillis = OptionalLong.empty();
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   /**
    * Creates an empty queue.
@@ -122,8 +118,7 @@ final class PendingBindings implements AutoCloseable {
     resize(merged.size() - (existing == null ? 0 : existing.size()));
   }
 
-  @GuardedBy("this")
-  private void resize(int delta) {
+  @GuardedBy("this") private void resize(int delta) {
     size += delta;
     total.addAndGet(delta);
   }

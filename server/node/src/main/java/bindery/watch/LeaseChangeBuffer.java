@@ -77,24 +77,18 @@ final class LeaseChangeBuffer implements ChangeListener {
   private final int capacity;
 
   // Positions count from 0; position n is at index n modulo the length.
-  @GuardedBy("this")
-  private final Change[] changes;
+  @GuardedBy("this") private final Change[] changes;
 
-  @GuardedBy("this")
-  private long first;
+  @GuardedBy("this") private long first;
 
-  @GuardedBy("this")
-  private long tail;
+  @GuardedBy("this") private long tail;
 
   // {@code Long.MAX_VALUE} until the first revision is known.
-  @GuardedBy("this")
-  private long compactedTo = Long.MAX_VALUE;
+  @GuardedBy("this") private long compactedTo = Long.MAX_VALUE;
 
-  @GuardedBy("this")
-  private long revision;
+  @GuardedBy("this") private long revision;
 
-  @GuardedBy("this")
-  private long timeMillis;
+  @GuardedBy("this") private long timeMillis;
 
   LeaseChangeBuffer() {
     this(CHANGES_MAX);
@@ -140,8 +134,7 @@ final class LeaseChangeBuffer implements ChangeListener {
     notifyAll(); // waiting readers have missed the checkpoint's changes
   }
 
-  @GuardedBy("this")
-  private void add(Change change) {
+  @GuardedBy("this") private void add(Change change) {
     if (tail - first == capacity) {
       compactedTo = changeAt(first).revision();
       while (first < tail && changeAt(first).revision() == compactedTo) {
@@ -152,8 +145,7 @@ final class LeaseChangeBuffer implements ChangeListener {
     tail++;
   }
 
-  @GuardedBy("this")
-  private Change changeAt(long position) {
+  @GuardedBy("this") private Change changeAt(long position) {
     return changes[(int) (position % capacity)];
   }
 

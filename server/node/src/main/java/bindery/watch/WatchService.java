@@ -42,8 +42,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase implements AutoC
           new SynchronousQueue<>(),
           new DaemonThreads("watch"));
 
-  @GuardedBy("this")
-  private boolean isBuffering;
+  @GuardedBy("this") private boolean isBuffering;
 
   /** Creates the service, which closes each snapshot that it gets from {@code views}. */
   public WatchService(ChangeSource changes, Supplier<StoreView> views) {

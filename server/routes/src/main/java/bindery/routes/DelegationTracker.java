@@ -24,26 +24,19 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this")
-  private final DelegationTable table;
+  @GuardedBy("this") private final DelegationTable table;
 
-  @GuardedBy("this")
-  private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this")
-  private int recoveries;
+  @GuardedBy("this") private int recoveries;
 
-  @GuardedBy("this")
-  private int heldBack;
+  @GuardedBy("this") private int heldBack;
 
-  @GuardedBy("this")
-  private long completedNanos;
+  @GuardedBy("this") private long completedNanos;
 
-  @GuardedBy("this")
-  private long reportedNanos;
+  @GuardedBy("this") private long reportedNanos;
 
-  @GuardedBy("this")
-  private long recomputedNanos;
+  @GuardedBy("this") private long recomputedNanos;
 
   /** Runs the callback whenever the plan may have changed. The clock must be monotonic. */
   DelegationTracker(
@@ -144,8 +137,7 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this")
-  private void logSkipped() {
+  @GuardedBy("this") private void logSkipped() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();

@@ -35,34 +35,25 @@ public final class QueryTotals {
 
   private final boolean multipleQueries;
 
-  @GuardedBy("this")
-  private final Map<Integer, Counts> open = new HashMap<>();
+  @GuardedBy("this") private final Map<Integer, Counts> open = new HashMap<>();
 
   /** Counts of interrupted answers, subtracted as soon as the retry returns something. */
-  @GuardedBy("this")
-  private final Map<Integer, Counts> superseded = new HashMap<>();
+  @GuardedBy("this") private final Map<Integer, Counts> superseded = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+  @GuardedBy("this") private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
 
-  @GuardedBy("this")
-  private final List<String> errors = new ArrayList<>();
+  @GuardedBy("this") private final List<String> errors = new ArrayList<>();
 
-  @GuardedBy("this")
-  private final TreeSet<String> servers = new TreeSet<>();
+  @GuardedBy("this") private final TreeSet<String> servers = new TreeSet<>();
 
-  @GuardedBy("this")
-  private Counts counts = Counts.NONE;
+  @GuardedBy("this") private Counts counts = Counts.NONE;
 
   /** The first few prefixes for which no route could be built. */
-  @GuardedBy("this")
-  private final Map<LeaseKey, UnroutedPrefix> unrouted = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, UnroutedPrefix> unrouted = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final BitSet unknownQueries = new BitSet();
+  @GuardedBy("this") private final BitSet unknownQueries = new BitSet();
 
-  @GuardedBy("this")
-  private long errorCount;
+  @GuardedBy("this") private long errorCount;
 
   /**
    * The amount of data received.
@@ -136,8 +127,7 @@ public final class QueryTotals {
         .toList();
   }
 
-  @GuardedBy("this")
-  private void count(LeaseQuery query, Counts queryCounts) {
+  @GuardedBy("this") private void count(LeaseQuery query, Counts queryCounts) {
     open.merge(query.transactionId(), queryCounts, Counts::plus);
     counts = counts.plus(queryCounts);
   }
@@ -150,8 +140,7 @@ public final class QueryTotals {
     }
   }
 
-  @GuardedBy("this")
-  private void subtractSuperseded(LeaseQuery query) {
+  @GuardedBy("this") private void subtractSuperseded(LeaseQuery query) {
     Counts queryCounts = superseded.remove(query.transactionId());
     if (queryCounts != null) {
       counts = counts.minus(queryCounts);
@@ -203,8 +192,7 @@ public final class QueryTotals {
     return !servers.isEmpty();
   }
 
-  @GuardedBy("this")
-  private long outcomeCount(Outcome outcome) {
+  @GuardedBy("this") private long outcomeCount(Outcome outcome) {
     return outcomes.getOrDefault(outcome, 0L);
   }
 

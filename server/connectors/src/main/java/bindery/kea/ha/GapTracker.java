@@ -35,11 +35,9 @@ final class GapTracker implements AutoCloseable {
   private final HaMetrics metrics;
   private final AsyncFileWriter writer = new AsyncFileWriter("kea-gaps");
 
-  @GuardedBy("this")
-  private @Nullable Gap current;
+  @GuardedBy("this") private @Nullable Gap current;
 
-  @GuardedBy("this")
-  private long causeCount;
+  @GuardedBy("this") private long causeCount;
 
   record Gap(Instant since, String reason) {
     /** Returns the start in seconds since 1970, no earlier than 2000 as the API requires. */

@@ -57,8 +57,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
   private final LongSupplier nanoClock;
   private final AsyncFileWriter writer = new AsyncFileWriter("kea-reports");
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, Report> lastReports =
+  @GuardedBy("this") private final Map<LeaseKey, Report> lastReports =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<LeaseKey, Report> eldest) {
@@ -67,24 +66,18 @@ final class LeaseRollbackDetector implements AutoCloseable {
       };
 
   // Leases that the current or last reconciliation found as reported, or only in an older version.
-  @GuardedBy("this")
-  private final Set<LeaseKey> confirmed = new HashSet<>();
+  @GuardedBy("this") private final Set<LeaseKey> confirmed = new HashSet<>();
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, Report> rolledBack = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Report> rolledBack = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, StaleEnd> staleEnds = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, StaleEnd> staleEnds = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private StringBuilder unwritten = new StringBuilder();
+  @GuardedBy("this") private StringBuilder unwritten = new StringBuilder();
 
-  @GuardedBy("this")
-  private long fileLines;
+  @GuardedBy("this") private long fileLines;
 
   // The CLT of the last grant in the file of an earlier run, until a reconciliation is complete.
-  @GuardedBy("this")
-  private OptionalLong lastSavedCltt = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong lastSavedCltt = OptionalLong.empty();
 
   /**
    * The last report of a lease.
@@ -146,15 +139,13 @@ final class LeaseRollbackDetector implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void put(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+  @GuardedBy("this") private void put(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
     lastReports.remove(key); // reinserted as the newest entry
     lastReports.put(key, new Report(cltt, isEnd, Report.NONE, dueNanos));
     rolledBack.remove(key);
   }
 
-  @GuardedBy("this")
-  private void putUnlessOlder(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+  @GuardedBy("this") private void putUnlessOlder(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
     Report previous = lastReports.get(key);
     if (previous == null || cltt >= previous.cltt()) {
       put(key, cltt, isEnd, dueNanos);
@@ -334,8 +325,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
   }
 
   // Lines are batched while the disk is busy.
-  @GuardedBy("this")
-  private void queueLine(LeaseKey key, long cltt, boolean isEnd) {
+  @GuardedBy("this") private void queueLine(LeaseKey key, long cltt, boolean isEnd) {
     if (unwritten.length() == 0) {
       writer.submit(this::flush);
     }
@@ -346,8 +336,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
   }
 
   // Compact once obsolete lines make up half of the file.
-  @GuardedBy("this")
-  private boolean needsCompaction() {
+  @GuardedBy("this") private boolean needsCompaction() {
     return fileLines > 2L * limits.reported();
   }
 

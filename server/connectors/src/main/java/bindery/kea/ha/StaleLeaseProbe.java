@@ -46,26 +46,20 @@ final class StaleLeaseProbe {
   private final Path file;
   private final int capacity;
 
-  @GuardedBy("this")
-  private final Set<String> probedServers = new TreeSet<>();
+  @GuardedBy("this") private final Set<String> probedServers = new TreeSet<>();
 
   // The client of each suspect lease, and the newest exchange of each such client (CLT 0 until
   // known).
-  @GuardedBy("this")
-  private final Map<LeaseKey, ByteString> suspects = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, ByteString> suspects = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final Map<ByteString, Exchange> newestByClient = new HashMap<>();
+  @GuardedBy("this") private final Map<ByteString, Exchange> newestByClient = new HashMap<>();
 
-  @GuardedBy("this")
-  private boolean hasOverflowed;
+  @GuardedBy("this") private boolean hasOverflowed;
 
   // The time until which the cluster may hold CLTs that lie in the future.
-  @GuardedBy("this")
-  private long aheadUntil;
+  @GuardedBy("this") private long aheadUntil;
 
-  @GuardedBy("this")
-  private boolean isClockAhead;
+  @GuardedBy("this") private boolean isClockAhead;
 
   /** Loads an earlier run's file, if readable. The capacity is in leases per reconciliation. */
   StaleLeaseProbe(Path directory, int capacity) {

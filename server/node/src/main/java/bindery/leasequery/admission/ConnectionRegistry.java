@@ -74,34 +74,25 @@ public final class ConnectionRegistry {
   private final LeasequeryLimits limits;
   private final LongSupplier nanos;
 
-  @GuardedBy("this")
-  private final Map<Connection, TrackedConnection> connections = new HashMap<>();
+  @GuardedBy("this") private final Map<Connection, TrackedConnection> connections = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Set<Channel> pending = new HashSet<>();
+  @GuardedBy("this") private final Set<Channel> pending = new HashSet<>();
 
   // Longest idle first.
-  @GuardedBy("this")
-  private final Set<TrackedConnection> idle = new LinkedHashSet<>();
+  @GuardedBy("this") private final Set<TrackedConnection> idle = new LinkedHashSet<>();
 
   // These three count the connections that are not subscriptions.
-  @GuardedBy("this")
-  private int open;
+  @GuardedBy("this") private int open;
 
-  @GuardedBy("this")
-  private final Map<InetAddress, Integer> openByAddress = new HashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Integer> openByAddress = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<String, Integer> openByEntry = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Integer> openByEntry = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<InetAddress, Integer> subscribedByAddress = new HashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Integer> subscribedByAddress = new HashMap<>();
 
-  @GuardedBy("this")
-  private int closing;
+  @GuardedBy("this") private int closing;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   public ConnectionRegistry(LeasequeryLimits limits, LongSupplier nanos) {
     this.limits = limits;
@@ -130,8 +121,7 @@ public final class ConnectionRegistry {
     return List.copyOf(pending);
   }
 
-  @GuardedBy("this")
-  private int free() {
+  @GuardedBy("this") private int free() {
     return limits.maxOpen() - open - pending.size();
   }
 
@@ -214,8 +204,7 @@ public final class ConnectionRegistry {
     notifyAll();
   }
 
-  @GuardedBy("this")
-  private void count(TrackedConnection tracked) {
+  @GuardedBy("this") private void count(TrackedConnection tracked) {
     if (tracked.activity == Activity.SUBSCRIBED) {
       subscribedByAddress.merge(tracked.address, 1, Integer::sum);
       return;
@@ -231,8 +220,7 @@ public final class ConnectionRegistry {
     }
   }
 
-  @GuardedBy("this")
-  private void uncount(TrackedConnection tracked) {
+  @GuardedBy("this") private void uncount(TrackedConnection tracked) {
     if (tracked.activity == Activity.SUBSCRIBED) {
       decrement(subscribedByAddress, tracked.address);
       return;

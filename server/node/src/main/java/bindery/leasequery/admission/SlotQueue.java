@@ -53,20 +53,15 @@ public final class SlotQueue {
   private final LeasequeryStats stats;
 
   // By entry; the one that was served last is at the end.
-  @GuardedBy("this")
-  private final Map<String, AddressQueue<Ticket>> waiting = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<String, AddressQueue<Ticket>> waiting = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final Set<Ticket> holders = new HashSet<>();
+  @GuardedBy("this") private final Set<Ticket> holders = new HashSet<>();
 
-  @GuardedBy("this")
-  private final Map<InetAddress, Integer> heldByAddress = new HashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Integer> heldByAddress = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<String, Integer> heldByEntry = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Integer> heldByEntry = new HashMap<>();
 
-  @GuardedBy("this")
-  private ConnectionRegistry.ReservedFor reservedFor;
+  @GuardedBy("this") private ConnectionRegistry.ReservedFor reservedFor;
 
   SlotQueue(int slots, ConnectionRegistry.ReservedFor reservedFor, LeasequeryStats stats) {
     this.slots = slots;
@@ -125,8 +120,7 @@ public final class SlotQueue {
     granted.forEach(next -> next.onGrant.accept(next));
   }
 
-  @GuardedBy("this")
-  private List<Ticket> grant() {
+  @GuardedBy("this") private List<Ticket> grant() {
     List<Ticket> granted = new ArrayList<>();
     while (holders.size() < slots) {
       Ticket ticket = next();
@@ -145,8 +139,7 @@ public final class SlotQueue {
     return granted;
   }
 
-  @GuardedBy("this")
-  private @Nullable Ticket next() {
+  @GuardedBy("this") private @Nullable Ticket next() {
     for (Map.Entry<String, AddressQueue<Ticket>> entry : waiting.entrySet()) {
       if (mayTake(entry.getKey())) {
         for (Set<Ticket> tickets : entry.getValue().inOrder()) {
@@ -160,35 +153,30 @@ public final class SlotQueue {
     return null;
   }
 
-  @GuardedBy("this")
-  private boolean mayTake(String entry) {
+  @GuardedBy("this") private boolean mayTake(String entry) {
     return !(isLastSlotReservedFor(ConnectionRegistry.ReservedFor.ANOTHER_ENTRY)
         && heldByEntry.containsKey(entry));
   }
 
-  @GuardedBy("this")
-  private boolean mayTake(Ticket ticket) {
+  @GuardedBy("this") private boolean mayTake(Ticket ticket) {
     int heldCount = heldByAddress.getOrDefault(ticket.address, 0);
     return heldCount < ticket.addressLimit
         && !(isLastSlotReservedFor(ConnectionRegistry.ReservedFor.ANOTHER_ADDRESS)
             && heldCount > 0);
   }
 
-  @GuardedBy("this")
-  private boolean isLastSlotReservedFor(ConnectionRegistry.ReservedFor beneficiary) {
+  @GuardedBy("this") private boolean isLastSlotReservedFor(ConnectionRegistry.ReservedFor beneficiary) {
     return reservedFor == beneficiary && holders.size() == slots - 1;
   }
 
-  @GuardedBy("this")
-  private void hold(Ticket ticket) {
+  @GuardedBy("this") private void hold(Ticket ticket) {
     holders.add(ticket);
     heldByAddress.merge(ticket.address, 1, Integer::sum);
     heldByEntry.merge(ticket.entry, 1, Integer::sum);
     stats.slotsUsed.incrementAndGet();
   }
 
-  @GuardedBy("this")
-  private void dequeue(Ticket ticket) {
+  @GuardedBy("this") private void dequeue(Ticket ticket) {
     AddressQueue<Ticket> addresses = waiting.get(ticket.entry);
     if (addresses == null || !addresses.remove(ticket.address, ticket)) {
       return;

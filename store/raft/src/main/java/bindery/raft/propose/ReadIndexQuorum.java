@@ -18,11 +18,9 @@ import java.util.concurrent.CompletableFuture;
 final class ReadIndexQuorum {
   private final CompletableFuture<ReadIndexReply> outcome = new CompletableFuture<>();
 
-  @GuardedBy("this")
-  private final Map<String, ReadIndexReply> replies = new HashMap<>();
+  @GuardedBy("this") private final Map<String, ReadIndexReply> replies = new HashMap<>();
 
-  @GuardedBy("this")
-  private int outstanding;
+  @GuardedBy("this") private int outstanding;
 
   ReadIndexQuorum(int memberCount) {
     outstanding = memberCount;

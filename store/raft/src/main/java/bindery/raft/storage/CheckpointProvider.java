@@ -55,17 +55,13 @@ public final class CheckpointProvider {
   private final Path tmp;
   private final SecureRandom random = new SecureRandom();
 
-  @GuardedBy("this")
-  private final Map<Long, Transfer> transfers = new HashMap<>();
+  @GuardedBy("this") private final Map<Long, Transfer> transfers = new HashMap<>();
 
-  @GuardedBy("this")
-  private boolean hasReleased;
+  @GuardedBy("this") private boolean hasReleased;
 
-  @GuardedBy("this")
-  private long releasedNanos;
+  @GuardedBy("this") private long releasedNanos;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   /** Creates checkpoints under {@code tmp}, which must be on the store's file system. */
   public CheckpointProvider(

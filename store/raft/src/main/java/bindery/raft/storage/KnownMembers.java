@@ -17,8 +17,7 @@ import java.util.TreeMap;
 public final class KnownMembers {
   private final Path file;
 
-  @GuardedBy("this")
-  private final Map<String, Bytes> directoryIds;
+  @GuardedBy("this") private final Map<String, Bytes> directoryIds;
 
   private KnownMembers(Path file, Map<String, Bytes> directoryIds) {
     this.file = file;
@@ -71,8 +70,7 @@ public final class KnownMembers {
     }
   }
 
-  @GuardedBy("this")
-  private void write() throws IOException {
+  @GuardedBy("this") private void write() throws IOException {
     StringBuilder text = new StringBuilder();
     directoryIds.forEach(
         (name, directoryId) ->
