@@ -1,7 +1,6 @@
 package bindery.bench;
 
 import bindery.log.v1.Command;
-import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.store.BindingStore;
@@ -209,8 +208,7 @@ final class HistoryBench implements Callable<Integer> {
     Ipv6Prefix address = new Ipv6Prefix(Ipv6Address.of(prefix.getAddress().toByteArray()), 128);
     long started = System.nanoTime();
     try (StoreView view = store.view()) {
-      LeaseTimeline timeline =
-          view.timeline(address, 0, DhcpTime.ofUnixMillis(view.clusterTimeMillis()));
+      LeaseTimeline timeline = view.timeline(address, 0, view.clusterTime().second());
       if (timeline.periods().size() != RECORDS_PER_CLIENT) {
         throw new IllegalStateException(
             "wrong number of periods for " + address + ": " + timeline.periods().size());

@@ -1,6 +1,5 @@
 package bindery.bench;
 
-import bindery.model.DhcpTime;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
@@ -73,8 +72,7 @@ final class ScanBench implements Callable<Integer> {
 
   private static long count(StoreView view, BindingSelector selector) {
     long rows = 0;
-    try (BindingCursor cursor =
-        view.scan(selector, true, DhcpTime.ofUnixMillis(view.clusterTimeMillis()))) {
+    try (BindingCursor cursor = view.scan(selector, true, view.clusterTime().second())) {
       while (cursor.next()) {
         rows++;
       }

@@ -51,7 +51,7 @@ public final class ArrivalDelay {
   /** Adds the time of its ends to an exchange that just arrived, unless there is a backlog. */
   public Exchange withEndTimes(Exchange exchange) {
     return EndTimes.hasEnd(exchange) && millis() < EndTimes.DELAY_MAX.toMillis()
-        ? EndTimes.stamp(exchange, serverClock.millis())
+        ? EndTimes.stamp(exchange, serverClock.instant())
         : exchange;
   }
 

@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.v1.Coverage;
 import bindery.v1.Item;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +40,12 @@ public final class CoverageSupport {
   }
 
   /**
-   * Returns the item for these times, in seconds since 1970; empty if the cluster cannot take it,
+   * Returns the item for these times, rounded down to seconds; empty if the cluster cannot take it,
    * or the end is before the start.
    */
-  public Optional<Item> item(long since, long until) {
+  public Optional<Item> item(Instant start, Instant end) {
+    long since = start.getEpochSecond();
+    long until = end.getEpochSecond();
     return isSupported && since <= until
         ? Optional.of(
             Item.newBuilder()

@@ -3,6 +3,7 @@ package bindery.feeder;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Adds the time of their arrival to the ends of leases. Kea's release, deletion and expiry keep the
@@ -22,11 +23,11 @@ final class EndTimes {
     return lease.getOperation() == LeaseUpdate.Operation.END;
   }
 
-  static Exchange stamp(Exchange exchange, long unixMillis) {
+  static Exchange stamp(Exchange exchange, Instant end) {
     Exchange.Builder stamped = exchange.toBuilder();
     for (int i = 0; i < exchange.getLeasesCount(); i++) {
       if (isEnd(exchange.getLeases(i))) {
-        stamped.getLeasesBuilder(i).setEndedAt(unixMillis / 1_000);
+        stamped.getLeasesBuilder(i).setEndedAt(end.getEpochSecond());
       }
     }
     return stamped.build();

@@ -3,6 +3,7 @@ package bindery.feeder;
 import bindery.feeder.FeedEntry.Update;
 import bindery.v1.Item;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -12,40 +13,40 @@ final class TailerCoverage {
 
   private final CoverageSupport support;
   private final InstantSource clock;
-  private final long pollMillis;
-  private long sinceSeconds; // 0 after resuming from a position
-  private long readMillis;
-  private long atEndMillis;
-  private long reportedMillis;
+  private final Duration pollInterval;
+  private Instant since = Instant.EPOCH; // stays so after resuming from a position
+  private Instant lastRead = Instant.EPOCH;
+  private Instant lastEndOfFile = Instant.EPOCH;
+  private Instant reported = Instant.EPOCH;
 
   /** Serves one session. The rows of a new file can go unnoticed for one poll interval. */
   TailerCoverage(CoverageSupport support, InstantSource clock, Duration pollInterval) {
     this.support = support;
     this.clock = clock;
-    pollMillis = pollInterval.toMillis();
+    this.pollInterval = pollInterval;
   }
 
   /** Call this after the files were opened. */
   void onResyncBegun() {
-    sinceSeconds = clock.millis() / 1_000;
-    atEndMillis = 0;
-    reportedMillis = 0;
+    since = clock.instant();
+    lastEndOfFile = Instant.EPOCH;
+    reported = Instant.EPOCH;
   }
 
   /** Notes the time before a read, because the process may be frozen after it. */
   void beforeRead() {
-    readMillis = clock.millis();
+    lastRead = clock.instant();
   }
 
   void onEndOfFile() {
-    atEndMillis = readMillis;
+    lastEndOfFile = lastRead;
   }
 
   /** Returns a new row with the time of its ends, if it was written just now. */
   FeedEntry withEndTimes(FeedEntry entry) {
     if (entry instanceof Update update && EndTimes.hasEnd(update.exchange())) {
-      long now = clock.millis();
-      if (Math.abs(now - atEndMillis) <= EndTimes.DELAY_MAX.toMillis()) {
+      Instant now = clock.instant();
+      if (Duration.between(lastEndOfFile, now).abs().compareTo(EndTimes.DELAY_MAX) <= 0) {
         return new Update(update.lines(), EndTimes.stamp(update.exchange(), now));
       }
     }
@@ -54,12 +55,14 @@ final class TailerCoverage {
 
   /** Returns the item that confirms the rows up to the last end of the file, if one is due. */
   Optional<Item> takeDue() {
-    if (Math.abs(atEndMillis - reportedMillis) < INTERVAL.toMillis()) {
+    if (Duration.between(reported, lastEndOfFile).abs().compareTo(INTERVAL) < 0) {
       return Optional.empty();
     }
-    sinceSeconds = Math.min(sinceSeconds, atEndMillis / 1_000); // the clock may have been set back
-    Optional<Item> item = support.item(sinceSeconds, (atEndMillis - pollMillis) / 1_000);
-    reportedMillis = item.isPresent() ? atEndMillis : reportedMillis;
+    if (lastEndOfFile.isBefore(since)) {
+      since = lastEndOfFile; // the clock was set back
+    }
+    Optional<Item> item = support.item(since, lastEndOfFile.minus(pollInterval));
+    reported = item.isPresent() ? lastEndOfFile : reported;
     return item;
   }
 }

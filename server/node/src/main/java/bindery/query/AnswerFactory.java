@@ -1,6 +1,5 @@
 package bindery.query;
 
-import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.store.ChangeSource;
@@ -207,7 +206,7 @@ public final class AnswerFactory {
    */
   private static OptionalLong silentSince(StoreView view, AnswerClock clock) {
     OptionalLong source = view.silentSince();
-    long clusterTime = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long clusterTime = view.clusterTime().second();
     if (clock.now() - clusterTime <= ChangeSource.STALL_TIMEOUT.toSeconds()) {
       return source;
     }

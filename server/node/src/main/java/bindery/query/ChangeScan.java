@@ -5,6 +5,7 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreView;
 import bindery.store.history.HistoryCursor;
 import bindery.store.history.HistoryEntry;
+import bindery.store.model.ClusterTime;
 import bindery.store.row.BindingKey;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -48,7 +49,7 @@ final class ChangeScan implements AutoCloseable {
     this.view = view;
     this.subscription = subscription;
     this.since = since;
-    sinceMillis = DhcpTime.toUnixSeconds(since) * 1_000;
+    sinceMillis = ClusterTime.ofSecond(since).unixMillis();
     BindingSelector selector = subscription.trigger();
     isFindingOwners = selector instanceof BindingSelector.ByAddress;
     try {
@@ -64,7 +65,7 @@ final class ChangeScan implements AutoCloseable {
   }
 
   private void openHistory() {
-    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long now = view.clusterTime().second();
     // Such a start time can be a base-time from before cluster time was set back.
     boolean isInFuture = view.rules().repairsItself() && since > now + FUTURE_SECONDS_MAX;
     // A step of a server's clock changes all its lifetimes, without a change of any binding.

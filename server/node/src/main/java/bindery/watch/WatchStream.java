@@ -110,7 +110,7 @@ final class WatchStream {
 
   private void sendCurrentLeases(WatchFilter filter, StoreView view) throws InterruptedException {
     Topology links = view.topology();
-    long now = DhcpTime.ofUnixMillis(view.clusterTimeMillis());
+    long now = view.clusterTime().second();
     long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(SNAPSHOT_MINUTES_MAX);
     WatchResponse.Builder builder = WatchResponse.newBuilder();
     try (BindingCursor cursor = view.scan(filter.selector(), true, now)) {

@@ -2,6 +2,8 @@ package bindery.kea.ha;
 
 import bindery.feeder.ArrivalDelay;
 import bindery.feeder.CoverageSupport;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 
 /**
@@ -11,7 +13,7 @@ import java.time.InstantSource;
  */
 final class CoverageSender {
   // Allows for an update that Kea has not sent yet.
-  private static final long MARGIN_MILLIS = 500;
+  private static final Duration MARGIN = Duration.ofMillis(500);
 
   private final HaFeed feed;
   private final GapTracker gaps;
@@ -19,7 +21,7 @@ final class CoverageSender {
   private final ArrivalDelay arrivalDelay;
   private final CoverageSupport support;
   private final InstantSource keaClock;
-  private long sinceSeconds; // 0 while updates may be missing
+  private Instant since = Instant.EPOCH; // the epoch while updates may be missing
   private long causeCount;
   private long refreshNanos = System.nanoTime();
 
@@ -38,35 +40,35 @@ final class CoverageSender {
     this.keaClock = keaClock;
   }
 
-  /** Returns Kea's time in milliseconds since 1970. Read it before a poll or a reconciliation. */
-  long now() {
-    return keaClock.millis();
+  /** Returns Kea's time. Read it before a poll or a reconciliation. */
+  Instant now() {
+    return keaClock.instant();
   }
 
   /** Notes a complete reconciliation, with the time and the gap's cause count at its start. */
-  void onReconciled(long startMillis, long causeCountAtStart) {
+  void onReconciled(Instant start, long causeCountAtStart) {
     if (!isUnbroken()) {
-      sinceSeconds = startMillis / 1_000;
+      since = start;
       causeCount = causeCountAtStart;
     }
   }
 
   private boolean isUnbroken() {
     if (gaps.causeCount() != causeCount || unreported.hasUnreportedLeases()) {
-      sinceSeconds = 0;
+      since = Instant.EPOCH;
     }
-    return sinceSeconds != 0;
+    return !since.equals(Instant.EPOCH);
   }
 
   /** Confirms the time before a poll that reached every server. May block to fetch the level. */
-  void confirm(long pollMillis) throws InterruptedException {
+  void confirm(Instant pollTime) throws InterruptedException {
     if (System.nanoTime() - refreshNanos >= 0) {
       refreshNanos = System.nanoTime() + support.refresh().toNanos();
     }
     if (isUnbroken()) {
-      long until = (pollMillis - arrivalDelay.millis() - MARGIN_MILLIS) / 1_000;
+      Instant until = pollTime.minusMillis(arrivalDelay.millis()).minus(MARGIN);
       // If the feed is full, the next confirmation includes this one.
-      var unused = support.item(sinceSeconds, until).filter(feed::trySend);
+      var unused = support.item(since, until).filter(feed::trySend);
     }
   }
 }

@@ -3,6 +3,7 @@ package bindery.kea.ha;
 import bindery.kea.ha.KeaServerPoller.PollResult;
 import bindery.model.Backoff;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
 
   private void tick() throws InterruptedException {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
-    long pollMillis = coverage.now();
+    Instant pollTime = coverage.now();
     boolean polls = isPollRequested.getAndSet(false) || isDue(lastPollNanos, POLL_INTERVAL);
     if (polls) {
       lastPollNanos = System.nanoTime();
@@ -142,7 +143,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
     }
     rechecker.run(pollResult);
     if (polls && pollResult.incompleteReasons().isEmpty()) {
-      coverage.confirm(pollMillis);
+      coverage.confirm(pollTime);
     }
     boolean isNeeded =
         gaps.currentGap().isPresent() || isDue(lastSuccessNanos, reconciler.interval());
@@ -164,7 +165,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
   private void reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = System.nanoTime();
     long causeCount = gaps.causeCount();
-    long startMillis = coverage.now();
+    Instant startTime = coverage.now();
     KeaReconciler.Outcome outcome;
     long now;
     isRunning = true;
@@ -181,7 +182,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
     switch (outcome) {
       case WHOLE -> {
         gaps.closeIfReconciled(causeCount);
-        coverage.onReconciled(startMillis, causeCount);
+        coverage.onReconciled(startTime, causeCount);
         lastSuccessNanos = now;
         retryDelay = RETRY_DELAY_MIN;
       }
