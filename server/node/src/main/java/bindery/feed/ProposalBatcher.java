@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>With nothing in flight, segments are proposed at once. Otherwise they wait until they fill a
  * minimum entry or the proposals in flight complete, so small feeders share entries and a fast
  * feeder keeps the log busy. Feeders that shared an entry are acknowledged together, so the next
- * entry briefly waits for as many, lest the first one get an entry to itself. Sessions take turns.
- * A segment refused for overload, or for the gap that this causes, is retried for a short time.
+ * entry briefly waits for them and for those that missed it. Otherwise the first one would get an
+ * entry to itself. Sessions take turns. A segment refused for overload, or for the gap that this
+ * causes, is retried for a short time.
  *
  * <p>Live and bulk segments share neither entries nor limits, so a live update never waits for an
  * import.

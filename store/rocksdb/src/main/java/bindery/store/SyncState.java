@@ -7,7 +7,7 @@ import bindery.store.apply.SourceLiveness;
 import bindery.store.model.ClusterTime;
 import java.util.List;
 
-/** Tells whether the sources have finished their first sync, so an empty answer is reliable. */
+/** Indicates whether the sources have finished their first sync, so an empty answer is reliable. */
 public enum SyncState {
   /** Nothing was ever committed. Every query is terminated. */
   NEVER_FED,

@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>A change runs on a dedicated thread for at most {@value #CHANGE_MINUTES_MAX} min. Thread-safe.
  *
  * <p>A joining node accepts no Raft traffic until it is invited. A replacement removes a running
- * member last, and a dead one first. One with the newcomer's address goes before the addition,
- * because its messages would reach the new node. A half-committed change stops the cluster, so each
- * first polls the remaining voters, which takes up to 5 s while one is down.
+ * member last, and a dead one first. A member with the new node's address is removed before the
+ * addition, because its messages would reach the new node. A half-committed change stops the
+ * cluster, so each first polls the remaining voters, which takes up to 5 s while one is down.
  */
 public final class MemberChangeExecutor implements AutoCloseable {
   static final long CHANGE_MINUTES_MAX = 60;
