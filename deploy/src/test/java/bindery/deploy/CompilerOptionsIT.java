@@ -1,13 +1,9 @@
 package bindery.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,29 +20,12 @@ final class CompilerOptionsIT {
     Path directory = Files.createDirectory(parent.resolve("with space"));
     Path compilations = parent.resolve("compilations");
     Path log = parent.resolve("log");
-    int port = DevClusterProcess.freeBasePort();
-    List<String> command =
-        new ArrayList<>(
-            PackagedProgram.unpack(directory).commandLine("node", "--data", directory + "/data"));
-    for (String listener : List.of("leasequery", "api", "raft", "http")) {
-      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
-    }
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder
-        .environment()
-        .put("BINDERY_JAVA_OPTS", "-Xlog:jit+compilation=debug:file=" + compilations);
+    PackagedProgram.unpack(directory)
+        .runNodeUntilReady(log, "-Xlog:jit+compilation=debug:file=" + compilations);
 
-    Process node = builder.start();
-    try {
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> Files.readString(log).contains("event=ready"));
-    } finally {
-      node.destroyForcibly().waitFor();
-    }
-
-    assertThat(Files.readAllLines(log)).allMatch(line -> line.contains("event="));
+    assertThat(Files.readAllLines(log))
+        .anyMatch(line -> line.contains("event=ready"))
+        .allMatch(line -> line.contains("event="));
     // The JDK's own classes begin to run before the directives are loaded.
     Map<String, Long> methodsByTier =
         Pattern.compile(" ([1-4]) +(io|org|picocli)\\.\\S+ \\(\\d\\d+ bytes\\)\n")

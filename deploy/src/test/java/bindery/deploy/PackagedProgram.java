@@ -1,10 +1,13 @@
 package bindery.deploy;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -110,6 +113,27 @@ public final class PackagedProgram {
               + result.err());
     }
     return result;
+  }
+
+  /** Runs a single node until it is ready or exits, without the build's JVM options for tests. */
+  void runNodeUntilReady(Path log, String javaOptions) throws IOException, InterruptedException {
+    List<String> command = commandLine("node", "--data", directory + "/data");
+    int port = DevClusterProcess.freeBasePort();
+    for (String listener : List.of("leasequery", "api", "raft", "http")) {
+      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("BINDERY_JAVA_OPTS", javaOptions);
+    builder.environment().put("LC_ALL", "C.UTF-8");
+    Process node = builder.start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> !node.isAlive() || Files.readString(log).contains("event=ready"));
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
   }
 
   /** Starts {@code bindery ARGUMENTS} and appends its output to a file. */

@@ -7,6 +7,7 @@ import bindery.command.Invocation;
 import bindery.command.StandardOutput;
 import bindery.logging.LogbackProvider;
 import bindery.node.Logging;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import picocli.CommandLine;
@@ -16,6 +17,8 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // Some locales have their own digits, which must not reach file names or JSON.
+    Locale.setDefault(Locale.US);
     CompilerDirectives.load();
     LogbackProvider.install();
     String commandName = arguments.length == 0 ? "" : arguments[0];
