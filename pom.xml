@@ -370,6 +370,25 @@
       </build>
     </profile>
     <profile>
+      <!--
+        Leaves out the static checks of a module that the fast check of deploy/verify has marked. Other modules then
+        compile against its ordinary build. This profile overrides `lint`, so it must follow it.
+      -->
+      <id>unaffected</id>
+      <activation>
+        <property><name>skip-unaffected</name></property>
+        <file><exists>${basedir}/target/unaffected</exists></file>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build><directory>${project.basedir}/target</directory></build>
+    </profile>
+    <profile>
       <!-- Compiles in a separate directory, so that another JDK can do so while the tests run. -->
       <id>other-jdk</id>
       <build><directory>${project.basedir}/target/other-jdk</directory></build>
