@@ -118,6 +118,9 @@ enum KeaPairFault {
       SystemCommands.run("find " + leases + " -mindepth 1 -delete");
       SystemCommands.run("cp -a " + pair.home(2).resolve("old") + "/. " + leases);
       SystemCommands.run("rm -r " + pair.home(2).resolve("old"));
+      // A copy made during a cleanup has its PID file. Nothing reaps that process in this
+      // namespace, so Kea would take it for running and never start.
+      SystemCommands.run("find " + leases + " -name *.pid -delete");
       pair.testbed().recordOutdatedServer();
       pair.kea(2).start();
     }
