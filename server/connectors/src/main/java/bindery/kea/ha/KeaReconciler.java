@@ -461,6 +461,11 @@ final class KeaReconciler {
               updatedLeases.incrementAndGet();
               unreported.recordNewLease(address, parsed.cltt());
             }
+            // A lease from a clock that is ahead is followed by older ones once that is corrected.
+            boolean isAhead = parsed.cltt() > System.currentTimeMillis() / 1_000;
+            if (!item.getExchange().getCurrent() && (result.isAllNew() || isAhead)) {
+              rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
+            }
           });
       if (isNewServer && staleProbe.isClockAhead()) {
         staleProbe.addSuspect(parsed.key(), held.getClient());

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -41,13 +42,13 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * 2001:db8::1 1800000000 held
  * 3fff:a::/56 1800000001 ended
+ * 3fff:b::/56 1700000000 copied
  * }</pre>
  *
  * <p>Thread-safe.
  */
 final class LeaseRollbackDetector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRollbackDetector.class);
-  private static final String ENDED = "ended";
 
   /** Maximum time for an update to reach the partner; Kea times out after 10 s. */
   static final Duration PROPAGATION_DELAY_MAX = Duration.ofSeconds(15);
@@ -79,6 +80,18 @@ final class LeaseRollbackDetector implements AutoCloseable {
   // The CLT of the last grant in the file of an earlier run, until a reconciliation is complete.
   @GuardedBy("this") private OptionalLong lastSavedCltt = OptionalLong.empty();
 
+  /** What a report says about a lease. The file has the names in lower case. */
+  enum State {
+    HELD,
+    ENDED,
+    /** Held, but read by a reconciliation, so the cluster may have ignored it. */
+    COPIED;
+
+    static State of(LeaseUpdate lease) {
+      return lease.getOperation() == Operation.END ? ENDED : HELD;
+    }
+  }
+
   /**
    * The last report of a lease.
    *
@@ -87,12 +100,16 @@ final class LeaseRollbackDetector implements AutoCloseable {
    *     cltt}; {@link #NONE} if there was no rollback
    * @param dueNanos the time by which both servers have the update
    */
-  record Report(long cltt, boolean isEnd, long rollbackCltt, long dueNanos) {
+  record Report(long cltt, State state, long rollbackCltt, long dueNanos) {
     private static final long NONE = -1;
+
+    boolean isEnd() {
+      return state == State.ENDED;
+    }
 
     /** Returns whether an active lease with that CLT matches this report or is newer. */
     boolean isConfirmedBy(long heldCltt) {
-      return heldCltt > cltt || (heldCltt == cltt && !isEnd);
+      return heldCltt > cltt || (heldCltt == cltt && !isEnd());
     }
   }
 
@@ -128,9 +145,9 @@ final class LeaseRollbackDetector implements AutoCloseable {
               : LeaseKey.ofAddress(Ipv6Address.parse(words[0]));
       if (words.length == 3) {
         long cltt = Long.parseLong(words[1]);
-        boolean isEnd = words[2].equals(ENDED);
-        putUnlessOlder(key, cltt, isEnd, nanoClock.getAsLong());
-        lastSavedCltt = isEnd ? lastSavedCltt : OptionalLong.of(cltt);
+        State state = State.valueOf(words[2].toUpperCase(Locale.ROOT));
+        putUnlessOlder(key, cltt, state, nanoClock.getAsLong());
+        lastSavedCltt = state == State.HELD ? OptionalLong.of(cltt) : lastSavedCltt;
       }
     } catch (IllegalArgumentException e) {
       LOG.debug(
@@ -139,16 +156,16 @@ final class LeaseRollbackDetector implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void put(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+  @GuardedBy("this") private void put(LeaseKey key, long cltt, State state, long dueNanos) {
     lastReports.remove(key); // reinserted as the newest entry
-    lastReports.put(key, new Report(cltt, isEnd, Report.NONE, dueNanos));
+    lastReports.put(key, new Report(cltt, state, Report.NONE, dueNanos));
     rolledBack.remove(key);
   }
 
-  @GuardedBy("this") private void putUnlessOlder(LeaseKey key, long cltt, boolean isEnd, long dueNanos) {
+  @GuardedBy("this") private void putUnlessOlder(LeaseKey key, long cltt, State state, long dueNanos) {
     Report previous = lastReports.get(key);
     if (previous == null || cltt >= previous.cltt()) {
-      put(key, cltt, isEnd, dueNanos);
+      put(key, cltt, state, dueNanos);
     }
   }
 
@@ -170,8 +187,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
       }
     }
     for (LeaseUpdate lease : exchange.getLeasesList()) {
-      putUnlessOlder(
-          keyOf(lease), cltt, lease.getOperation() == Operation.END, propagationDeadline());
+      putUnlessOlder(keyOf(lease), cltt, State.of(lease), propagationDeadline());
     }
     return cltt == exchange.getCltt() ? exchange : exchange.toBuilder().setCltt(cltt).build();
   }
@@ -179,7 +195,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
   /** Stores an exchange that {@link #recordUpdate} returned, once the cluster may have it. */
   synchronized void save(Exchange exchange) {
     for (LeaseUpdate lease : exchange.getLeasesList()) {
-      queueLine(keyOf(lease), exchange.getCltt(), lease.getOperation() == Operation.END);
+      queueLine(keyOf(lease), exchange.getCltt(), State.of(lease));
     }
   }
 
@@ -191,8 +207,20 @@ final class LeaseRollbackDetector implements AutoCloseable {
     LeaseKey key = keyOf(end.getLeases(0));
     Report previous = lastReports.get(key);
     if (previous == null || end.getCltt() >= previous.cltt()) {
-      put(key, end.getCltt(), true, propagationDeadline());
-      queueLine(key, end.getCltt(), true);
+      put(key, end.getCltt(), State.ENDED, propagationDeadline());
+      queueLine(key, end.getCltt(), State.ENDED);
+    }
+  }
+
+  /** Records an active lease that a reconciliation fed. Kea can revert it like a reported one. */
+  synchronized void recordCopy(LeaseKey key, long cltt) {
+    Report previous = lastReports.get(key);
+    if (previous == null || previous.cltt() < cltt) {
+      put(key, cltt, State.COPIED, propagationDeadline());
+      queueLine(key, cltt, State.COPIED);
+      if (confirmed.size() < limits.reported()) { // saves a recheck if the partner's is older
+        confirmed.add(key);
+      }
     }
   }
 
@@ -223,7 +251,8 @@ final class LeaseRollbackDetector implements AutoCloseable {
       confirmed.add(key);
       rolledBack.remove(key);
       if (cltt > report.cltt()) { // granted by the other server; may be rolled back too
-        lastReports.put(key, new Report(cltt, false, Report.NONE, propagationDeadline()));
+        lastReports.put(key, new Report(cltt, State.COPIED, Report.NONE, propagationDeadline()));
+        queueLine(key, cltt, State.COPIED);
       }
     } else if (!confirmed.contains(key)) {
       rolledBack.put(key, report);
@@ -258,7 +287,8 @@ final class LeaseRollbackDetector implements AutoCloseable {
   /** Records that a rolled-back lease is fed with a CLT one second after the report. */
   synchronized void recordRollback(LeaseKey key, Report report, long rollbackCltt) {
     if (report.equals(lastReports.get(key))) {
-      lastReports.put(key, new Report(report.cltt() + 1, false, rollbackCltt, report.dueNanos()));
+      lastReports.put(
+          key, new Report(report.cltt() + 1, State.HELD, rollbackCltt, report.dueNanos()));
     }
   }
 
@@ -269,10 +299,12 @@ final class LeaseRollbackDetector implements AutoCloseable {
    */
   synchronized void recordStale(LeaseKey key, long until) {
     Report previous = lastReports.get(key);
-    if (previous == null || previous.cltt() < until) {
-      put(key, until, true, propagationDeadline());
-      queueLine(key, until, true);
-      rolledBack.put(key, new Report(until, true, Report.NONE, propagationDeadline()));
+    if (previous == null
+        || previous.cltt() < until
+        || (previous.cltt() == until && previous.state() == State.COPIED)) {
+      put(key, until, State.ENDED, propagationDeadline());
+      queueLine(key, until, State.ENDED);
+      rolledBack.put(key, new Report(until, State.ENDED, Report.NONE, propagationDeadline()));
     }
   }
 
@@ -325,13 +357,13 @@ final class LeaseRollbackDetector implements AutoCloseable {
   }
 
   // Lines are batched while the disk is busy.
-  @GuardedBy("this") private void queueLine(LeaseKey key, long cltt, boolean isEnd) {
+  @GuardedBy("this") private void queueLine(LeaseKey key, long cltt, State state) {
     if (unwritten.length() == 0) {
       writer.submit(this::flush);
     }
     fileLines++;
     if (!needsCompaction()) {
-      append(unwritten, key, cltt, isEnd);
+      append(unwritten, key, cltt, state);
     }
   }
 
@@ -345,8 +377,13 @@ final class LeaseRollbackDetector implements AutoCloseable {
     writer.close();
   }
 
-  private static void append(StringBuilder text, LeaseKey key, long cltt, boolean isEnd) {
-    text.append(key).append(' ').append(cltt).append(isEnd ? " ended\n" : " held\n");
+  private static void append(StringBuilder text, LeaseKey key, long cltt, State state) {
+    text.append(key)
+        .append(' ')
+        .append(cltt)
+        .append(' ')
+        .append(state.name().toLowerCase(Locale.ROOT))
+        .append('\n');
   }
 
   private void flush() {
@@ -359,7 +396,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
       if (isRewrite) {
         text = new StringBuilder();
         for (Map.Entry<LeaseKey, Report> entry : lastReports.entrySet()) {
-          append(text, entry.getKey(), entry.getValue().cltt(), entry.getValue().isEnd());
+          append(text, entry.getKey(), entry.getValue().cltt(), entry.getValue().state());
         }
         fileLines = lastReports.size();
       }

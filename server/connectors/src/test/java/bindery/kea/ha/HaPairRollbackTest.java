@@ -63,6 +63,32 @@ class HaPairRollbackTest extends HaPairTestBase {
     await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().isEmpty());
   }
 
+  // The grant was made while the connector was down, so only a reconciliation fed it.
+  @Test
+  void lease_readByReconciliationThenRolledBack_isRestoredAfterRestart() throws Exception {
+    addLease(first, lease(2, 100));
+    addLease(second, lease(2, 300));
+    connectAndReconcile();
+    fixture.disconnect();
+    addLease(first, lease(2, 300));
+    connectAndReconcile();
+    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> rolledBackLeases().contains(2));
+  }
+
+  // The cluster already has the lease, and the client renews it after the clock was corrected.
+  @Test
+  void lease_datedAheadBeforeStateLoss_followsOlderRenewal() throws Exception {
+    addLease(second, lease(2, -900));
+    connectAndReconcile();
+    fixture.disconnect();
+    Files.deleteIfExists(directory.resolve("reports"));
+    connectAndReconcile();
+    fixture.disconnect();
+    addLease(second, lease(2, 0));
+    connectAndReconcile();
+    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> rolledBackLeases().contains(2));
+  }
+
   // The connector has lost its state files.
   @Test
   void lease_rolledBackAfterStateLoss_isRestored() throws Exception {
