@@ -1,5 +1,7 @@
 package bindery.deploy.fault;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +20,22 @@ public final class SystemCommands {
   }
 
   public static void run(List<String> command) {
+    output(command);
+  }
+
+  /**
+   * Waits until a device has a usable link-local address. The kernel can report a new link as
+   * running a second late, and a DHCP server that starts earlier opens no socket on it.
+   */
+  public static void awaitLink(String namespace, String device) {
+    String command =
+        "ip -n %s -6 address show dev %s scope link -tentative".formatted(namespace, device);
+    await(command)
+        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .until(() -> output(List.of(command.split(" "))).contains("inet6"));
+  }
+
+  private static String output(List<String> command) {
     String text = String.join(" ", command);
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -30,6 +48,7 @@ public final class SystemCommands {
       if (process.exitValue() != 0) {
         throw new IllegalStateException(text + ": " + output.strip());
       }
+      return output;
     } catch (IOException e) {
       throw new UncheckedIOException(text, e);
     } catch (InterruptedException e) {

@@ -43,6 +43,9 @@ final class KeaHostNamespaces {
       SystemCommands.run(
           "ip -n %s -6 route add default via 2001:db8:ff:%d::1".formatted(name, host));
     }
+    for (int host = 1; host <= count; host++) {
+      SystemCommands.awaitLink("h" + host, "eth0");
+    }
   }
 
   /** Returns the IPv4 address at which the other servers reach this host. */
