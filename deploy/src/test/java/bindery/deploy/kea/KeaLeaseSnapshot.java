@@ -21,6 +21,7 @@ final class KeaLeaseSnapshot {
   static final long INFINITE = 0xffff_ffffL;
 
   private static final int STATE_ACTIVE = 0;
+  private static final int STATE_DECLINED = 1;
   private static final int RESULT_EMPTY = 3;
   private static final HexFormat HEX = HexFormat.of();
 
@@ -38,7 +39,7 @@ final class KeaLeaseSnapshot {
    * @param relayIds its relay-IDs in hexadecimal
    * @param remoteIds its remote-IDs in hexadecimal, each including its enterprise number
    * @param isDisputed whether another server reports, for the same second, that the lease ended or
-   *     has another holder
+   *     has another holder; or that another holder has ended it since
    * @param clockSkew how many seconds the granting server's clock may have been ahead; a node
    *     returns no more lifetime than the client was granted
    */
@@ -111,7 +112,7 @@ final class KeaLeaseSnapshot {
       List<KeaProcess> servers, Map<KeaProcess, JsonNode> lastResponses, boolean hasOutdatedServer)
       throws IOException {
     KeaLeaseSnapshot snapshot = new KeaLeaseSnapshot(System.currentTimeMillis() / 1_000);
-    Map<String, Long> ended = new HashMap<>();
+    List<JsonNode> ended = new ArrayList<>();
     Map<String, Integer> holderCounts = new HashMap<>();
     List<JsonNode> downServerLeases = new ArrayList<>();
     for (KeaProcess kea : servers) {
@@ -132,7 +133,7 @@ final class KeaLeaseSnapshot {
           holderCounts.merge(key(lease), 1, Integer::sum);
           snapshot.leases.merge(key(lease), parseLease(lease), KeaLeaseSnapshot::newer);
         } else {
-          ended.merge(key(lease), lease.get("cltt").asLong(), Math::max);
+          ended.add(lease);
         }
       }
     }
@@ -212,11 +213,32 @@ final class KeaLeaseSnapshot {
     return other.cltt() > one.cltt() ? other : one;
   }
 
-  private void applyEnd(String key, long cltt) {
+  private void applyEnd(JsonNode end) {
+    long cltt = end.get("cltt").asLong();
     leases.computeIfPresent(
-        key,
-        (unused, lease) ->
-            cltt > lease.cltt() ? null : cltt == lease.cltt() ? lease.disputed() : lease);
+        key(end),
+        (unused, lease) -> {
+          if (cltt < lease.cltt()) {
+            return lease;
+          }
+          // Partitioned servers grant one address to two clients. If one client releases it, the
+          // other still holds it at its own server.
+          boolean endsHolder =
+              end.get("state").asInt() == STATE_DECLINED || client(end).equals(lease.client());
+          return cltt > lease.cltt() && endsHolder ? null : lease.disputed();
+        });
+  }
+
+  private static String client(JsonNode json) {
+    return json.get("duid").asText().replace(":", "");
+  }
+
+  /** Returns the leases of a server's response whose keys appear in a text. */
+  static List<JsonNode> namedIn(String text, JsonNode response) {
+    List<JsonNode> named = new ArrayList<>();
+    leaseArray(response).forEach(named::add);
+    named.removeIf(lease -> !text.contains(key(lease)));
+    return named;
   }
 
   private static String key(JsonNode lease) {
@@ -245,7 +267,7 @@ final class KeaLeaseSnapshot {
     }
     return new Lease(
         KeaTestConfig.linkAddress(lease.get("subnet-id").asLong()),
-        lease.get("duid").asText().replace(":", ""),
+        client(lease),
         cltt,
         until(cltt, lease.get("preferred-lft").asLong()),
         until(cltt, lease.get("valid-lft").asLong()),

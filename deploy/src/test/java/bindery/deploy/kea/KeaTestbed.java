@@ -306,7 +306,14 @@ final class KeaTestbed implements AutoCloseable {
                 }
               });
     } catch (org.awaitility.core.ConditionTimeoutException e) {
-      throw new AssertionError(e.getMessage() + logTails(), e);
+      String differences = String.valueOf(e.getMessage());
+      List<List<JsonNode>> versions =
+          authoritative.stream()
+              .filter(lastResponses::containsKey)
+              .map(lastResponses::get)
+              .map(response -> KeaLeaseSnapshot.namedIn(differences, response))
+              .toList();
+      throw new AssertionError(differences + " Each server has: " + versions + logTails(), e);
     }
     return keaLeases().leases().size();
   }
