@@ -12,10 +12,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache;
 import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.AwaitToRun;
 
 /**
  * Removes log entries from the heap, so that a node's memory does not grow with its lag. Ratis
@@ -47,6 +49,7 @@ final class LogEntryEvictor {
       field(type("org.apache.ratis.server.impl.RaftServerImpl"), "transactionManager");
   private static final Method REMOVE = method(TRANSACTIONS.getType(), "remove", TermIndex.class);
   private static final Field CACHE = field(SegmentedRaftLog.class, "cache");
+  private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
   private static final Field CLOSED = field(SegmentedRaftLogCache.class, "closedSegments");
   private static final Field SEGMENTS = field(CLOSED.getType(), "segments");
   private static final Method HAS_CACHE = method(LogSegment.class, "hasCache");
@@ -59,6 +62,18 @@ final class LogEntryEvictor {
 
   LogEntryEvictor(RaftServer.Division division) {
     this.division = division;
+  }
+
+  /**
+   * Stops Ratis's own eviction thread. A log that closes waits for that thread while it holds the
+   * lock that the thread needs (RATIS-2719).
+   */
+  static void stopRatisEviction(RaftLog log) {
+    try {
+      ((AwaitToRun) EVICTION.get(log)).close();
+    } catch (ReflectiveOperationException e) {
+      throw incompatible(e);
+    }
   }
 
   /** Unregisters the entry's transaction. Ratis creates a new one when it applies the entry. */

@@ -343,6 +343,10 @@ public final class RatisServer implements Leadership {
 
   /** Stops the server. Ratis can hang here. */
   public void close() throws IOException {
-    server.close();
+    try (server) {
+      if (isRunning()) {
+        LogEntryEvictor.stopRatisEviction(log());
+      }
+    }
   }
 }

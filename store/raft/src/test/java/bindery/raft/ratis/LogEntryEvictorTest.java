@@ -12,14 +12,18 @@ import bindery.raft.model.ReplicaOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +82,44 @@ final class LogEntryEvictorTest {
       retained.watch(last);
       retained.assertBounded();
       assertThat(cluster.failures()).isEmpty();
+    }
+  }
+
+  @Test
+  void close_duringRatisEviction_releasesTheDataDirectory(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+      SegmentedRaftLog log = (SegmentedRaftLog) cluster.get("n1").parts().ratis.log();
+      Field field = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
+      field.setAccessible(true);
+      ((AwaitToRun) field.get(log)).close();
+      AtomicBoolean hasBegun = new AtomicBoolean();
+      // Like Ratis's own eviction, but it reaches the lock only after the close has begun.
+      AwaitToRun eviction =
+          new AwaitToRun(
+              "delayed",
+              () -> {
+                hasBegun.set(true);
+                try {
+                  Thread.sleep(TestCluster.TIMEOUT.toMillis());
+                } catch (InterruptedException e) {
+                  Thread.currentThread().interrupt();
+                }
+                log.writeLock().close();
+              });
+      field.set(log, eviction.start());
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(
+              () -> {
+                eviction.signal();
+                return hasBegun.get();
+              });
+
+      cluster.stop("n1");
+      cluster.start("n1");
+
+      assertThat(cluster.leader()).isEqualTo("n1");
     }
   }
 
