@@ -179,7 +179,13 @@ final class LeaseRechecker {
     LeaseKey key = LeaseRollbackDetector.keyOf(lease);
     KeaLease newest = fetchNewest(pollResult, key);
     if (newest != null) {
-      var unused = feed.submit(List.of(Item.newBuilder().setExchange(newest.toExchange()).build()));
+      Exchange found = newest.toExchange();
+      Item item = Item.newBuilder().setExchange(found).build();
+      // A put loses to another feeder's put of the same second, but a SEEN still corrects the line.
+      boolean hasLine = newest.isActive(0) && found.getRelaysCount() > 0;
+      var unused =
+          feed.submit(
+              hasLine ? List.of(item, StaleLeaseProbe.seenItem(found, key)) : List.of(item));
     } else if (!pollResult.incompleteReasons().isEmpty()) {
       reorderDetector.markUnresolved(update); // left to the reconciliation once all servers respond
       if (gaps.currentGap().isEmpty()) {

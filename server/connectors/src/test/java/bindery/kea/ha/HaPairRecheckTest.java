@@ -3,6 +3,9 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.kea.KeaLease;
+import bindery.kea.LeaseJsonParser;
+import bindery.v1.Item;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +21,34 @@ class HaPairRecheckTest extends HaPairTestBase {
     fixture.sendUpdate(List.of(), List.of(lease));
     fixture.sendUpdate(List.of(lease), List.of()); // out of order
     await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
+  }
+
+  // The cluster ignores the put if another feeder has stored the grant; see LineRulesTest.
+  @Test
+  void recheck_moveInTheSecondOfTheGrant_reportsTheLineAsSeen() throws Exception {
+    connectAndReconcile();
+    ObjectNode lease = FakeKeaHaServer.lease(9);
+    ObjectNode moved = relayedFrom(lease, "fe80::2");
+    addLease(first, moved);
+    fixture.sendUpdate(List.of(), List.of(relayedFrom(lease, "fe80::1")));
+    fixture.sendUpdate(List.of(), List.of(moved));
+
+    KeaLease expected = LeaseJsonParser.parse(moved);
+    Item seen = StaleLeaseProbe.seenItem(expected.toExchange(), expected.key());
+    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.items().contains(seen));
+  }
+
+  private static ObjectNode relayedFrom(ObjectNode lease, String peer) {
+    ObjectNode relayed = lease.deepCopy();
+    relayed
+        .putObject("user-context")
+        .putObject("ISC")
+        .putArray("relay-info")
+        .addObject()
+        .put("hop", 0)
+        .put("link", "2001:db8::1")
+        .put("peer", peer);
+    return relayed;
   }
 
   @Test

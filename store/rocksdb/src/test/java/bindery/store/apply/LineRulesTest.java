@@ -164,6 +164,21 @@ final class LineRulesTest {
   }
 
   @Test
+  void seen_fromAnotherFeederInTheSameSecond_movesTheLease() {
+    upgrade();
+    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES + 1));
+    ApplyFixture.Feed partner = store.feed("kea", "partner");
+    kea.send(on("a", A, 99_000).put(FIRST));
+    partner.send(on("b", A, 99_000).put(FIRST));
+    assertThat(lineOf(FIRST)).isEqualTo("a");
+
+    partner.send(on("b", A, 99_000).seen(FIRST));
+    kea.send(on("a", A, 98_999).seen(FIRST));
+
+    assertThat(lineOf(FIRST)).isEqualTo("b");
+  }
+
+  @Test
   void endOrSeen_fromTheOtherLine_movesNoLease() {
     upgrade();
     kea.send(on("a", A, 99_000).put(ADDRESS).put(FIRST));
