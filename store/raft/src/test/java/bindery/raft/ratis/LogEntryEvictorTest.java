@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -101,7 +102,7 @@ final class LogEntryEvictorTest {
               () -> {
                 hasBegun.set(true);
                 try {
-                  Thread.sleep(TestCluster.TIMEOUT.toMillis());
+                  new CountDownLatch(1).await(); // closing the cluster interrupts this
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
                 }
