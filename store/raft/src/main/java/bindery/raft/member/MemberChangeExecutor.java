@@ -218,6 +218,11 @@ public final class MemberChangeExecutor implements AutoCloseable {
     if (!learner.isLearner()) {
       throw new MemberChangeRefusedException(name + " is already a voter (expected a learner)");
     }
+    // The last heartbeat can be 2 s old, and a learner that was just added has answered none.
+    long startNanos = System.nanoTime();
+    while (!isCaughtUp(name) && System.nanoTime() - startNanos < HEARTBEAT_AGE_MAX.toNanos()) {
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+    }
     if (!isCaughtUp(name)) {
       throw new MemberChangeRefusedException(
           String.format(

@@ -101,6 +101,19 @@ class MemberChangeExecutorTest {
   }
 
   @Test
+  void promote_beforeTheLearnersFirstHeartbeat_succeeds(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = startCluster(directory, 1)) {
+      Member joining = cluster.joiningMember("n4");
+      cluster.start("n4");
+
+      change(cluster, "n1", new Add("n4", joining.address()));
+      change(cluster, "n1", new Promote("n4"));
+
+      assertThat(members(cluster, "n1")).contains(new Member("n4", joining.address()));
+    }
+  }
+
+  @Test
   void replace_deadMemberWithEmptyNode_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       String dead = cluster.follower();
