@@ -57,6 +57,16 @@ final class SourceConventionsTest {
   }
 
   @Test
+  void mainSources_mapNoFileIntoMemory() {
+    assertThat(
+            files(".java").stream()
+                .filter(f -> f.toString().contains("/src/main/"))
+                .filter(f -> read(f).contains("MapMode")))
+        .as("a page fault on a stalled disk stops the whole JVM at its next safepoint")
+        .isEmpty();
+  }
+
+  @Test
   void classNames_haveNoVagueSuffix() {
     Pattern vague = Pattern.compile(".*(Util|Utils|Helper|Manager|Impl|Common)\\.java");
     assertThat(files(".java").stream().filter(f -> vague.matcher(f.toString()).matches()))

@@ -17,7 +17,7 @@ enum PartialFailure {
   LEADER_ISOLATED,
   /** The leader is cut off for 32 s, {@code -Dfault.cuts} times. Each time it must rejoin. */
   LEADER_CUT_REPEATEDLY,
-  /** A follower's disk completes no write for a minute. */
+  /** A follower's disk completes no write: several times briefly, and then for a minute. */
   FOLLOWER_DISK_STALLED,
   /** A follower with a small heap applies entries at a tenth of its speed during a bulk feed. */
   SLOW_FOLLOWER

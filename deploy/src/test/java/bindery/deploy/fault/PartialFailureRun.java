@@ -24,6 +24,7 @@ final class PartialFailureRun {
   private static final Duration CUT = Duration.ofSeconds(32);
   private static final Duration LONG_HOLD = Duration.ofMinutes(1);
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
+  private static final int SHORT_STALLS = 15;
 
   private final PackagedProgram program;
   private final FaultCluster cluster;
@@ -155,6 +156,18 @@ final class PartialFailureRun {
   private void stallFollowerDisk() throws Exception {
     long term = term();
     Path disk = cluster.node(follower).disk().path();
+    // Each stall catches the threads at other places. None may keep the node from responding.
+    VersionedGroupReader reader = workload.reader(follower);
+    for (int stall = 0; stall < SHORT_STALLS; stall++) {
+      long unanswered = reader.unanswered();
+      SystemCommands.run("fsfreeze --freeze " + disk);
+      try {
+        await("the follower refuses a query", HOLD, () -> reader.unanswered() > unanswered);
+      } finally {
+        SystemCommands.run("fsfreeze --unfreeze " + disk);
+      }
+      awaitAnswers(ALL);
+    }
     cluster.node(follower).recordDisturbance();
     SystemCommands.run("fsfreeze --freeze " + disk);
     try {

@@ -231,6 +231,7 @@ public final class ReplicaAssembly {
     events = new RatisEventDispatcher(store, checkpointFetcher, knownMembers, fatal);
     LeaderClock leaderClock = new LeaderClock(clocks);
     files = LogFiles.open(directory, options.snapshots());
+    closer.add(files.applyMarker());
     stateMachine =
         new BindingStateMachine(
             recovery, waiters, hashSnapshots, files, leaderClock, commitNotifier, fatal, events);

@@ -16,7 +16,7 @@ import java.nio.file.Path;
  *
  * @param directory the log directory
  * @param retention how much of the log a snapshot keeps
- * @param applyMarker records the entry that is being applied
+ * @param applyMarker records the entry that is being applied; the caller of {@link #open} closes it
  * @param segments makes segment names durable before Ratis counts a write as durable
  */
 public record LogFiles(
@@ -28,11 +28,12 @@ public record LogFiles(
     RatisMetadataRepair metadataRepair) {
   public static LogFiles open(DataDirectory directory, ReplicaOptions.Snapshots options)
       throws IOException {
+    SkippedEntries skipped = SkippedEntries.read(directory.path());
     return new LogFiles(
         directory.log(),
         LogRetention.whileRunning(options.keptEntries()),
         ApplyMarkerFile.open(directory.path()),
-        SkippedEntries.read(directory.path()),
+        skipped,
         new SegmentDirectorySync(directory.log(), DurableFiles::sync),
         new RatisMetadataRepair(directory.log(), new DiskReserve(directory.path())));
   }
