@@ -241,12 +241,16 @@ final class HaCommandHandler {
     return "Bulk apply of " + leases + " IPv6 leases completed.";
   }
 
-  // A stale grant means that a newer one is stored. A stale end may leave a lease that no client
-  // holds.
+  // A stale grant means that a newer one is stored, unless Kea's clock was set back. A stale end
+  // may leave a lease that no client holds.
   private void onStale(Exchange exchange) {
     boolean isEnd =
         exchange.getLeasesList().stream().allMatch(lease -> lease.getOperation() == Operation.END);
-    if (isEnd && !rollbackDetector.addStaleEnd(exchange)) {
+    if (!isEnd) {
+      exchange.getLeasesList().stream()
+          .map(LeaseRollbackDetector::keyOf)
+          .forEach(rollbackDetector::recheckIfAhead);
+    } else if (!rollbackDetector.addStaleEnd(exchange)) {
       gaps.open(
           "too many leases are waiting for a recheck with Kea after the cluster ignored their"
               + " removal as stale");

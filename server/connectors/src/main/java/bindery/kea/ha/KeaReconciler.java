@@ -462,8 +462,12 @@ final class KeaReconciler {
               unreported.recordNewLease(address, parsed.cltt());
             }
             // A lease from a clock that is ahead is followed by older ones once that is corrected.
-            boolean isAhead = parsed.cltt() > System.currentTimeMillis() / 1_000;
-            if (!item.getExchange().getCurrent() && (result.isAllNew() || isAhead)) {
+            boolean isAhead = LeaseRollbackDetector.isAhead(parsed.cltt());
+            if (isAhead && parsed.cltt() > now && result.isAllNew()) {
+              // The clock is already corrected, so this copy may have replaced a renewal.
+              rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
+              rollbackDetector.recheckIfAhead(parsed.key());
+            } else if (!item.getExchange().getCurrent() && (result.isAllNew() || isAhead)) {
               rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
             }
           });

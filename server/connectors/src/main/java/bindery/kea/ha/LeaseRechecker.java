@@ -120,7 +120,9 @@ final class LeaseRechecker {
       throws IOException, InterruptedException {
     try {
       KeaLease newest = fetchNewest(pollResult, key);
-      if (newest == null || report.isConfirmedBy(newest.cltt())) {
+      if (newest == null
+          || report.isConfirmedBy(newest.cltt())
+          || (newest.isActive(0) && newest.cltt() == report.rollbackCltt())) {
         return;
       }
       if (!newest.isActive(0)) {

@@ -71,6 +71,9 @@ final class LeaseRollbackDetector implements AutoCloseable {
 
   @GuardedBy("this") private final Map<LeaseKey, Report> rolledBack = new LinkedHashMap<>();
 
+  // When to recheck leases that are dated ahead, earliest first. No reconciliation cancels these.
+  @GuardedBy("this") private final Map<LeaseKey, Long> aheadDueNanos = new LinkedHashMap<>();
+
   @GuardedBy("this") private final Map<LeaseKey, StaleEnd> staleEnds = new LinkedHashMap<>();
 
   @GuardedBy("this") private StringBuilder unwritten = new StringBuilder();
@@ -225,6 +228,24 @@ final class LeaseRollbackDetector implements AutoCloseable {
   }
 
   /**
+   * Queues a recheck if the lease's last report is dated in the future. Once Kea's clock is
+   * corrected, a renewal has an older CLT than that. The cluster may then ignore the renewal, or
+   * replace it with a version that was read just before. Leases beyond the limit are left to the
+   * next reconciliation.
+   */
+  synchronized void recheckIfAhead(LeaseKey key) {
+    Report report = lastReports.get(key);
+    if (report != null && isAhead(report.cltt()) && aheadDueNanos.size() < limits.reported()) {
+      aheadDueNanos.putIfAbsent(key, propagationDeadline());
+    }
+  }
+
+  /** Returns whether a CLT, in seconds since 1970, is in this host's future. */
+  static boolean isAhead(long cltt) {
+    return cltt > System.currentTimeMillis() / 1_000;
+  }
+
+  /**
    * Returns whether a lease dates from the moment at which the earlier run ended. That run may have
    * committed one update of the lease and lost another of the same second, which a copy cannot
    * repair.
@@ -269,7 +290,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
         .toList();
   }
 
-  /** Removes and returns the leases due for a recheck because only older versions were found. */
+  /** Removes and returns the leases due for a recheck because Kea may hold an older version. */
   synchronized Map<LeaseKey, Report> takeRollbacks() {
     Map<LeaseKey, Report> taken = new HashMap<>();
     long now = nanoClock.getAsLong();
@@ -281,6 +302,15 @@ final class LeaseRollbackDetector implements AutoCloseable {
         iterator.remove();
       }
     }
+    List<LeaseKey> due =
+        aheadDueNanos.entrySet().stream()
+            .takeWhile(entry -> now - entry.getValue() >= 0)
+            .map(Map.Entry::getKey)
+            .toList();
+    for (LeaseKey key : due) {
+      aheadDueNanos.remove(key);
+      taken.computeIfAbsent(key, lastReports::get);
+    }
     return taken;
   }
 
@@ -289,6 +319,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
     if (report.equals(lastReports.get(key))) {
       lastReports.put(
           key, new Report(report.cltt() + 1, State.HELD, rollbackCltt, report.dueNanos()));
+      recheckIfAhead(key);
     }
   }
 

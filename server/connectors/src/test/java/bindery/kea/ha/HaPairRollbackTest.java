@@ -89,6 +89,31 @@ class HaPairRollbackTest extends HaPairTestBase {
     await().atMost(HaConnectorFixture.TIMEOUT).until(() -> rolledBackLeases().contains(2));
   }
 
+  // The renewal went through the pair's other connector, between the page's reading and feeding.
+  @Test
+  void lease_datedAheadAndRenewedWhileCopied_followsRenewal() throws Exception {
+    addLease(second, lease(2, -900));
+    connectAndReconcile();
+    ObjectNode renewal = lease(2, 5);
+    addLease(second, renewal);
+    awaitRollbackTo(renewal);
+    // The correction is dated ahead too, so it can overwrite the next renewal in the same way.
+    ObjectNode next = lease(2, 0);
+    addLease(second, next);
+    awaitRollbackTo(next);
+  }
+
+  // Until the next poll, the cluster does not know that Kea's clock was set back.
+  @Test
+  void renewal_staleAfterClockCorrection_isFedAgain() throws Exception {
+    connectAndReconcile();
+    fixture.sendUpdate(List.of(), List.of(lease(2, -900)));
+    ObjectNode renewal = lease(2, 0);
+    addLease(first, renewal);
+    fixture.sendUpdate(List.of(), List.of(renewal));
+    awaitRollbackTo(renewal);
+  }
+
   // The connector has lost its state files.
   @Test
   void lease_rolledBackAfterStateLoss_isRestored() throws Exception {
@@ -204,6 +229,16 @@ class HaPairRollbackTest extends HaPairTestBase {
     second.setFailing(false);
     fixture.awaitNoGap();
     assertThat(rolledBackLeases()).isEmpty();
+  }
+
+  private void awaitRollbackTo(ObjectNode lease) {
+    await()
+        .atMost(HaConnectorFixture.TIMEOUT)
+        .until(
+            () ->
+                cluster.items().stream()
+                    .flatMap(item -> item.getExchange().getLeasesList().stream())
+                    .anyMatch(fed -> fed.getGranted() == lease.path("cltt").asLong()));
   }
 
   // Returns the leases that were fed with a CLT other than their grant time.

@@ -66,6 +66,24 @@ class TrackingLimitsTest {
   }
 
   @Test
+  void recheckIfAhead_manyLeases_keepsOnlyFutureOnesUpToTheLimit() {
+    try (LeaseRollbackDetector detector = new LeaseRollbackDetector(directory, TWO, nanos::get)) {
+      long now = System.currentTimeMillis() / 1_000;
+      for (int number = 1; number <= 4; number++) {
+        detector.recordCopy(key(number), number == 1 ? now : now + 900);
+        detector.recheckIfAhead(key(number));
+      }
+      detector.begin();
+      detector.recordFound(key(3), now + 900);
+      assertThat(detector.takeRollbacks()).isEmpty();
+      nanos.addAndGet(LeaseRollbackDetector.PROPAGATION_DELAY_MAX.toNanos());
+      // The report of lease 2 is evicted, and lease 4 found the queue full.
+      assertThat(detector.takeRollbacks()).containsOnlyKeys(key(3));
+      assertThat(detector.takeRollbacks()).isEmpty();
+    }
+  }
+
+  @Test
   void staleEnds_overLimit_areRefused() {
     try (LeaseRollbackDetector detector = new LeaseRollbackDetector(directory, TWO, nanos::get)) {
       assertThat(detector.addStaleEnd(exchange(1, Operation.END))).isTrue();
