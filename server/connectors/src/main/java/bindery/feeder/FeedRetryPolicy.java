@@ -18,6 +18,7 @@ final class FeedRetryPolicy {
   private final FeedOptions options;
   private final int serverCount;
   private int consecutiveFailures;
+  private String lastError = "";
   private long failingSinceNanos;
   private long awaitingSinceNanos;
 
@@ -45,7 +46,9 @@ final class FeedRetryPolicy {
     }
     return (isOpened ? "no acknowledgement for " : "no feed session opened within ")
         + TimeUnit.NANOSECONDS.toMillis(waited)
-        + " ms";
+        + " ms"
+        // The deadline can end an attempt after a moment, which says nothing about the cause.
+        + (hasExpired ? "; earlier error: " + lastError : "");
   }
 
   /**
@@ -54,11 +57,12 @@ final class FeedRetryPolicy {
    * @param wasAwaiting whether a response was pending; the outage then counts from the start of
    *     that wait
    */
-  boolean recordFailure(boolean wasAwaiting, long nowNanos) {
+  boolean recordFailure(String error, boolean wasAwaiting, long nowNanos) {
     if (consecutiveFailures == 0) {
       failingSinceNanos = wasAwaiting ? awaitingSinceNanos : nowNanos;
     }
     consecutiveFailures++;
+    lastError = error;
     return !isPastDeadline(nowNanos);
   }
 

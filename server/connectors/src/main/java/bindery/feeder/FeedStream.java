@@ -430,7 +430,7 @@ public final class FeedStream implements AutoCloseable {
     if (failureKind == null && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
       servers.failOver(failedCall.server());
     }
-    if (failureKind == null && !retryPolicy.recordFailure(wasAwaiting, System.nanoTime())) {
+    if (failureKind == null && !retryPolicy.recordFailure(text, wasAwaiting, System.nanoTime())) {
       failureKind = Kind.UNREACHABLE;
       text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last error: " + text;
     }

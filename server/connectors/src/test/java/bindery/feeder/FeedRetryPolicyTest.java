@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the feed stream's timeouts and retry deadline with explicit times. */
 final class FeedRetryPolicyTest {
   private static final long SECOND = 1_000_000_000L;
+  private static final String ERROR = "Connection refused";
 
   private static FeedRetryPolicy createPolicy(int giveUpSeconds, int servers) {
     return new FeedRetryPolicy(
@@ -22,19 +23,19 @@ final class FeedRetryPolicyTest {
     assertThat(policy.timeoutMessage(false, 5 * SECOND)).isNull();
     assertThat(policy.timeoutMessage(false, 5 * SECOND + 1))
         .isEqualTo("no feed session opened within 5000 ms");
-    assertThat(policy.recordFailure(true, 5 * SECOND + 1)).isFalse();
+    assertThat(policy.recordFailure(ERROR, true, 5 * SECOND + 1)).isFalse();
   }
 
   // Nodes close TLS connections after about an hour, which needs no warning.
   @Test
   void hasFailedRepeatedly_secondConsecutiveFailure_isTrue() {
     FeedRetryPolicy policy = createPolicy(60, 1);
-    assertThat(policy.recordFailure(false, SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, false, SECOND)).isTrue();
     assertThat(policy.hasFailedRepeatedly()).isFalse();
-    assertThat(policy.recordFailure(false, 2 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, false, 2 * SECOND)).isTrue();
     assertThat(policy.hasFailedRepeatedly()).isTrue();
     policy.recordProgress();
-    assertThat(policy.recordFailure(false, 3 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, false, 3 * SECOND)).isTrue();
     assertThat(policy.hasFailedRepeatedly()).isFalse();
   }
 
@@ -45,15 +46,15 @@ final class FeedRetryPolicyTest {
 
     assertThat(policy.timeoutMessage(true, 2 * SECOND + 1))
         .startsWith("no acknowledgement for 2000");
-    assertThat(policy.recordFailure(true, 2 * SECOND + 1)).isTrue();
+    assertThat(policy.recordFailure(ERROR, true, 2 * SECOND + 1)).isTrue();
     policy.startWaiting(3 * SECOND);
     assertThat(policy.timeoutMessage(false, 5 * SECOND)).isNull();
-    assertThat(policy.recordFailure(true, 6 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, true, 6 * SECOND)).isTrue();
     policy.startWaiting(6 * SECOND);
     assertThat(policy.timeoutMessage(false, 6 * SECOND)).isNull();
     assertThat(policy.timeoutMessage(false, 6 * SECOND + 1))
         .as("the overall deadline has passed, although this server's share has not")
-        .isNotNull();
+        .isEqualTo("no feed session opened within 0 ms; earlier error: " + ERROR);
   }
 
   @Test
@@ -72,11 +73,11 @@ final class FeedRetryPolicyTest {
     FeedRetryPolicy policy = createPolicy(5, 1);
     policy.startWaiting(0);
 
-    assertThat(policy.recordFailure(false, 100 * SECOND)).isTrue();
-    assertThat(policy.recordFailure(true, 105 * SECOND)).isTrue();
-    assertThat(policy.recordFailure(true, 105 * SECOND + 1)).isFalse();
+    assertThat(policy.recordFailure(ERROR, false, 100 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, true, 105 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, true, 105 * SECOND + 1)).isFalse();
     policy.recordProgress();
     policy.startWaiting(200 * SECOND);
-    assertThat(policy.recordFailure(true, 205 * SECOND)).isTrue();
+    assertThat(policy.recordFailure(ERROR, true, 205 * SECOND)).isTrue();
   }
 }
