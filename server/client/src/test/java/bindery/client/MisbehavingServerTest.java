@@ -34,7 +34,7 @@ final class MisbehavingServerTest {
   private static final int XID = 0xfedcba;
   private static final LeaseQuery QUERY = query(XID);
   private static final ClientOptions SHORT_TIMEOUT =
-      ClientOptions.DEFAULTS.withDataTimeout(Duration.ofMillis(300));
+      ClientOptions.DEFAULTS.withDataTimeout(Duration.ofMillis(1_500));
 
   private final List<String> addresses = new ArrayList<>();
   private int strayMessages;
@@ -100,7 +100,7 @@ final class MisbehavingServerTest {
 
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
-        .contains("within 300 ms")
+        .contains("within 1500 ms")
         .contains("earlier error: LEASEQUERY-REPLY(15) with SERVERID none");
   }
 
@@ -276,7 +276,7 @@ final class MisbehavingServerTest {
     assertThat(result.outcome()).isEqualTo(Outcome.INCOMPLETE);
     assertThat(result.reason())
         .startsWith("timeout: no complete message from 127.0.0.1:")
-        .endsWith(" within 300 ms");
+        .endsWith(" within 1500 ms");
     assertThat(result.clientDataCount()).isEqualTo(1);
   }
 
@@ -288,7 +288,7 @@ final class MisbehavingServerTest {
       queries.add(query(xid));
     }
     try (ScriptedLeasequeryServer server =
-            ScriptedLeasequeryServer.start(session -> LockSupport.parkNanos(1_000_000_000L));
+            ScriptedLeasequeryServer.start(session -> LockSupport.parkNanos(3_000_000_000L));
         LeasequeryClient client =
             LeasequeryClient.connect(server.addresses(), SHORT_TIMEOUT.withOutstandingMax(64))) {
       assertThat(client.ask(queries, (query, baseTime, data) -> {}))

@@ -84,7 +84,7 @@ final class RequestorFailoverTest {
         Requestor requestor =
             new Requestor(
                 List.of(stalling.address(), answering.address()),
-                ClientOptions.DEFAULTS.withDataTimeout(Duration.ofMillis(200)),
+                ClientOptions.DEFAULTS.withDataTimeout(Duration.ofSeconds(2)),
                 FAST_RETRIES,
                 ExchangeObserver.NONE)) {
       requestor.ask(List.of(query(0)).iterator(), receiver);

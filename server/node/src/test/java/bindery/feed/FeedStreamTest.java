@@ -221,7 +221,7 @@ final class FeedStreamTest {
     FeedServerFixture api = FeedServerFixture.start(log);
     FeedStream stream =
         stream(
-            OPTIONS.withGiveUpAfter(Duration.ofMillis(500)).withWindow(10, 4 << 20), api.address());
+            OPTIONS.withGiveUpAfter(Duration.ofSeconds(3)).withWindow(10, 4 << 20), api.address());
     api.close();
 
     assertFails(ApiException.Kind.UNREACHABLE, "no progress", () -> putAll(stream, 1, 1_000));

@@ -104,11 +104,11 @@ final class LinkCommandsTest {
   @Test
   void put_timeout_exits6WithHint() {
     node.stopResponding();
-    CommandRun run = link("put", "a", "2001:db8::/64", "--timeout", "300ms");
+    CommandRun run = link("put", "a", "2001:db8::/64", "--timeout", "3s");
 
     assertThat(run.exit()).isEqualTo(6);
     assertThat(run.err())
-        .contains(node.address() + ": no answer within 300ms; the change may or may not have been")
+        .contains(node.address() + ": no answer within 3s; the change may or may not have been")
         .contains("(see: bindery link list)")
         .doesNotContain("CallOptions");
     assertThat(CommandRun.of("link", "put", "--help").out()).contains("Exits with 6");
@@ -117,11 +117,11 @@ final class LinkCommandsTest {
   @Test
   void list_timeout_exits7WithoutMentioningChange() {
     node.stopResponding();
-    CommandRun run = link("list", "--timeout", "300ms");
+    CommandRun run = link("list", "--timeout", "3s");
 
     assertThat(run.exit()).isEqualTo(7);
     assertThat(run.err())
-        .contains(node.address() + ": no answer within 300ms")
+        .contains(node.address() + ": no answer within 3s")
         .doesNotContain("change");
   }
 

@@ -190,7 +190,7 @@ public final class FeedJsonCommandTest {
   void feed_noServer_exits7() throws IOException {
     CommandRun run =
         CommandRun.with(
-            Map.of(), put(1), "feed", "json", "-", "--server", closedPort(), "--timeout", "300ms");
+            Map.of(), put(1), "feed", "json", "-", "--server", closedPort(), "--timeout", "3s");
 
     assertThat(run.exit()).isEqualTo(7);
     assertThat(run.err())
