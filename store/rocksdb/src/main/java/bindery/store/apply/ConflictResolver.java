@@ -2,6 +2,7 @@ package bindery.store.apply;
 
 import bindery.model.Duid;
 import bindery.store.model.ItemOrigin;
+import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,19 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
             && tombstone.feeder() == origin.feeder()
             && isReplayedEnd(tombstone);
     return !copy && (isNewerThan(tombstone.cltt()) || isReached);
+  }
+
+  /**
+   * Returns the binding's CLT after this update has beaten {@code previous}. If that is in the
+   * future, only an update of this moment proves that it is the later one. An old update sets the
+   * CLT back no further than to that of the binding's newest lease.
+   */
+  long cltAfter(BindingRecord binding, long previous) {
+    if (cltt >= previous || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {
+      return binding.cltt();
+    }
+    long newest = binding.leases().values().stream().mapToLong(LeaseRecord::cltt).max().orElse(0);
+    return Math.max(binding.cltt(), Math.min(previous, newest));
   }
 
   boolean attributesBeat(long bindingCltt) {

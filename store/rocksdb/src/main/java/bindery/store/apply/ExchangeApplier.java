@@ -312,7 +312,8 @@ final class ExchangeApplier {
       }
     }
     for (BindingRecord binding : clientBindings) {
-      if (resolver.attributesBeat(binding.cltt())) {
+      long previousCltt = binding.cltt();
+      if (resolver.attributesBeat(previousCltt)) {
         boolean isUpdated = sizeCheck.attributesFit(exchange, binding);
         if (isUpdated && attributes.isFromOtherLine(binding)) {
           isUpdated =
@@ -327,6 +328,9 @@ final class ExchangeApplier {
         if (!isUpdated) { // ending leases must succeed even if the attributes do not fit
           binding.setCltt(exchange.cltt());
           overlay.markChanged(binding);
+        }
+        if (rules.followsServerClock()) {
+          binding.setCltt(resolver.cltAfter(binding, previousCltt));
         }
       }
     }

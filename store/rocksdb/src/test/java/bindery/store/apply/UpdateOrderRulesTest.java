@@ -11,6 +11,7 @@ import bindery.store.StoreSamples;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -226,6 +227,39 @@ class UpdateOrderRulesTest {
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
     store.setNow(ApplyFixture.NOW + 500);
     assertThat(feed.send(alice(ApplyFixture.NOW - 5).put(LEASE))).isEqualTo(STALE);
+  }
+
+  // An end carries the CLT of its grant, and an HA pair can bring an old lease back.
+  @Test
+  void oldExchange_otherLeaseInFuture_keepsCltOfBinding() {
+    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
+    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
+    assertThat(feed.send(alice(ApplyFixture.NOW - 60).put(OTHER))).isEqualTo(ACCEPTED);
+    assertBindingClt(ApplyFixture.NOW + 500);
+    assertThat(feed.send(alice(ApplyFixture.NOW - 60).end(OTHER))).isEqualTo(ACCEPTED);
+    assertBindingClt(ApplyFixture.NOW + 500);
+    feed.send(alice(ApplyFixture.NOW - 1).put(OTHER));
+    assertBindingClt(ApplyFixture.NOW - 1);
+  }
+
+  @Test
+  void oldExchange_replacesLeaseInFuture_setsCltOfBindingBack() {
+    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
+    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
+    feed.send(alice(ApplyFixture.NOW - 60).put(LEASE));
+    assertBindingClt(ApplyFixture.NOW - 60);
+  }
+
+  @Test
+  void oldExchange_otherLeaseInFutureAtLevel6_setsCltOfBindingBack() {
+    IntStream.rangeClosed(2, 6).forEach(level -> store.apply(ApplyFixture.level(level)));
+    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
+    feed.send(alice(ApplyFixture.NOW - 60).put(OTHER));
+    assertBindingClt(ApplyFixture.NOW - 60);
+  }
+
+  private void assertBindingClt(long seconds) {
+    assertThat(store.binding(link, ALICE).orElseThrow().cltt()).isEqualTo(storeTime(seconds));
   }
 
   // Clients.
