@@ -44,6 +44,7 @@ final class KeaProcess implements AutoCloseable {
 
   private final RestartableProcess process;
   private final Path controlSocket;
+  private volatile int logLengthAtLaunch;
 
   private KeaProcess(RestartableProcess process, Path controlSocket) {
     this.process = process;
@@ -101,7 +102,7 @@ final class KeaProcess implements AutoCloseable {
    * instance is still running; this method then starts it again, as a service manager would.
    */
   void start() {
-    process.start();
+    launch();
     await()
         .atMost(START_TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
@@ -114,9 +115,16 @@ final class KeaProcess implements AutoCloseable {
       if (CLEANUP_RUNNING_MESSAGES.stream().noneMatch(process.log()::contains)) {
         process.requireAlive();
       }
-      process.start();
+      launch();
     }
-    return command("status-get").get("result").asInt() == 0;
+    // A Kea that fails to start still answers the commands that are already waiting.
+    return command("status-get").get("result").asInt() == 0
+        && process.log().indexOf("DHCP6_INIT_FAIL", logLengthAtLaunch) < 0;
+  }
+
+  private void launch() {
+    logLengthAtLaunch = process.log().length();
+    process.start();
   }
 
   /** Sends a command to the control socket and returns the JSON response. */
