@@ -234,7 +234,8 @@ final class GeneratedNetwork {
     ObjectNode config = JsonNodeFactory.instance.objectNode();
     addTo(config.putObject("Dhcp6"));
     Path root = KeaVersion.SID.root();
-    Path file = Files.createTempFile(root.resolve("tmp"), "generated", ".conf");
+    Path directory = Files.createDirectories(root.resolve("tmp")); // no unpacked package has it
+    Path file = Files.createTempFile(directory, "generated", ".conf");
     try {
       Files.writeString(file, config.toString());
       SystemCommands.run(
