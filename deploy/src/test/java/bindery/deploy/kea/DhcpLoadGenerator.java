@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -31,6 +32,7 @@ final class DhcpLoadGenerator implements AutoCloseable {
   private final Set<String> releasedClients = ConcurrentHashMap.newKeySet();
   private final Set<String> returnedClients = ConcurrentHashMap.newKeySet();
   private final Map<String, Set<String>> lastGrantRemoteIds = new ConcurrentHashMap<>();
+  private final Map<String, Instant> unansweredEnds = new ConcurrentHashMap<>();
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
   private volatile @Nullable Throwable failure;
@@ -133,6 +135,15 @@ final class DhcpLoadGenerator implements AutoCloseable {
   /** Records that a client released or declined a lease. */
   void recordRelease(SimulatedDhcpClient client) {
     releasedClients.add(HexFormat.of().formatHex(client.duid()));
+  }
+
+  void recordUnansweredEnd(String leaseKey) {
+    unansweredEnds.put(leaseKey, Instant.now());
+  }
+
+  /** Returns when each lease's last Release or Decline without a reply timed out. */
+  Map<String, Instant> unansweredEnds() {
+    return Map.copyOf(unansweredEnds);
   }
 
   /** Returns the hexadecimal DUIDs of the clients that released or declined a lease. */

@@ -313,7 +313,17 @@ final class KeaTestbed implements AutoCloseable {
               .map(lastResponses::get)
               .map(response -> KeaLeaseSnapshot.namedIn(differences, response))
               .toList();
-      throw new AssertionError(differences + " Each server has: " + versions + logTails(), e);
+      // A server that is killed may have reported an end to its feeder, but not to its partner.
+      List<String> ends =
+          loads.stream()
+              .flatMap(load -> load.unansweredEnds().entrySet().stream())
+              .filter(end -> differences.contains(end.getKey()))
+              .map(end -> end.getKey() + " at " + end.getValue())
+              .toList();
+      throw new AssertionError(
+          "%s Each server has: %s Released or declined without a reply: %s%s"
+              .formatted(differences, versions, ends, logTails()),
+          e);
     }
     return keaLeases().leases().size();
   }

@@ -162,6 +162,8 @@ final class SimulatedDhcpRelay implements Runnable {
     load.recordRelease(client);
     if (!reply.isEmpty()) {
       maybeCheck(client, List.of(), leases);
+    } else {
+      leases.forEach(lease -> load.recordUnansweredEnd(lease.key()));
     }
   }
 
