@@ -325,6 +325,8 @@ public final class FakeCluster implements AutoCloseable {
         result.setOutcome(outcome);
         if (outcome == Outcome.REJECTED) {
           reject(batch.getItems(i), result);
+        } else if (level >= 7) {
+          result.setNewerCltt(leases.newerCltt(batch.getItems(i).getExchange()));
         }
       }
     }

@@ -77,6 +77,12 @@ final class FakeLeaseStore {
     return Outcome.OUTCOME_UNSPECIFIED;
   }
 
+  /** Returns the CLT of the active lease if a copy is older than that, and otherwise 0. */
+  long newerCltt(Exchange exchange) {
+    long stored = active.getOrDefault(number(exchange), 0L);
+    return exchange.getCopy() && stored > exchange.getCltt() ? stored : 0;
+  }
+
   private static int number(Exchange exchange) {
     byte[] address = exchange.getLeases(0).getAddress().toByteArray();
     return ((address[14] & 0xff) << 8) + (address[15] & 0xff);

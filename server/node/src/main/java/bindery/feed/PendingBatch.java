@@ -66,6 +66,7 @@ final class PendingBatch {
         .setReason(reason == null ? RejectReason.REJECT_REASON_UNSPECIFIED : reason)
         .setMessage(logResult.getMessage())
         .addAllStaleLeases(logResult.getStaleLeasesList())
+        .setNewerCltt(logResult.getNewerCltt())
         .build();
   }
 

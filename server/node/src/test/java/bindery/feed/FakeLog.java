@@ -153,7 +153,8 @@ final class FakeLog implements PriorityProposer {
                 ItemResult.newBuilder()
                     .setIndex(i)
                     .setOutcome(ItemResult.Outcome.STALE)
-                    .addStaleLeases(0));
+                    .addStaleLeases(0)
+                    .setNewerCltt(7));
         default -> {}
       }
     }

@@ -133,6 +133,7 @@ final class FeedServiceTest {
             RejectReason.UNKNOWN_LINK,
             RejectReason.REJECT_REASON_UNSPECIFIED);
     assertThat(results.get(2).getStaleLeasesList()).containsExactly(0);
+    assertThat(results.get(2).getNewerCltt()).isEqualTo(7);
     assertThat(log.applied("kea1/f1")).hasSize(5);
     assertThat(api.itemCount("accepted")).isEqualTo(2);
     assertThat(api.itemCount("rejected")).isEqualTo(2);

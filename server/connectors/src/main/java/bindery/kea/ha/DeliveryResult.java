@@ -10,9 +10,15 @@ import java.util.Set;
  * @param rejects the reason for each rejected item
  * @param stale items for which the cluster already had data at least as new
  * @param overLimit rejected items whose client exceeds a cluster limit
+ * @param newerCltt the highest CLT, in seconds since 1970, of a later grant that made a copy stale;
+ *     0 if there is none, or the cluster is below level 7
  */
 record DeliveryResult(
-    State state, Map<Integer, String> rejects, Set<Integer> stale, Set<Integer> overLimit) {
+    State state,
+    Map<Integer, String> rejects,
+    Set<Integer> stale,
+    Set<Integer> overLimit,
+    long newerCltt) {
   DeliveryResult {
     rejects = Map.copyOf(rejects);
     stale = Set.copyOf(stale);
@@ -20,7 +26,7 @@ record DeliveryResult(
   }
 
   static DeliveryResult of(State state) {
-    return new DeliveryResult(state, Map.of(), Set.of(), Set.of());
+    return new DeliveryResult(state, Map.of(), Set.of(), Set.of(), 0);
   }
 
   /** Returns whether every item was committed and was new to the cluster. */

@@ -333,7 +333,7 @@ final class KeaReconciler {
     long now = keaClock.instant().getEpochSecond();
     for (KeaHaClient kea : servers) {
       try {
-        readPages(kea, this::collectNewestExchange);
+        readPages(kea, this::recordSecondRead);
       } catch (IOException e) {
         incompleteReasons.add(String.valueOf(e.getMessage()));
       }
@@ -370,11 +370,12 @@ final class KeaReconciler {
     }
   }
 
-  private boolean collectNewestExchange(JsonNode lease) {
+  private boolean recordSecondRead(JsonNode lease) {
     try {
       KeaLease parsed = LeaseJsonParser.parse(lease);
       if (isActive(parsed)) {
         staleProbe.recordActive(parsed.toExchange());
+        rollbackDetector.recordFound(parsed.key(), parsed.cltt());
       }
     } catch (MalformedLeaseException e) {
       // already logged in the first pass
@@ -469,6 +470,11 @@ final class KeaReconciler {
               rollbackDetector.recheckIfAhead(parsed.key());
             } else if (!item.getExchange().getCurrent() && (result.isAllNew() || isAhead)) {
               rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
+            }
+            if (isNewServer
+                && result.newerCltt() > 0
+                && rollbackDetector.recordStored(parsed.key(), result.newerCltt())) {
+              staleProbe.addSuspect(parsed.key(), held.getClient());
             }
           });
       if (isNewServer && staleProbe.isClockAhead()) {

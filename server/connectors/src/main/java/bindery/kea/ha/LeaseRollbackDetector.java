@@ -217,14 +217,24 @@ final class LeaseRollbackDetector implements AutoCloseable {
 
   /** Records an active lease that a reconciliation fed. Kea can revert it like a reported one. */
   synchronized void recordCopy(LeaseKey key, long cltt) {
-    Report previous = lastReports.get(key);
-    if (previous == null || previous.cltt() < cltt) {
-      put(key, cltt, State.COPIED, propagationDeadline());
-      queueLine(key, cltt, State.COPIED);
-      if (confirmed.size() < limits.reported()) { // saves a recheck if the partner's is older
-        confirmed.add(key);
-      }
+    if (recordStored(key, cltt) && confirmed.size() < limits.reported()) {
+      confirmed.add(key); // saves a recheck if the partner's is older
     }
+  }
+
+  /**
+   * Records an active lease that the cluster holds, and returns whether it is newer than the last
+   * report. No server counts as holding it until {@link #recordFound} confirms that.
+   */
+  synchronized boolean recordStored(LeaseKey key, long cltt) {
+    Report previous = lastReports.get(key);
+    if (previous != null && previous.cltt() >= cltt) {
+      return false;
+    }
+    put(key, cltt, State.COPIED, propagationDeadline());
+    queueLine(key, cltt, State.COPIED);
+    confirmed.remove(key);
+    return true;
   }
 
   /**

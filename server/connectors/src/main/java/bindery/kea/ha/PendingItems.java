@@ -25,6 +25,7 @@ final class PendingItems {
   private final Map<Integer, String> rejects = new HashMap<>();
   private final Set<Integer> stale = new HashSet<>();
   private final Set<Integer> overLimit = new HashSet<>();
+  private long newerCltt;
   private boolean isSeenBefore;
 
   PendingItems(List<Item> items, long firstSequence, long lastSequence, boolean isSyncItem) {
@@ -59,6 +60,7 @@ final class PendingItems {
       }
     } else if (result.getOutcome() == Outcome.STALE) {
       stale.add(index);
+      newerCltt = Math.max(newerCltt, result.getNewerCltt());
     } else if (result.getOutcome() == Outcome.SEEN_BEFORE) {
       isSeenBefore = true;
     }
@@ -66,7 +68,7 @@ final class PendingItems {
 
   void completeAsCommitted() {
     delivery.complete(
-        new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit));
+        new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit, newerCltt));
   }
 
   /** Returns a probe for a resync item whose acknowledgement was lost, if one is needed. */

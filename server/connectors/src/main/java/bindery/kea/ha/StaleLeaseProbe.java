@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds leases that Kea holds but the cluster ignores as stale, because an earlier run fed newer
- * data that {@link LeaseRollbackDetector} no longer remembers. A copy cannot reveal this, since a
- * copy of an already stored lease is reported as stale too.
+ * data that {@link LeaseRollbackDetector} no longer remembers. The result of a copy reveals only a
+ * later grant, and only from level 7 on. Otherwise it equals that of an already stored lease.
  *
  * <p>Each copy is therefore followed by a SEEN with the same CLT. The cluster accepts it if the
  * client holds the lease and has no newer exchange. A client with several leases may have one, so a
@@ -106,7 +106,7 @@ final class StaleLeaseProbe {
         .build();
   }
 
-  /** Records a lease whose first SEEN was stale or skipped. */
+  /** Records a lease whose copy lost to a later grant, or whose first SEEN was stale or skipped. */
   synchronized void addSuspect(LeaseKey key, ByteString client) {
     if (suspects.size() < capacity) {
       suspects.put(key, client);

@@ -129,10 +129,7 @@ class HaPairRollbackTest extends HaPairTestBase {
     await()
         .atMost(HaConnectorFixture.TIMEOUT)
         .until(() -> cluster.activeLeases().equals(Set.of(5)));
-    fixture.disconnect();
-    for (String stateFile : List.of("alone", "epoch", "gap", "looked-into", "reports")) {
-      Files.deleteIfExists(directory.resolve(stateFile));
-    }
+    disconnectAndLoseState();
     addLease(second, lease(5, 200));
     first.stop(); // later returns with the leases it had when it stopped
     connectAndReconcile();
@@ -146,6 +143,41 @@ class HaPairRollbackTest extends HaPairTestBase {
         .atMost(HaConnectorFixture.TIMEOUT)
         .until(() -> cluster.activeLeases().equals(Set.of(2, 3, 4, 5)));
     assertThat(rolledBackLeases()).containsExactlyInAnyOrder(2, 3, 4);
+  }
+
+  // The client's other lease is as new as the lost renewal, so the cluster accepts a SEEN.
+  @Test
+  void renewal_lostWithStateOfConnector_isRolledBack() throws Exception {
+    cluster.setLevel(7);
+    connectAndReconcile();
+    ObjectNode renewal = lease(2, 100);
+    ObjectNode other = lease(3, 100).put("duid", renewal.path("duid").asText());
+    fixture.sendUpdate(List.of(), List.of(renewal));
+    fixture.sendUpdate(List.of(), List.of(other));
+    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().size() == 2);
+    disconnectAndLoseState();
+    ObjectNode older = lease(2, 300);
+    addLease(first, older);
+    addLease(second, other);
+    connectAndReconcile();
+    awaitRollbackTo(older);
+    assertThat(rolledBackLeases()).containsExactly(2);
+  }
+
+  @Test
+  void renewal_onOneServerAtStateLoss_isRolledBackOnlyWithThatServer() throws Exception {
+    cluster.setLevel(7);
+    ObjectNode older = lease(2, 300);
+    addLease(first, lease(2, 100));
+    addLease(second, older);
+    connectAndReconcile();
+    disconnectAndLoseState();
+    connectAndReconcile();
+    fixture.disconnect();
+    assertThat(first.commandCount("lease6-get")).isZero();
+    addLease(first, older);
+    connectAndReconcile();
+    awaitRollbackTo(older);
   }
 
   // In the cluster, a future CLT does not outrank an older update.
@@ -229,6 +261,13 @@ class HaPairRollbackTest extends HaPairTestBase {
     second.setFailing(false);
     fixture.awaitNoGap();
     assertThat(rolledBackLeases()).isEmpty();
+  }
+
+  private void disconnectAndLoseState() throws Exception {
+    fixture.disconnect();
+    for (String stateFile : List.of("alone", "epoch", "gap", "looked-into", "reports")) {
+      Files.deleteIfExists(directory.resolve(stateFile));
+    }
   }
 
   private void awaitRollbackTo(ObjectNode lease) {

@@ -62,6 +62,11 @@ final class AttributeUpdater {
   }
 
   void update(BindingRecord binding) {
+    update(binding, exchange.cltt());
+  }
+
+  /** Updates the binding, and gives it a CLT from {@link ConflictResolver#cltAfter}. */
+  void update(BindingRecord binding, long cltt) {
     if (!rules.storesLinePerLease()) {
       Level5BindingRule.update(overlay, binding, exchange, periods, now);
       return;
@@ -75,7 +80,7 @@ final class AttributeUpdater {
     } else if (isRepeated(binding) && binding.hardwareAddress().equals(hardwareAddress)) {
       return;
     }
-    binding.setCltt(exchange.cltt());
+    binding.setCltt(cltt);
     binding.setOptions(exchange.options());
     if (exchange.relayed()) {
       boolean mayHaveNewRelay = isMove || binding.relayData().isEmpty();

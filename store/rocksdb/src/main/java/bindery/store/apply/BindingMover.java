@@ -51,12 +51,13 @@ final class BindingMover {
   }
 
   /** Moves a binding that is on another line, and returns false if it stays there. */
-  boolean move(BindingRecord binding, AttributeUpdater attributes, ExchangeSizeCheck sizeCheck) {
+  boolean move(
+      BindingRecord binding, long cltt, AttributeUpdater attributes, ExchangeSizeCheck sizeCheck) {
     BindingKey key = binding.key().primary();
     if (binding.key().isPrimary()) {
       boolean moves = !isLive(furtherBindingOnLine(key));
       if (moves) {
-        attributes.update(binding);
+        attributes.update(binding, cltt);
       }
       return moves;
     }
@@ -70,8 +71,8 @@ final class BindingMover {
         || !sizeCheck.mergeFits(exchange, target, binding)) {
       return false;
     }
-    attributes.update(binding);
-    attributes.update(target);
+    attributes.update(binding, cltt);
+    attributes.update(target, cltt);
     new BindingChooser(overlay).transfer(binding, target, now);
     return true;
   }

@@ -1,7 +1,9 @@
 package bindery.store.apply;
 
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.model.ItemOrigin;
+import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
@@ -89,16 +91,31 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   }
 
   /**
-   * Returns the binding's CLT after this update has beaten {@code previous}. If that is in the
+   * Returns the CLT that a binding gets from this update, which beats its CLT. If that is in the
    * future, only an update of this moment proves that it is the later one. An old update sets the
    * CLT back no further than to that of the binding's newest lease.
    */
-  long cltAfter(BindingRecord binding, long previous) {
-    if (cltt >= previous || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {
-      return binding.cltt();
+  long cltAfter(BindingRecord binding, LevelRules rules) {
+    if (!rules.followsServerClock()
+        || cltt >= binding.cltt()
+        || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {
+      return cltt;
     }
     long newest = binding.leases().values().stream().mapToLong(LeaseRecord::cltt).max().orElse(0);
-    return Math.max(binding.cltt(), Math.min(previous, newest));
+    return Math.max(cltt, Math.min(binding.cltt(), newest));
+  }
+
+  /**
+   * Returns the stored lease's CLT, in seconds since 1970, if this copy lost to a later grant that
+   * only its own source holds; otherwise 0.
+   */
+  long newerCltt(LeaseDecision lost) {
+    LeaseRecord stored = lost.existing;
+    if (!copy || stored == null || stored.onlySource() != origin.source()) {
+      return 0;
+    }
+    boolean isLaterGrant = stored.cltt() > cltt && stored.granted() > lost.update.granted();
+    return isLaterGrant ? DhcpTime.toUnixSeconds(stored.cltt()) : 0;
   }
 
   boolean attributesBeat(long bindingCltt) {

@@ -159,12 +159,13 @@ final class ExchangeApplier {
         LeasePeriodTracker periods =
             new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
+        long cltt = resolver.cltAfter(binding, rules);
         if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
-          if (!mover.move(binding, attributes, sizeCheck)) {
+          if (!mover.move(binding, cltt, attributes, sizeCheck)) {
             return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
           }
         } else {
-          attributes.update(binding);
+          attributes.update(binding, cltt);
         }
         overlay.history().finishChange();
         return null;
@@ -286,6 +287,9 @@ final class ExchangeApplier {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies) {
         stale.addStaleLeases(i);
+        if (rules.followsServerOrder()) {
+          stale.setNewerCltt(Math.max(stale.getNewerCltt(), resolver.newerCltt(decision)));
+        }
         periods.recordStale(decision);
         markHolder(decision, exchange.client(), origin);
         continue;
@@ -312,25 +316,22 @@ final class ExchangeApplier {
       }
     }
     for (BindingRecord binding : clientBindings) {
-      long previousCltt = binding.cltt();
-      if (resolver.attributesBeat(previousCltt)) {
+      if (resolver.attributesBeat(binding.cltt())) {
+        long cltt = resolver.cltAfter(binding, rules);
         boolean isUpdated = sizeCheck.attributesFit(exchange, binding);
         if (isUpdated && attributes.isFromOtherLine(binding)) {
           isUpdated =
               isSeen(binding, decisions)
                   && (rules.followsServerOrder()
                       ? new BindingMover(overlay, exchange, now)
-                          .move(binding, attributes, sizeCheck)
+                          .move(binding, cltt, attributes, sizeCheck)
                       : Level6MoveRule.move(overlay, exchange, binding, attributes));
         } else if (isUpdated) {
-          attributes.update(binding);
+          attributes.update(binding, cltt);
         }
         if (!isUpdated) { // ending leases must succeed even if the attributes do not fit
-          binding.setCltt(exchange.cltt());
+          binding.setCltt(cltt);
           overlay.markChanged(binding);
-        }
-        if (rules.followsServerClock()) {
-          binding.setCltt(resolver.cltAfter(binding, previousCltt));
         }
       }
     }

@@ -331,7 +331,8 @@ final class FeedEntryApplier {
         ? null
         : ItemResult.newBuilder()
             .setOutcome(ItemResult.Outcome.STALE)
-            .addAllStaleLeases(item.getStaleLeasesList());
+            .addAllStaleLeases(item.getStaleLeasesList())
+            .setNewerCltt(item.getNewerCltt());
   }
 
   // A lease that ended between the comparison and the start of the resync must not count as marked.

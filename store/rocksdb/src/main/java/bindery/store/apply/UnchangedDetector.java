@@ -4,6 +4,7 @@ import bindery.log.v1.Exchange;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
+import bindery.log.v1.ItemResultOrBuilder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
@@ -139,7 +140,8 @@ public final class UnchangedDetector {
           ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
           if (before == overlay.modifications() + samples + current.differences()
               && (outcome == null || outcome.getOutcome() == ItemResult.Outcome.STALE)) {
-            result.set(next, unchanged(outcome == null ? List.of() : outcome.getStaleLeasesList()));
+            result.set(
+                next, unchanged(outcome == null ? ItemResult.getDefaultInstance() : outcome));
           }
         }
       } while (++next < items.size() && !overlay.isFull());
@@ -180,12 +182,13 @@ public final class UnchangedDetector {
     }
   }
 
-  private Item unchanged(List<Integer> staleLeases) {
+  private Item unchanged(ItemResultOrBuilder outcome) {
     return Item.newBuilder()
         .setUnchanged(
             Unchanged.newBuilder()
                 .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
-                .addAllStaleLeases(staleLeases)
+                .addAllStaleLeases(outcome.getStaleLeasesList())
+                .setNewerCltt(outcome.getNewerCltt())
                 .setSyncGeneration(source.getSyncGeneration())
                 .setSweepSteps(source.getSweepSteps()))
         .build();

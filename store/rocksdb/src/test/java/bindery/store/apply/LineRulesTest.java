@@ -179,6 +179,18 @@ final class LineRulesTest {
   }
 
   @Test
+  void seen_oldAndMovingALeaseInTheFuture_keepsCltOfBinding() {
+    upgrade();
+    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
+    kea.send(on("a", A, 99_000).put(FIRST));
+    kea.send(on("b", A, ApplyFixture.NOW + 500).put(SECOND));
+    kea.send(on("c", A, 99_000).seen(SECOND));
+
+    assertThat(lineOf(SECOND)).isEqualTo("c");
+    assertThat(bindingOf(SECOND).cltt()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 500));
+  }
+
+  @Test
   void endOrSeen_fromTheOtherLine_movesNoLease() {
     upgrade();
     kea.send(on("a", A, 99_000).put(ADDRESS).put(FIRST));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.EndReason;
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
@@ -243,6 +244,14 @@ class UpdateOrderRulesTest {
   }
 
   @Test
+  void oldExchange_withoutLeases_keepsCltOfBinding() {
+    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
+    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
+    assertThat(feed.send(alice(ApplyFixture.NOW - 60).link("edge-1"))).isEqualTo(ACCEPTED);
+    assertBindingClt(ApplyFixture.NOW + 500);
+  }
+
+  @Test
   void oldExchange_replacesLeaseInFuture_setsCltOfBindingBack() {
     IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
@@ -260,6 +269,17 @@ class UpdateOrderRulesTest {
 
   private void assertBindingClt(long seconds) {
     assertThat(store.binding(link, ALICE).orElseThrow().cltt()).isEqualTo(storeTime(seconds));
+  }
+
+  @Test
+  void copy_olderThanLeaseOfItsSource_reportsStoredClt() {
+    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
+    feed.send(alice(20).put(LEASE));
+    assertThat(partner.send(alice(10).put(LEASE).copy()).getNewerCltt())
+        .isEqualTo(DhcpTime.toUnixSeconds(storeTime(20)));
+    assertThat(partner.send(alice(20).put(LEASE).copy())).isEqualTo(STALE);
+    assertThat(partner.send(alice(10).put(LEASE))).isEqualTo(STALE);
+    assertThat(store.feed("other", "a").send(alice(10).put(LEASE).copy())).isEqualTo(STALE);
   }
 
   // Clients.

@@ -158,4 +158,20 @@ final class CurrentStateTest extends TimelineTestBase {
           .containsExactly(false, true, false);
     }
   }
+
+  @Test
+  void outdatedCopy_filteredAsUnchanged_stillReportsTheStoredClt() {
+    Item older = at(50, X).put(P, 7_200, 7_200).copy().item();
+    Item filtered;
+    try (StoreView view = cluster.view()) {
+      filtered =
+          view.unchangedDetector("kea", "one", kea.session())
+              .orElseThrow()
+              .replaceUnchanged(List.of(older, older))
+              .get(1);
+    }
+    assertThat(filtered.hasUnchanged()).isTrue();
+    assertThat(kea.send(filtered).getNewerCltt())
+        .isEqualTo(granted().item().getExchange().getCltt());
+  }
 }
