@@ -137,11 +137,11 @@ final class DhcpLoadGenerator implements AutoCloseable {
     releasedClients.add(HexFormat.of().formatHex(client.duid()));
   }
 
-  void recordUnansweredEnd(String leaseKey) {
-    unansweredEnds.put(leaseKey, Instant.now());
+  void recordUnansweredEnd(String leaseKey, Instant sentAt) {
+    unansweredEnds.put(leaseKey, sentAt);
   }
 
-  /** Returns when each lease's last Release or Decline without a reply timed out. */
+  /** Returns, by lease, when the last Release or Decline was sent whose first attempt timed out. */
   Map<String, Instant> unansweredEnds() {
     return Map.copyOf(unansweredEnds);
   }

@@ -4,6 +4,8 @@ import bindery.deploy.RawDhcpOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +27,9 @@ final class KeaLeaseSnapshot {
   private static final int RESULT_EMPTY = 3;
   private static final HexFormat HEX = HexFormat.of();
 
+  // How long Kea waits for its partner to acknowledge a lease update.
+  private static final Duration HA_TIMEOUT = Duration.ofSeconds(10);
+
   private final long takenAt;
   private final Map<String, Lease> leases = new TreeMap<>();
   private final Map<String, Set<String>> lastGrantRemoteIds = new HashMap<>();
@@ -39,7 +44,8 @@ final class KeaLeaseSnapshot {
    * @param relayIds its relay-IDs in hexadecimal
    * @param remoteIds its remote-IDs in hexadecimal, each including its enterprise number
    * @param isDisputed whether another server reports, for the same second, that the lease ended or
-   *     has another holder; or that another holder has ended it since
+   *     has another holder; or that another holder has ended it since; or a dead server may have
+   *     ended it
    * @param clockSkew how many seconds the granting server's clock may have been ahead; a node
    *     returns no more lifetime than the client was granted
    */
@@ -163,6 +169,24 @@ final class KeaLeaseSnapshot {
           return downServerLease.get("cltt").asLong() >= lease.cltt() && !isSame
               ? lease.disputed()
               : lease;
+        });
+  }
+
+  /**
+   * Marks as disputed each lease whose Release or Decline was in progress when a server was killed,
+   * while that server is down. It may have reported the end to its feeder, but not to its partner.
+   *
+   * @param unansweredEnds when each message was first sent, by lease
+   */
+  void disputeEndsInProgress(Map<String, Instant> unansweredEnds, Instant killedAt) {
+    unansweredEnds.forEach(
+        (key, sentAt) -> {
+          if (isPartial && sentAt.isBefore(killedAt) && sentAt.plus(HA_TIMEOUT).isAfter(killedAt)) {
+            leases.computeIfPresent(
+                key,
+                (unused, lease) ->
+                    lease.cltt() <= sentAt.getEpochSecond() ? lease.disputed() : lease);
+          }
         });
   }
 

@@ -59,7 +59,7 @@ enum KeaPairFault {
   DEATH(true) {
     @Override
     void inject(KeaHaPair pair, DhcpLoadGenerator load) {
-      pair.kea(1).process().kill();
+      pair.testbed().kill(pair.kea(1));
       pair.awaitStates(KeaHaStates.DEAD, KeaHaStates.PARTNER_DOWN);
     }
 
@@ -108,7 +108,7 @@ enum KeaPairFault {
       Path leases = pair.home(2).resolve("var-lib");
       SystemCommands.run("cp -a " + leases + " " + pair.home(2).resolve("old"));
       load.awaitExchanges(EXCHANGES_BETWEEN_STEPS);
-      pair.kea(2).process().kill();
+      pair.testbed().kill(pair.kea(2));
       pair.awaitStates(KeaHaStates.PARTNER_DOWN, KeaHaStates.DEAD);
     }
 

@@ -46,6 +46,7 @@ final class KeaTestbed implements AutoCloseable {
   private final List<DhcpLoadGenerator> loads = new CopyOnWriteArrayList<>();
   private final Map<KeaProcess, JsonNode> lastResponses = new ConcurrentHashMap<>();
   private volatile boolean hasOutdatedServer;
+  private volatile Instant killedAt = Instant.EPOCH;
   private volatile long skewSeconds;
   private volatile long skewedFrom; // epoch seconds; 0 if no clock was skewed
   private volatile long skewedTo = Long.MAX_VALUE / 2;
@@ -183,6 +184,7 @@ final class KeaTestbed implements AutoCloseable {
       boolean isNewest = load == loads.get(loads.size() - 1);
       leases.ignoreRelayData(isNewest ? load.returnedClients() : load.releasedClients());
       leases.addGrants(load.lastGrantRemoteIds());
+      leases.disputeEndsInProgress(load.unansweredEnds(), killedAt);
     }
     if (skewedFrom > 0) {
       leases.allowClockSkew(skewSeconds, skewedFrom, skewedTo);
@@ -205,6 +207,12 @@ final class KeaTestbed implements AutoCloseable {
     } else {
       skewedTo = now;
     }
+  }
+
+  /** Kills one server of a pair, so that its partner may miss its last updates. */
+  void kill(KeaProcess server) {
+    server.process().kill();
+    killedAt = Instant.now();
   }
 
   /** Records that a server will restart with outdated leases. */
@@ -313,7 +321,6 @@ final class KeaTestbed implements AutoCloseable {
               .map(lastResponses::get)
               .map(response -> KeaLeaseSnapshot.namedIn(differences, response))
               .toList();
-      // A server that is killed may have reported an end to its feeder, but not to its partner.
       List<String> ends =
           loads.stream()
               .flatMap(load -> load.unansweredEnds().entrySet().stream())

@@ -7,6 +7,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,7 @@ final class SimulatedDhcpRelay implements Runnable {
   private final DhcpLoadGenerator.ReplyChecker checker;
   private final byte[] buffer = new byte[65_535];
   private int transaction;
+  private long timeouts;
 
   private SimulatedDhcpRelay(
       DatagramSocket socket,
@@ -156,14 +158,18 @@ final class SimulatedDhcpRelay implements Runnable {
     if (leases.isEmpty()) {
       return;
     }
+    Instant sentAt = Instant.now();
+    long timeoutsBefore = timeouts;
     List<RawDhcpOption> reply =
         exchange(client.buildMessage(type, ++transaction, leases), attemptsAtOwnServer());
     client.drop(leases);
     load.recordRelease(client);
+    // Kea rejects a retransmission at once, while the first message still waits for the partner.
+    if (timeouts > timeoutsBefore) {
+      leases.forEach(lease -> load.recordUnansweredEnd(lease.key(), sentAt));
+    }
     if (!reply.isEmpty()) {
       maybeCheck(client, List.of(), leases);
-    } else {
-      leases.forEach(lease -> load.recordUnansweredEnd(lease.key()));
     }
   }
 
@@ -195,6 +201,7 @@ final class SimulatedDhcpRelay implements Runnable {
         load.countServed();
         return reply;
       }
+      timeouts++;
       timeoutMillis *= 2;
     }
     load.countAbandoned();
