@@ -19,6 +19,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_COVERAGE = 6;
   public static final int LEVEL_OF_REPAIRS = 6;
   public static final int LEVEL_OF_SERVER_ORDER = 7;
+  public static final int LEVEL_OF_DOUBT = 8;
 
   public LevelRules {
     limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
