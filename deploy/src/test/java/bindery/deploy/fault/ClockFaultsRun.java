@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Sets the clocks of three nodes and of a lease file's feeder: {@code ClockFaultsRun DIR FAULT}.
- * Each query must fail or have every lease, and the answers must become complete without a command.
+ * Sets the clocks of three nodes and of a lease file's feeder: {@code ClockFaultsRun DIR FAULT}. No
+ * query may fail because of a clock, or lack a lease that the nodes had served. The answers must
+ * become complete without a command.
  */
 final class ClockFaultsRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -141,6 +142,7 @@ final class ClockFaultsRun {
     String server = SimulatedNetwork.address(node.host()) + ":" + FaultCluster.QUERY_PORT;
     CommandResult answer = program.run("query", "link", LINK + "1", "--server", server);
     if (answer.exitCode() != 0 && answer.exitCode() != 4) {
+      assertThat(answer.err()).as("the reason for a failed query").doesNotContain("expired");
       return false;
     }
     List<String> found =

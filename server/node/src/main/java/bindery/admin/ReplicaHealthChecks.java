@@ -149,7 +149,7 @@ public final class ReplicaHealthChecks {
     if (!view.rules().followsServerClock()) {
       return "run bindery upgrade finalize";
     }
-    return view.clocks().isEmpty()
+    return !view.hasServerClocks()
         ? "start a feeder that reports its server's clock"
         : "the cluster sets its time back when a DHCPv6 server's clock agrees";
   }
@@ -176,7 +176,7 @@ public final class ReplicaHealthChecks {
           CheckType.CLOCK,
           "source "
               + uncertain.get().getName()
-              + " has not reported its clock since an outage or a step of cluster time, so answers with leases that seem expired end with an error;"
+              + " has not reported its clock since an outage or a step of a clock, so its leases may expire late;"
               + " start its feeder, or run bindery source remove-feeder if it will not return");
     }
     long ahead =

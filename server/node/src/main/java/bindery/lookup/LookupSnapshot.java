@@ -31,7 +31,7 @@ final class LookupSnapshot implements AutoCloseable {
 
   private LookupSnapshot(StoreView view, LookupContext context, long barrierMillis) {
     this.view = view;
-    view.setReadTime(barrierMillis);
+    view.setReadTime(barrierMillis, barrierMillis);
     node = context.node();
     // The snapshot may contain entries that are later than the barrier.
     now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
@@ -118,9 +118,13 @@ final class LookupSnapshot implements AutoCloseable {
   /** Returns the reasons why leases may be missing from this snapshot. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (view.isTimeContradicted() || view.clocks().uncertainSeconds() > 0) {
+    if (view.isTimeContradicted()) {
       warnings.add(
           "the nodes' clocks have jumped, and a DHCPv6 server has not confirmed their time, so valid leases may seem expired");
+    }
+    if (view.clocks().isUncertain()) {
+      warnings.add(
+          "the time of a DHCPv6 server is uncertain until its feeder reports it, so the times of its leases may be late, and expired ones may seem valid (see bindery health)");
     }
     SyncState state = view.syncState();
     if (state == SyncState.NEVER_FED) {

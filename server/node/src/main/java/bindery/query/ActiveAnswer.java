@@ -68,6 +68,7 @@ public final class ActiveAnswer implements AutoCloseable {
   private int filledBytes;
 
   private volatile @Nullable String endReason;
+  private volatile boolean hasClockStepped;
   private volatile boolean isHeartbeatDue;
   private volatile List<Integer> relayLinks = List.of();
   private boolean isClosed;
@@ -137,6 +138,15 @@ public final class ActiveAnswer implements AutoCloseable {
     wake.run();
   }
 
+  /**
+   * Requests that the answer end with DataMissing and QueryTerminated. Lifetimes have changed
+   * without a change of any binding, so a catch-up would not correct them.
+   */
+  void onClockStep() {
+    hasClockStepped = true;
+    terminate("a clock has been set; query again");
+  }
+
   /** Requests a heartbeat message if there is nothing else to send. */
   public void keepAlive() {
     isHeartbeatDue = true;
@@ -160,6 +170,11 @@ public final class ActiveAnswer implements AutoCloseable {
       }
       if (phase != Phase.ENDED) {
         if (reason != null) {
+          if (hasClockStepped && phase == Phase.STREAMING) {
+            Status missing = new Status(StatusCode.DATA_MISSING, reason);
+            filledBytes =
+                encoderFor(baseTime.millis(), true).writeNotice(page, filledBytes, missing);
+          }
           end(page, new Status(StatusCode.QUERY_TERMINATED, reason));
         } else {
           writeChanges(page);

@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
+import bindery.store.row.AnswerClocks;
 import bindery.wire.ActiveQuery;
 import bindery.wire.ReplyEncoder;
 import bindery.wire.StatusCode;
@@ -58,7 +59,7 @@ public final class ActiveAnswerService implements AutoCloseable {
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
   private long lastAdvanceNanos;
-  private volatile long lastClockStepMillis;
+  private volatile AnswerClocks sentClocks = AnswerClocks.NONE;
 
   /**
    * Creates the service.
@@ -113,7 +114,7 @@ public final class ActiveAnswerService implements AutoCloseable {
       // after subscribing, so that no later entry is missed
       try (StoreView view = views.get()) {
         expiryTracker.start(view);
-        lastClockStepMillis = view.clocks().lastStepMillis();
+        sentClocks = view.clocks();
         running.start(view.clusterTimeMillis());
       } catch (RuntimeException e) {
         changes.removeListener(running);
@@ -148,11 +149,11 @@ public final class ActiveAnswerService implements AutoCloseable {
       return;
     }
     try (StoreView view = views.get()) {
-      if (view.clocks().lastStepMillis() != lastClockStepMillis) {
-        lastClockStepMillis = view.clocks().lastStepMillis();
-        index.all().forEach(answer -> answer.terminate("a clock has been set; query again"));
+      if (view.clocks().hasSteppedSince(sentClocks)) {
+        index.all().forEach(ActiveAnswer::onClockStep);
         expiryTracker.start(view);
       }
+      sentClocks = view.clocks();
       expiryTracker.reportExpired(view, change -> running.dispatch(change, view.revision()));
       index.all().forEach(answer -> answer.checkRelayLinks(view));
       long now = nanoClock.getAsLong();

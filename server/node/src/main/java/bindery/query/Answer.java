@@ -160,7 +160,7 @@ public final class Answer implements AutoCloseable {
       hasRow = true;
       EncodedClientData row = rows.row();
       if (!isRowStarted) {
-        if (!shouldSend(row, now)) {
+        if (!shouldSend(rows, now)) {
           hasRow = false;
           continue;
         }
@@ -173,9 +173,13 @@ public final class Answer implements AutoCloseable {
     }
   }
 
-  private boolean shouldSend(EncodedClientData row, long now) {
+  private boolean shouldSend(BindingCursor rows, long now) {
+    EncodedClientData row = rows.row();
     if (!row.isLive(now)) {
-      hasSeenExpiredWhileSilent |= silentSince.isPresent() && row.isLive(silentSince.getAsLong());
+      if (!hasSeenLive && !hasSeenExpiredWhileSilent && silentSince.isPresent() && view != null) {
+        hasSeenExpiredWhileSilent =
+            row.isLive(silentSince.getAsLong()) && !view.isExpiryConfirmed(rows.key());
+      }
       return false;
     }
     hasSeenLive = true;
@@ -205,10 +209,6 @@ public final class Answer implements AutoCloseable {
 
   /** Writes the final message, if it fits on the page. */
   private void finish(byte[] page) {
-    if (cursor != null && cursor.hasUncertainExpiry()) {
-      refuse(page, AnswerPlan.Refuse.withheld(WithheldReason.CLOCK));
-      return;
-    }
     if (state == State.DATA) {
       if (page.length - filledBytes >= ReplyEncoder.STATUS_FRAME_SIZE_MAX) {
         filledBytes = encoder.writeDone(page, filledBytes);

@@ -5,6 +5,7 @@ import bindery.model.Ipv6Address;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -165,11 +166,11 @@ public final class AnswerFactory {
     boolean isOwnedByAnswer = false;
     try {
       view = views.get();
-      if (!query.baseTimeRequested()) {
-        view.setReadTime(point.clusterTimeMillis());
-      }
       AnswerClock clock =
           new AnswerClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
+      if (!query.baseTimeRequested()) {
+        view.setReadTime(point.clusterTimeMillis(), ClusterTime.ofSecond(clock.now()).unixMillis());
+      }
       AnswerPlan plan = planFunction.apply(view, clock);
       if (plan instanceof AnswerPlan.Scan scan) {
         cursor = view.scan(scan.selector(), scan.isBulk(), clock.now());

@@ -54,11 +54,11 @@ final class LeaseExpiryTracker {
 
   /**
    * Returns the time up to which expiries are certain. A silent source's server may have renewed
-   * its leases since, and a server's clock may not have made a jump of cluster time.
+   * its leases since.
    */
   static long knownUntil(StoreView view) {
     long now = view.clusterTime().second();
-    return Math.min(now - view.clocks().uncertainSeconds(), view.silentSince().orElse(now));
+    return Math.min(now, view.silentSince().orElse(now));
   }
 
   synchronized void onChange(BindingChange change) {

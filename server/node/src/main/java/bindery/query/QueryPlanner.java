@@ -154,7 +154,7 @@ final class QueryPlanner {
       if (refusalIfEmpty.isEmpty() && silentSince.isPresent()) {
         try (BindingCursor before = view.scan(selector, false, silentSince.getAsLong())) {
           refusalIfEmpty =
-              before.next()
+              before.next() && !view.isExpiryConfirmed(before.key())
                   ? Optional.of(AnswerPlan.Refuse.withheld(WithheldReason.SILENT))
                   : refusalIfEmpty;
         }

@@ -40,6 +40,7 @@ public final class ReadGate {
   private final Executor readExecutor;
   private final LongSupplier nanoClock;
   private final LongSupplier wallClock;
+  private final long startNanos;
   private final AtomicReference<@Nullable ReadPoint> lastReadPoint = new AtomicReference<>();
   private final LongAdder staleReads = new LongAdder();
   private final AtomicLong lastLogNanos;
@@ -69,6 +70,7 @@ public final class ReadGate {
     this.readExecutor = readExecutor;
     this.nanoClock = nanoClock;
     this.wallClock = wallClock;
+    startNanos = nanoClock.getAsLong();
     lastLogNanos = new AtomicLong(nanoClock.getAsLong() - LOG_INTERVAL_NANOS);
   }
 
@@ -216,10 +218,9 @@ public final class ReadGate {
   private ReadPoint readPointOfUnknownAge(String reason) {
     try (StoreView view = views.get()) {
       logStaleRead("unknown", reason);
-      return new ReadPoint(
-          view.revision(),
-          Math.max(view.clusterTimeMillis(), wallClock.getAsLong()),
-          nanoClock.getAsLong());
+      // Only the time before the start is in doubt. Leases must age while this node runs.
+      long uptimeMillis = Duration.ofNanos(nanoClock.getAsLong() - startNanos).toMillis();
+      return new ReadPoint(view.revision(), wallClock.getAsLong() - uptimeMillis, startNanos);
     }
   }
 

@@ -34,10 +34,11 @@ public enum WithheldReason {
           + " renewed them",
       "check that the source's feeder is running and can reach its DHCPv6 server (see bindery"
           + " source list)"),
+  /** Only at level 6, which cannot convert leases by their server's clock. */
   CLOCK(
       StatusCode.QUERY_TERMINATED,
       "the server's clock has jumped, and leases that seem expired may be live at their DHCPv6 server",
-      "start the feeders, and check the time synchronization of the nodes (see bindery health)"),
+      "check the time synchronization of the nodes (see bindery health), and run bindery upgrade finalize"),
   /** The bindings of the queried link are being re-homed. */
   REHOMING(
       StatusCode.QUERY_TERMINATED,

@@ -7,6 +7,7 @@ import bindery.model.LeaseKey;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingState;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingCursor;
@@ -36,6 +37,7 @@ final class WatchStream {
   private final Supplier<StoreView> views;
   private final BlockingResponseStream<WatchResponse> response;
   private final WatchTimeouts timeouts;
+  private AnswerClocks sentClocks = AnswerClocks.NONE;
   private long sentNanos = System.nanoTime();
 
   WatchStream(
@@ -76,6 +78,7 @@ final class WatchStream {
           request.getAfterRevision() == 0 ? view.revision() : request.getAfterRevision();
       next = history.positionAfter(deliveredRevision);
       if (request.getHeld()) {
+        sentClocks = view.clocks();
         sendCurrentLeases(filter, view);
       }
     }
@@ -89,6 +92,9 @@ final class WatchStream {
               CHANGES_PER_RESPONSE,
               timeouts.heartbeatInterval().toMillis(),
               response::isCancelled);
+      if (sentClocks.isUncertain() && batch.newestMillis() / 1_000 != seenMillis / 1_000) {
+        checkSentLifetimes();
+      }
       if (batch.newestMillis() != seenMillis) {
         seenMillis = batch.newestMillis();
         lastProgressNanos = System.nanoTime();
@@ -108,6 +114,18 @@ final class WatchStream {
     }
   }
 
+  /** Ends the stream if the leases were sent by an uncertain clock that has been corrected. */
+  private void checkSentLifetimes() {
+    try (StoreView view = views.get()) {
+      if (view.clocks().hasSteppedSince(sentClocks)) {
+        throw Status.OUT_OF_RANGE
+            .withDescription(
+                "compacted: a DHCPv6 server's clock has corrected the lifetimes that were sent; call again with held")
+            .asRuntimeException();
+      }
+    }
+  }
+
   private void sendCurrentLeases(WatchFilter filter, StoreView view) throws InterruptedException {
     Topology links = view.topology();
     long now = view.clusterTime().second();
@@ -115,12 +133,6 @@ final class WatchStream {
     WatchResponse.Builder builder = WatchResponse.newBuilder();
     try (BindingCursor cursor = view.scan(filter.selector(), true, now)) {
       while (cursor.next()) {
-        if (cursor.hasUncertainExpiry()) {
-          throw Status.UNAVAILABLE
-              .withDescription(
-                  "cluster time has jumped, and leases that seem expired may be live; see bindery health")
-              .asRuntimeException();
-        }
         StoredBinding binding = view.binding(cursor.key()).orElseThrow();
         BindingState state = binding.state();
         for (StoredLease lease : state.storedLeases()) {

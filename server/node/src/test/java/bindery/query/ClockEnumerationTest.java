@@ -6,24 +6,17 @@ import static org.awaitility.Awaitility.await;
 import bindery.log.v1.Command;
 import bindery.log.v1.RemoveFeeder;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.store.BindingStore;
-import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
-import bindery.wire.ServerMessage;
-import bindery.wire.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,23 +25,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Enumerates clock faults against a real store, and judges the encoded answers by each server's own
- * list of leases. An answer must have them all or end with an error. Once the clocks are steady, it
- * must succeed, with the server's lifetimes.
+ * list of leases. Every answer must succeed and have them all. Once the clocks are steady, it must
+ * have no others, and the server's lifetimes.
  */
-final class ClockEnumerationTest {
-  private static final int HOUR = 3_600;
-  private static final int YEAR = 365 * 24 * HOUR;
+final class ClockEnumerationTest extends ClockTestBase {
   private static final int INTERVAL = 5;
   // Smaller changes of a clock are followed with a delay.
   private static final int UNSTEADY_TOLERANCE = 45;
   private static final int[] LIFETIMES = {55, 300, 1_800, 2 * HOUR, 48 * HOUR, 2 * YEAR};
-  private static final Duid REQUESTOR = QueryStoreFixture.client(0);
-
-  private final QueryStoreFixture store;
-  private final RequestorMirror.Node node;
-  private final List<ClockedServer> servers = new ArrayList<>();
-  private final byte[] page = new byte[Answer.PAGE_BYTES_MIN];
-  private long nodeClock = QueryStoreFixture.NOW + 3L * YEAR;
   private int hosts;
 
   enum Wrong {
@@ -65,18 +49,7 @@ final class ClockEnumerationTest {
   }
 
   ClockEnumerationTest(@TempDir Path directory) {
-    store =
-        QueryStoreFixture.withoutIdentity(directory)
-            .at(nodeClock)
-            .bootstrap()
-            .level(BindingStore.LEVEL_SUPPORTED);
-    node = RequestorMirror.Node.on(store);
-  }
-
-  @AfterEach
-  void close() {
-    node.active().close();
-    store.close();
+    super(directory, BindingStore.LEVEL_SUPPORTED);
   }
 
   static List<Arguments> faults() {
@@ -113,7 +86,7 @@ final class ClockEnumerationTest {
   }
 
   @Test
-  void outage_feederDoesNotReturn_failsOnlyItsOwnUncertainAnswers() {
+  void outage_feederDoesNotReturn_extendsOnlyItsOwnLeases() {
     ClockedServer stopped = new ClockedServer(store, "a", nodeClock);
     ClockedServer running = new ClockedServer(store, "b", nodeClock);
     servers.addAll(List.of(stopped, running));
@@ -122,7 +95,7 @@ final class ClockEnumerationTest {
     pass(600);
     running.heartbeat();
 
-    assertThat(byLink(stopped)).isEmpty();
+    assertThat(byLink(stopped).orElseThrow()).hasSize(1 + LIFETIMES.length);
     judge(running, true);
     store.apply(
         Command.newBuilder()
@@ -172,7 +145,7 @@ final class ClockEnumerationTest {
   }
 
   @Test
-  void jumpThatAServerContradicts_putsAnImportInDoubt() {
+  void jumpThatAServerContradicts_keepsTheLeasesOfAnImport() {
     ClockedServer server = new ClockedServer(store, "a", nodeClock);
     server.grant(1, HOUR);
     store.apply(
@@ -183,7 +156,7 @@ final class ClockEnumerationTest {
     setClocks(Wrong.NODES, 2 * HOUR);
     servers.get(0).heartbeat();
 
-    assertThat(byLink(server)).isEmpty();
+    assertThat(byLink(server).orElseThrow()).containsOnlyKeys(1);
   }
 
   @Test
@@ -193,18 +166,6 @@ final class ClockEnumerationTest {
     settle();
 
     assertThat(byLink(servers.get(0)).orElseThrow()).isNotEmpty();
-  }
-
-  private <T> T read(Function<StoreView, T> reader) {
-    try (StoreView view = store.view()) {
-      return reader.apply(view);
-    }
-  }
-
-  private void pass(int seconds) {
-    nodeClock += seconds;
-    store.at(nodeClock);
-    servers.forEach(server -> server.advance(seconds));
   }
 
   private void setClocks(Wrong wrong, int seconds) {
@@ -248,6 +209,7 @@ final class ClockEnumerationTest {
     Optional<Map<Integer, ClientData>> byLink = byLink(server);
     assertThat(ask(LeaseQuery.of(1, REQUESTOR, new QueryKey.ByRelayId(server.relay()))))
         .matches(byRelay -> byRelay.equals(byLink) || hosts == 0);
+    assertThat(byLink).as("a successful answer").isPresent();
     if (isSteady) {
       assertThat(byLink.map(Map::keySet)).hasValue(server.leases().keySet());
     }
@@ -257,8 +219,7 @@ final class ClockEnumerationTest {
             (host, grant) -> {
               QueryKey address = new QueryKey.ByAddress(Ipv6Address.parse(server.address(host)));
               for (var answer : List.of(byLink, ask(LeaseQuery.of(1, REQUESTOR, address)))) {
-                if (isSteady
-                    || (answer.isPresent() && server.remaining(grant) > UNSTEADY_TOLERANCE)) {
+                if (isSteady || server.remaining(grant) > UNSTEADY_TOLERANCE) {
                   ClientData found =
                       answer.orElseThrow(() -> new AssertionError("the query failed")).get(host);
                   if (found == null) {
@@ -273,33 +234,5 @@ final class ClockEnumerationTest {
                 }
               }
             });
-  }
-
-  private Optional<Map<Integer, ClientData>> byLink(ClockedServer server) {
-    return ask(LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.parse(server.address(1))));
-  }
-
-  /** Returns the client of each host number; empty if the answer ends with an error. */
-  private Optional<Map<Integer, ClientData>> ask(LeaseQuery query) {
-    List<ClientData> clients = new ArrayList<>();
-    try (Answer answer =
-        node.bulk().start(query, QueryScope.ALL, new ReadPoint(0, nodeClock * 1_000, 0))) {
-      for (ServerMessage message : RequestorMirror.decode(page, answer.fill(page), REQUESTOR)) {
-        if (message instanceof ServerMessage.Reply reply) {
-          reply.clientData().ifPresent(clients::add);
-        } else if (message instanceof ServerMessage.Data data) {
-          clients.add(data.clientData());
-        }
-      }
-      assertThat(answer.hasEnded()).isTrue();
-      return answer.status().equals(Status.SUCCESS)
-          ? Optional.of(
-              clients.stream()
-                  .collect(
-                      Collectors.toMap(
-                          client -> (int) client.leases().get(0).key().prefix().address().low(),
-                          client -> client)))
-          : Optional.empty();
-    }
   }
 }

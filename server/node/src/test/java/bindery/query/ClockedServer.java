@@ -6,6 +6,7 @@ import bindery.log.v1.Alive;
 import bindery.log.v1.Apply;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
+import bindery.log.v1.Coverage;
 import bindery.log.v1.EndSync;
 import bindery.log.v1.Group;
 import bindery.log.v1.Item;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
  * Simulates a DHCPv6 server with its own clock and link, and its feeder. It keeps the list of
  * leases by which a test judges answers. Times are seconds since 1970.
  */
-final class ClockedServer {
+public final class ClockedServer {
   private final QueryStoreFixture store;
   private final String name;
   private final Map<Integer, Grant> leases = new TreeMap<>();
@@ -36,7 +37,7 @@ final class ClockedServer {
   record Grant(int client, long cltt, int valid) {}
 
   /** Creates a server whose name, in hexadecimal digits, also selects its prefix. */
-  ClockedServer(QueryStoreFixture store, String name, long now) {
+  public ClockedServer(QueryStoreFixture store, String name, long now) {
     this.store = store;
     this.name = name;
     this.now = now;
@@ -52,7 +53,7 @@ final class ClockedServer {
     return Duid.parse("0003000102005e10000" + name);
   }
 
-  void advance(long seconds) {
+  public void advance(long seconds) {
     now += seconds;
     latestSinceReport = Math.max(latestSinceReport, now);
   }
@@ -69,11 +70,28 @@ final class ClockedServer {
   }
 
   /** Grants an address to a new client, after its holder has released it. */
-  void grant(int host, int valid) {
+  public void grant(int host, int valid) {
     Grant grant = new Grant(++clients, now, valid);
     Grant former = leases.put(host, grant);
     Item put = item(host, grant, Lease.Operation.PUT);
     send(former == null ? List.of(put) : List.of(item(host, former, Lease.Operation.END), put));
+  }
+
+  /** Loads another server's leases, as a new host does with a copy of the lease file. */
+  void takeOver(ClockedServer former) {
+    former.leases.forEach(
+        (host, grant) -> send(List.of(former.item(host, grant, Lease.Operation.PUT))));
+  }
+
+  /** Drops the leases that have expired by this server's clock, and resyncs. */
+  void reclaim() {
+    leases.keySet().retainAll(leases().keySet());
+    resync();
+  }
+
+  /** Shows that the feeder runs, as a feeder without heartbeats does. */
+  void confirmCoverage() {
+    send(List.of(Item.newBuilder().setCoverage(Coverage.newBuilder().setUntil(now)).build()));
   }
 
   void heartbeat() {
@@ -119,7 +137,11 @@ final class ClockedServer {
 
   private void resync() {
     OpenSession.Builder open =
-        OpenSession.newBuilder().setSource(name).setFeeder("feeder").setEpoch(++epoch);
+        OpenSession.newBuilder()
+            .setSource(name)
+            .setFeeder("feeder")
+            .setEpoch(++epoch)
+            .setLongRunning(true);
     session = store.apply(Command.newBuilder().setOpenSession(open)).getOpen().getSession();
     sequence = 0;
     List<Item> items = new ArrayList<>();

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.log.v1.Lease;
+import bindery.query.ClockedServer;
 import bindery.query.QueryStoreFixture;
+import bindery.store.BindingStore;
 import bindery.v1.LeaseChange;
 import bindery.v1.WatchGrpc;
 import bindery.v1.WatchRequest;
@@ -143,6 +145,22 @@ final class WatchServiceTest {
     assertThat(change.getChanges(0).getWas()).isEqualTo(first.getIs());
     assertThat(change.getChanges(0).hasIs()).isFalse();
     assertThat(change.getRevision()).isGreaterThan(snapshot.getRevision());
+  }
+
+  @Test
+  void watch_afterAnOutage_sendsLeasesInDoubt_andEndsWhenTheServerReports() {
+    store.level(BindingStore.LEVEL_SUPPORTED).finishJobs();
+    ClockedServer kea = new ClockedServer(store, "b", NOW);
+    kea.grant(1, 300);
+    kea.advance(600);
+    store.at(NOW + 600).tick();
+    Iterator<WatchResponse> responses = watch(WatchRequest.newBuilder().setLink("b").setHeld(true));
+    assertThat(next(responses).getChanges(0).getIs().getValidEnd()).isEqualTo(NOW + 900);
+
+    store.at(NOW + 601);
+    kea.grant(2, 300);
+
+    assertThatThrownBy(() -> next(responses)).hasMessageContaining("OUT_OF_RANGE: compacted");
   }
 
   @Test

@@ -35,6 +35,7 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
@@ -70,7 +71,9 @@ public final class StoreView implements AutoCloseable {
   private final AppliedIndex applied;
   private final ClusterTime time;
   private long unloggedMillis;
-  private @Nullable SourceClocks clocks;
+  private long readMillis;
+  private @Nullable SourceClocks reportedClocks;
+  private @Nullable AnswerClocks clocks;
   private @Nullable List<Source> sources;
   private boolean closed;
 
@@ -190,23 +193,44 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Sets the cluster time of the read barrier, in milliseconds since 1970. It can include a step
-   * that is not in the log yet. Call this before reading leases.
+   * Sets the cluster time of the read, in milliseconds since 1970. Call this before reading leases.
+   *
+   * @param barrierMillis the time of the read barrier, which can include a step that is not in the
+   *     log yet
+   * @param nowMillis that time plus the running time since, which is long only without a quorum
    */
-  public synchronized void setReadTime(long millis) {
-    unloggedMillis = millis - time.unixMillis();
+  public synchronized void setReadTime(long barrierMillis, long nowMillis) {
+    unloggedMillis = barrierMillis - time.unixMillis();
+    readMillis = nowMillis;
+    reportedClocks = null;
     clocks = null;
   }
 
-  /** Returns the servers' clocks, by which this view converts all leases to cluster time. */
-  public synchronized SourceClocks clocks() {
+  /** Returns the clocks by which this view converts all leases to cluster time. */
+  public synchronized AnswerClocks clocks() {
     if (clocks == null) {
       clocks =
+          hasServerClocks()
+              ? new AnswerClocks(
+                  sources(), reportedClocks(), Math.max(readMillis, time.unixMillis()))
+              : AnswerClocks.NONE;
+    }
+    return clocks;
+  }
+
+  private synchronized SourceClocks reportedClocks() {
+    if (reportedClocks == null) {
+      reportedClocks =
           rules().followsServerClock()
               ? new SourceClocks(sources(), clockJump(), unloggedMillis)
               : SourceClocks.NONE;
     }
-    return clocks;
+    return reportedClocks;
+  }
+
+  /** Returns true if the leases of any source expire by its server's clock. */
+  public boolean hasServerClocks() {
+    return !reportedClocks().isEmpty();
   }
 
   public SyncState syncState() {
@@ -215,7 +239,7 @@ public final class StoreView implements AutoCloseable {
 
   /**
    * Returns the time after which an expiry is not certain, in seconds since 2000; empty if all are.
-   * That is the last item of a silent source (see {@link SourceLiveness}), or the time without a
+   * That is the last contact of a silent source (see {@link SourceLiveness}), or the time without a
    * jump that no source has confirmed, unless {@link #clocks} decides for each source.
    */
   public OptionalLong silentSince() {
@@ -223,12 +247,25 @@ public final class StoreView implements AutoCloseable {
     LongStream unconfirmed =
         jump.getHoldMillis() > 0
                 && jump.getVerdict() != ClockJump.Verdict.CONFIRMED
-                && clocks().isEmpty()
+                && !hasServerClocks()
             ? LongStream.of(new ClusterTime(time.unixMillis() - jump.getAheadMillis()).second())
             : LongStream.empty();
     return LongStream.concat(
             unconfirmed, SourceLiveness.silentSince(sources(), settings(), time).stream())
         .min();
+  }
+
+  /**
+   * Returns true if each lease of the binding has a source that was still being fed when the lease
+   * expired. The silence of other sources then leaves no doubt.
+   */
+  public synchronized boolean isExpiryConfirmed(BindingKey key) {
+    byte[] row = checkOpen().get(ColumnFamily.BINDING, key.toBytes());
+    return row != null
+        && hasServerClocks()
+        && BindingCodec.decode(key, row).leases().values().stream()
+            .map(reportedClocks()::toClusterTime)
+            .allMatch(lease -> SourceLiveness.wasFedUntilExpiry(lease, sources()));
   }
 
   /** Returns the last jump of cluster time; see {@link ClockGuard}. */
@@ -238,7 +275,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns true if cluster time has jumped ahead of a source's clock. */
   public boolean hasTimeJumped() {
-    return isTimeContradicted() || clocks().verdict() == ClockJump.Verdict.CONTRADICTED;
+    return isTimeContradicted() || reportedClocks().verdict() == ClockJump.Verdict.CONTRADICTED;
   }
 
   /** Returns true after such a jump at level 6, where it makes live leases seem expired. */
@@ -256,7 +293,7 @@ public final class StoreView implements AutoCloseable {
     return SourceLiveness.isSilent(source, settings(), time);
   }
 
-  /** Like {@link #isSilent}, but also true for a source that never sent a heartbeat. */
+  /** Like {@link #isSilent}, but also true for a one-time import. */
   public boolean isIdle(Source source) {
     return SourceLiveness.isIdle(source, settings(), time);
   }
@@ -327,8 +364,7 @@ public final class StoreView implements AutoCloseable {
    *
    * @param selector its links need not exist
    * @param bulk true if the answer may be large, so that its blocks bypass the cache
-   * @param now seconds since 2000; a search by address considers only leases that are live then,
-   *     and the cursor reports expiries that are uncertain then
+   * @param now seconds since 2000; a search by address considers only leases that are live then
    */
   public synchronized BindingCursor scan(BindingSelector selector, boolean bulk, long now) {
     checkOpen();
@@ -344,7 +380,7 @@ public final class StoreView implements AutoCloseable {
     BindingRecord binding = clocks().toClusterTime(BindingCodec.decode(key, row));
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(row, 0, row.length);
-    if (!clocks().tryConvert(clientData, time.second())) {
+    if (!clocks().tryConvert(clientData)) {
       clientData.wrap(binding);
     }
     BindingState state =
@@ -389,7 +425,7 @@ public final class StoreView implements AutoCloseable {
   public LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
     PinnedSnapshot snapshot = pin();
     try {
-      return new TimelineReader(snapshot.reader(), sources(), clocks(), time)
+      return new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time)
           .read(target, from, to);
     } finally {
       snapshot.release();
@@ -401,7 +437,9 @@ public final class StoreView implements AutoCloseable {
     PinnedSnapshot snapshot = pin();
     try {
       return new SubscriberTimelineReader(
-          snapshot, new TimelineReader(snapshot.reader(), sources(), clocks(), time), filter);
+          snapshot,
+          new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time),
+          filter);
     } finally {
       snapshot.release();
     }

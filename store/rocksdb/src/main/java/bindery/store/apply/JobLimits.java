@@ -8,9 +8,9 @@ package bindery.store.apply;
  *     as several
  * @param writes the number of written rows after which a step stops; one binding may exceed it
  * @param sweepAllowance the number of live leases that a sweep may end regardless of their share,
- *     unless they are all of the source's leases
- * @param fullSweepAllowance the largest source, in live leases, that a sweep may empty; a larger
- *     one has more likely lost its database than all its clients
+ *     unless they are more than half of the source's leases (below level 8: all of them)
+ * @param fullSweepAllowance the number of live leases that a sweep may end even then; a source that
+ *     omits more has more likely lost its database than its clients
  */
 public record JobLimits(int reads, int writes, int sweepAllowance, int fullSweepAllowance) {
   /** The limits that are part of the replicated rules. */

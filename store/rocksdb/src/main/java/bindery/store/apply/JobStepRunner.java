@@ -152,10 +152,12 @@ final class JobStepRunner {
     if (!scan.isComplete()) {
       return saveProgress(job.toBuilder().setSweep(sweep), scan);
     }
-    boolean isAll =
-        sweep.getGoing() == sweep.getLive() && sweep.getLive() > jobLimits.fullSweepAllowance();
+    boolean isMost =
+        overlay.rules().holdsSweepOfMajority()
+            ? 2 * sweep.getGoing() > sweep.getLive()
+            : sweep.getGoing() == sweep.getLive();
     boolean tooMany =
-        isAll
+        (isMost && sweep.getGoing() > jobLimits.fullSweepAllowance())
             || sweep.getGoing() > Math.max(jobLimits.sweepAllowance(), sweepLimit(sweep.getLive()));
     sweep.setPhase(tooMany ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
     jobs.update(job.toBuilder().setSweep(sweep).clearCursor().clearVisited().build());
@@ -176,7 +178,7 @@ final class JobStepRunner {
       if (holder.source() == sweep.getSourceId()) {
         boolean isOmitted = holder.generation() < sweep.getGeneration();
         sweep.setIsEmpty(sweep.getIsEmpty() && !isOmitted);
-        if (overlay.clocks().mayBeLive(lease, now)) {
+        if (overlay.clocks().mayBeInUse(lease, now, overlay.rules())) {
           sweep.setLive(sweep.getLive() + 1).setGoing(sweep.getGoing() + (isOmitted ? 1 : 0));
         }
       }

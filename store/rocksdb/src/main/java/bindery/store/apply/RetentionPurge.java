@@ -55,7 +55,8 @@ public final class RetentionPurge {
     cutoff = cutoff(settings, now);
     historyCutoff = historyCutoff(settings, now);
     for (Source source : sources) {
-      if (SourceLiveness.isSilent(source, settings, ClusterTime.ofSecond(now))) {
+      if ((source.getFollows() || overlay.rules().keepsLeasesInDoubt())
+          && SourceLiveness.isSilent(source, settings, ClusterTime.ofSecond(now))) {
         silentSources.add(source.getId());
       }
     }
@@ -158,7 +159,7 @@ public final class RetentionPurge {
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
       if (lease.validEnd() < cutoff) {
         if (lease.holders().stream().anyMatch(holder -> silentSources.contains(holder.source()))
-            || overlay.clocks().mayBeLive(lease, cutoff)) {
+            || overlay.clocks().mayBeInUse(lease, cutoff, overlay.rules())) {
           isKept = true;
         } else {
           if (overlay.clocks().toClusterTime(lease).validEnd() >= historyCutoff) {

@@ -160,6 +160,24 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
 
+  /**
+   * The purge and the count of a sweep ignore a server's lead, and the purge keeps the leases of a
+   * silent source that never sent heartbeats.
+   */
+  public boolean keepsLeasesInDoubt() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** A sweep of more than half of a source waits for approval, and not only one of all leases. */
+  public boolean holdsSweepOfMajority() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** The report that ends a doubt about a clock counts as a step, so that subscribers reload. */
+  public boolean recordsClockConfirmations() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
   /** The interface-ids of links select a lease's link before the link-address does. */
   public boolean matchesInterfaceIds() {
     return level >= LEVEL_OF_LINES;

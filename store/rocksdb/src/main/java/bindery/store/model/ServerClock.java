@@ -12,10 +12,20 @@ import bindery.model.DhcpTime;
  * change within a minute.
  */
 public final class ServerClock {
+  /**
+   * A feeder that reports no clock for longer has stopped. Heartbeats are at most a minute apart.
+   * Part of the replicated rules.
+   */
+  public static final long REPORT_TIMEOUT_MILLIS = 90_000;
+
+  private static final long STEP_SECONDS = ClusterTime.STEP_MILLIS / 1_000;
   private static final long WINDOW_MILLIS = 30_000;
 
   // A smaller difference is usually only the delivery time.
   private static final long OFFSET_MILLIS_MIN = 2_000;
+
+  // A smaller offset is not worth converting every row.
+  private static final long CREDIBLE_SECONDS_MIN = 5;
 
   private ServerClock() {}
 
@@ -37,6 +47,10 @@ public final class ServerClock {
     boolean isStep = Math.abs(sample - millisAhead(clock)) > ClusterTime.STEP_MILLIS;
     if (isNew) {
       clock.setUsual(sample);
+    }
+    if (rules.recordsClockConfirmations()
+        && (unconfirmedStepSeconds(feeder, 0) > 0 || hasLostLargeLead(feeder, time.unixMillis()))) {
+      clock.setSteppedMillis(time.unixMillis());
     }
     if (isStep) {
       clock.clearHasCltAhead().setSteppedMillis(time.unixMillis());
@@ -86,6 +100,51 @@ public final class ServerClock {
 
   private static long millisAhead(FeederClockOrBuilder clock) {
     return Math.max(clock.getCurrent(), clock.getPrevious());
+  }
+
+  /**
+   * Returns the offset by which leases expire while the feeder reports it. The feeder may run on
+   * another host, so a lead counts only once a lease's CLT has shown it too.
+   */
+  public static long credibleSecondsAhead(FeederOrBuilder feeder) {
+    long reported = secondsAhead(feeder);
+    boolean isCredible = reported < 0 || feeder.getClockOrBuilder().getHasCltAhead();
+    return isCredible && Math.abs(reported) >= CREDIBLE_SECONDS_MIN ? reported : 0;
+  }
+
+  /** Returns the sum of the steps of cluster time since the last report; 0 if they cancel out. */
+  public static long unconfirmedStepSeconds(FeederOrBuilder feeder, long unloggedStepMillis) {
+    long step = (feeder.getClockOrBuilder().getUnconfirmedStep() + unloggedStepMillis) / 1_000;
+    return Math.abs(step) < STEP_SECONDS ? 0 : step;
+  }
+
+  /** Returns the offset of a server that has lost any lead, and has missed any forward step. */
+  public static long slowestSecondsAhead(FeederOrBuilder feeder, long unloggedStepMillis) {
+    return Math.min(0, credibleSecondsAhead(feeder))
+        - Math.max(0, unconfirmedStepSeconds(feeder, unloggedStepMillis));
+  }
+
+  /** Returns true if the last report is too old for a lead to count. */
+  public static boolean isOverdue(FeederOrBuilder feeder, long nowMillis) {
+    return nowMillis - feeder.getClockOrBuilder().getSampledMillis() > REPORT_TIMEOUT_MILLIS;
+  }
+
+  private static boolean hasLostLargeLead(FeederOrBuilder feeder, long nowMillis) {
+    return credibleSecondsAhead(feeder) >= STEP_SECONDS && isOverdue(feeder, nowMillis);
+  }
+
+  /**
+   * Returns the cluster time at which the lifetimes in answers last changed by a step, in
+   * milliseconds since 1970; 0 if never. For an unconfirmed step, this is the earliest such time.
+   */
+  public static long lastStepMillis(FeederOrBuilder feeder, long nowMillis) {
+    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
+    if (unconfirmedStepSeconds(feeder, 0) > 0) {
+      return clock.getSampledMillis() + clock.getUnconfirmedStep();
+    }
+    return hasLostLargeLead(feeder, nowMillis)
+        ? clock.getSampledMillis() + REPORT_TIMEOUT_MILLIS
+        : clock.getSteppedMillis();
   }
 
   /** Returns the offset in seconds; negative if the server is behind. */

@@ -9,10 +9,13 @@ import bindery.model.UpdateLimits;
 import bindery.store.model.StoreDamagedException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /**
  * Holds the decoded, mutable state of one binding: the leases and attributes of one client on one
@@ -76,6 +79,16 @@ public final class BindingRecord {
   /** Returns the time of the client's last exchange on this link. */
   public long cltt() {
     return cltt;
+  }
+
+  /** Adds seconds to the server's times of each lease. The CLT moves with the newest lease. */
+  void shiftTimes(ToLongFunction<LeaseRecord> seconds) {
+    List<LeaseRecord> stored = List.copyOf(leases().values());
+    if (!stored.isEmpty()) {
+      LeaseRecord newest = Collections.max(stored, Comparator.comparingLong(LeaseRecord::cltt));
+      setCltt(cltt() + seconds.applyAsLong(newest));
+      stored.forEach(lease -> put(lease.shiftedBy(seconds.applyAsLong(lease))));
+    }
   }
 
   public void setCltt(long time) {

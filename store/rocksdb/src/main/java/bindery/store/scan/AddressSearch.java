@@ -5,11 +5,11 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowReader;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
-import bindery.store.row.SourceClocks;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ public final class AddressSearch {
 
   /** Searches a snapshot that the caller holds, for live and expired leases. */
   public AddressSearch(PinnedSnapshot pinned) {
-    this(pinned, Long.MIN_VALUE, new RowTimeConverter(pinned.reader(), SourceClocks.NONE, 0));
+    this(pinned, Long.MIN_VALUE, new RowTimeConverter(pinned.reader(), AnswerClocks.NONE));
   }
 
   /** Searches the caller's snapshot for leases live at {@code now}, in seconds since 2000. */

@@ -5,11 +5,11 @@ import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.Keys;
-import bindery.store.row.SourceClocks;
 import bindery.wire.DhcpOption;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
@@ -53,7 +53,7 @@ public record BindingCensus(
    */
   static BindingCensus take(
       PinnedSnapshot pinned,
-      SourceClocks clocks,
+      AnswerClocks clocks,
       long revision,
       long now,
       long rowsMax,
@@ -62,7 +62,7 @@ public record BindingCensus(
     Map<Duid, Long> byRelay = new HashMap<>();
     Map<Ipv6Address, Long> byLinkAddress = new HashMap<>();
     EncodedClientData row = new EncodedClientData();
-    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks, now);
+    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks);
     byte[] relayData = new byte[0xffff];
     long bindings = 0;
     long live = 0;

@@ -2,12 +2,12 @@ package bindery.store.scan;
 
 import bindery.model.Ipv6Address;
 import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import bindery.store.row.SourceClocks;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -44,8 +44,8 @@ public final class BindingCursor implements AutoCloseable {
       BindingSelector selector,
       boolean bulk,
       long now,
-      SourceClocks clocks) {
-    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks, now);
+      AnswerClocks clocks) {
+    RowTimeConverter converter = new RowTimeConverter(pinned.reader(), clocks);
     pinned.retain();
     try {
       return new BindingCursor(
@@ -121,11 +121,6 @@ public final class BindingCursor implements AutoCloseable {
       converter.convert(row, currentKey);
     }
     return hasCurrent;
-  }
-
-  /** Returns true if a lease so far counts as expired, but may be live by its server's clock. */
-  public boolean hasUncertainExpiry() {
-    return converter.hasUncertainExpiry();
   }
 
   /** Returns the link of the current binding, or 0 if unknown. */

@@ -3,12 +3,12 @@ package bindery.store.scan;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.RemoteId;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
-import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public record BindingDetails(
   /** Holds one lease of the binding, and the ids of the sources that hold it. */
   public record LeaseDetails(StoredLease stored, int iaid, List<Integer> sources) {}
 
-  static BindingDetails decode(BindingKey key, byte[] row, SourceClocks clocks) {
+  static BindingDetails decode(BindingKey key, byte[] row, AnswerClocks clocks) {
     BindingRecord binding = clocks.toClusterTime(BindingCodec.decode(key, row));
     List<LeaseDetails> leases = new ArrayList<>(binding.leases().size());
     for (LeaseRecord lease : binding.leases().values()) {

@@ -9,12 +9,12 @@ import bindery.model.RemoteId;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.rocks.RowReader;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
-import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class BindingSearch {
   private final PinnedSnapshot pinned;
   private final RowReader reader;
   private final Runnable onRow;
-  private final SourceClocks clocks;
+  private final AnswerClocks clocks;
 
   /** Receives the leases that a search finds. */
   @FunctionalInterface
@@ -50,7 +50,7 @@ public final class BindingSearch {
   }
 
   /** Searches the caller's snapshot. {@code onRow} may pause the search, or throw to abort it. */
-  public BindingSearch(PinnedSnapshot pinned, SourceClocks clocks, Runnable onRow) {
+  public BindingSearch(PinnedSnapshot pinned, AnswerClocks clocks, Runnable onRow) {
     this.clocks = clocks;
     this.pinned = pinned;
     this.reader = pinned.reader();

@@ -1,0 +1,180 @@
+package bindery.store.row;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Source;
+import bindery.model.DhcpTime;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.ServerClock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Converts the times of leases to cluster time for answers and lookups, by the slowest clock that
+ * their server may have. A route that outlives its lease costs little, and a missing one takes a
+ * customer offline.
+ *
+ * <p>While a feeder reports its server's clock, that clock decides. Otherwise the server is assumed
+ * to have lost any lead, and to have missed every forward step of cluster time since the last
+ * report. That offset is constant, so the leases still age.
+ *
+ * <p>Unlike {@link SourceClocks}, this class is not part of the replicated rules. Immutable. Times
+ * are seconds since 2000, unless their name says otherwise.
+ */
+public final class AnswerClocks {
+  /** Every server has cluster time. */
+  public static final AnswerClocks NONE = new AnswerClocks(List.of(), SourceClocks.NONE, 0);
+
+  private static final long STEP_SECONDS = ClusterTime.STEP_MILLIS / 1_000;
+
+  private final Map<Integer, Reading> readings = new HashMap<>();
+  private final boolean hasCommonOffset;
+  private final boolean isUncertain;
+  private final long slowestOffset;
+  private final long commonGrantLimit;
+  private final long lastStepMillis;
+
+  /**
+   * Describes one server's clock.
+   *
+   * @param offset how many seconds it is taken to be ahead of cluster time
+   * @param grantLimit for an uncertain clock, the latest cluster time at which a stored lease can
+   *     have been granted; otherwise {@link Long#MAX_VALUE}
+   * @param sampledMillis the cluster time of the last report; 0 if it reports no clock
+   */
+  private record Reading(long offset, long grantLimit, long sampledMillis) {
+    static final Reading CLUSTER_TIME = new Reading(0, Long.MAX_VALUE, 0);
+
+    boolean isUncertain() {
+      return grantLimit != Long.MAX_VALUE;
+    }
+
+    boolean hasStoppedBefore(Reading other) {
+      long delay = other.sampledMillis - sampledMillis;
+      return sampledMillis != 0
+          && (delay > ServerClock.REPORT_TIMEOUT_MILLIS
+              || (delay > 0 && isUncertain() && !other.isUncertain()));
+    }
+
+    /** Combines the clocks of a source's feeders, or of a lease's sources. */
+    static Reading slowestRunning(List<Reading> all) {
+      Reading newest = Collections.max(all, Comparator.comparingLong(Reading::sampledMillis));
+      long offset = newest.offset;
+      long grantLimit = newest.grantLimit;
+      for (Reading each : all) {
+        if (!each.hasStoppedBefore(newest)) {
+          offset = Math.min(offset, each.offset);
+          grantLimit = Math.max(grantLimit, each.grantLimit);
+        }
+      }
+      return new Reading(offset, grantLimit, newest.sampledMillis);
+    }
+
+    /** Returns what to add to the times of a grant, so that it does not lie in the future. */
+    long shift(long granted) {
+      return Math.min(granted - offset, grantLimit) - granted;
+    }
+  }
+
+  /** Derives the clocks for a read at {@code nowMillis}, in cluster time since 1970. */
+  public AnswerClocks(List<Source> sources, SourceClocks reported, long nowMillis) {
+    long stepped = 0;
+    for (Source source : sources) {
+      List<Reading> ofFeeders = new ArrayList<>();
+      for (Feeder feeder : source.getFeedersList()) {
+        if (feeder.hasClock()) {
+          ofFeeders.add(read(source, feeder, reported.unloggedStepMillis(), nowMillis));
+          stepped = Math.max(stepped, ServerClock.lastStepMillis(feeder, nowMillis));
+        }
+      }
+      if (ofFeeders.isEmpty()) {
+        long offset = reported.leastOffset(source);
+        ofFeeders.add(
+            offset == 0
+                ? Reading.CLUSTER_TIME
+                : new Reading(offset, DhcpTime.ofUnixMillis(nowMillis), 0));
+      }
+      readings.put(source.getId(), Reading.slowestRunning(ofFeeders));
+    }
+    lastStepMillis = stepped;
+    long slowest = readings.values().stream().mapToLong(Reading::offset).min().orElse(0);
+    slowestOffset = slowest;
+    hasCommonOffset = readings.values().stream().allMatch(each -> each.offset() == slowest);
+    commonGrantLimit =
+        readings.values().stream().mapToLong(Reading::grantLimit).min().orElse(Long.MAX_VALUE);
+    isUncertain = commonGrantLimit != Long.MAX_VALUE;
+  }
+
+  private static Reading read(
+      Source source, Feeder feeder, long unloggedStepMillis, long nowMillis) {
+    long ahead = ServerClock.credibleSecondsAhead(feeder);
+    long step = ServerClock.unconfirmedStepSeconds(feeder, unloggedStepMillis);
+    long sampled = feeder.getClock().getSampledMillis();
+    if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder, nowMillis))) {
+      return new Reading(ahead, Long.MAX_VALUE, sampled);
+    }
+    long lastItem = ClusterTime.ofLastItem(source).second() + Math.max(0, step);
+    return new Reading(
+        ServerClock.slowestSecondsAhead(feeder, unloggedStepMillis),
+        Math.min(lastItem, DhcpTime.ofUnixMillis(nowMillis)),
+        sampled);
+  }
+
+  private Reading readingOf(int source) {
+    return readings.getOrDefault(source, Reading.CLUSTER_TIME);
+  }
+
+  private Reading readingOf(LeaseRecord lease) {
+    return lease.holders().size() <= 1
+        ? readingOf(lease.firstSource())
+        : Reading.slowestRunning(
+            lease.holders().stream().map(holder -> readingOf(holder.source())).toList());
+  }
+
+  /** Returns true if the time of any server is not known. */
+  public boolean isUncertain() {
+    return isUncertain;
+  }
+
+  /** Returns true if the time of the source's server is not known. */
+  public boolean isUncertain(Source source) {
+    return readingOf(source.getId()).isUncertain();
+  }
+
+  /** Returns when an offset last changed by a step, in milliseconds since 1970; 0 if never. */
+  public long lastStepMillis() {
+    return lastStepMillis;
+  }
+
+  /** Returns true if lifetimes that were computed by the earlier clocks must be sent again. */
+  public boolean hasSteppedSince(AnswerClocks earlier) {
+    return lastStepMillis != earlier.lastStepMillis
+        || readings.keySet().stream()
+            .filter(earlier.readings::containsKey)
+            .map(source -> readingOf(source).offset() - earlier.readingOf(source).offset())
+            .anyMatch(change -> Math.abs(change) >= STEP_SECONDS);
+  }
+
+  /** Returns the earliest time that any server's clock may show at this cluster time. */
+  public long earliestServerTime(long now) {
+    return now + Math.min(0, slowestOffset);
+  }
+
+  /** Converts a row in place, or returns false if that needs the decoded binding's sources. */
+  public boolean tryConvert(EncodedClientData row) {
+    return hasCommonOffset
+        && (!isUncertain || row.cltt() - slowestOffset <= commonGrantLimit)
+        && (slowestOffset == 0 || row.shiftBy(-slowestOffset));
+  }
+
+  /** Converts a binding in place and returns it. It must not be stored afterwards. */
+  public BindingRecord toClusterTime(BindingRecord stored) {
+    if (isUncertain || !hasCommonOffset || slowestOffset != 0) {
+      stored.shiftTimes(lease -> readingOf(lease).shift(lease.granted()));
+    }
+    return stored;
+  }
+}
