@@ -14,6 +14,7 @@ import bindery.store.history.LeaseTimeline.Unknown.Reason;
 import bindery.store.model.ServerClock;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowReader;
+import bindery.store.row.LeaseRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -86,6 +87,15 @@ final class SourceCoverage {
     }
     unknown.addAll(within(anywhere, next, now));
     return unknown;
+  }
+
+  /** Returns true if the clock of the stored lease's server may have stepped since the grant. */
+  boolean predatesClockStep(LeaseRecord stored) {
+    return sources.stream()
+        .filter(source -> stored.isHeldBy(source.getId()))
+        .flatMap(source -> source.getFeedersList().stream())
+        .anyMatch(
+            feeder -> stored.cltt() <= DhcpTime.ofUnixMillis(feeder.getClock().getSteppedMillis()));
   }
 
   private List<Unknown> unknownTimes(Set<String> serving) {

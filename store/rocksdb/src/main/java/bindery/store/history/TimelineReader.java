@@ -278,13 +278,20 @@ public final class TimelineReader {
     }
     byte[] row = reader.get(ColumnFamily.BINDING, owner.toBytes());
     BindingRecord binding =
-        row == null
-            ? new BindingRecord(owner)
-            : clocks.toClusterTime(BindingCodec.decode(owner, row));
-    LeaseRecord lease = binding.leases().get(key);
-    if (lease == null) {
+        row == null ? new BindingRecord(owner) : BindingCodec.decode(owner, row);
+    LeaseRecord stored = binding.leases().get(key);
+    if (stored == null) {
       throw Keys.corrupt(
           "lease index: " + key + " points to", owner.toBytes(), "a binding with it");
+    }
+    LeaseRecord lease = clocks.toClusterTime(stored);
+    if (!lease.isLive(now)
+        && lease.validEnd() < stored.validEnd()
+        && coverage.predatesClockStep(stored)) {
+      // The server has stepped ahead since the grant, which does not end the client's use.
+      long from = Math.max(lease.since(), lease.validEnd() + 1);
+      doubts.add(
+          new Unknown(Unknown.Reason.END_UNKNOWN, "", from, Math.min(now, stored.validEnd())));
     }
     if (!lease.hasOpenPeriod(now)) {
       return Optional.empty();

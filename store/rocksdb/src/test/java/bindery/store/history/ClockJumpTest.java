@@ -209,6 +209,18 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
+  void serverStepsAhead_leavesTheEndOfAnEarlierGrantUnknown() {
+    ApplyFixture.Feed kea = startWithLease(7);
+    heartbeat(kea, 20, 20);
+    confirm(kea, 0, 30);
+
+    heartbeat(kea, 40, DAY + 40);
+    send(kea, 40, at(DAY + 40, Y).put(StoreSamples.prefix("3fff:0:200::/56")).item());
+
+    assertThat(unknown(15, 25)).containsExactly("END_UNKNOWN 15..25");
+  }
+
+  @Test
   void clocksBehind_leaveClusterTimeWhereItIs() {
     ApplyFixture.Feed kea = startWithLease(6);
 
