@@ -56,6 +56,8 @@ public final class FeedStream implements AutoCloseable {
   private static final Duration RETRY_WARNING_THRESHOLD = Duration.ofHours(1);
   private static final long TICK_MILLIS = 200;
   private static final long BACKLOG_MILLIS_MIN = 1_000;
+  // The cluster takes a feeder for stopped if it gets no clock sample for several such intervals.
+  private static final Duration CLOCK_SAMPLE_INTERVAL = Duration.ofSeconds(20);
 
   private final LineLimit retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private final ServerList servers;
@@ -94,6 +96,8 @@ public final class FeedStream implements AutoCloseable {
   @GuardedBy("this") private @Nullable BatchPacer pacer;
 
   @GuardedBy("this") private boolean isSendScheduled;
+
+  @GuardedBy("this") private long clockSampleNanos = System.nanoTime();
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -220,6 +224,11 @@ public final class FeedStream implements AutoCloseable {
     return outbox().oldestAgeMillis();
   }
 
+  /** Returns whether the source's clock should be sent again. Any item sends it. */
+  synchronized boolean isClockSampleDue() {
+    return System.nanoTime() - clockSampleNanos >= CLOCK_SAMPLE_INTERVAL.toNanos();
+  }
+
   public synchronized long nextSequence() {
     return outbox().nextSequence();
   }
@@ -342,6 +351,11 @@ public final class FeedStream implements AutoCloseable {
     while (current.isReady()) {
       // With nothing in flight, there is no acknowledgement to wait for.
       boolean idle = !buffer.hasSent();
+      // The cluster cannot distinguish a batch that waited in a queue from a clock that is behind.
+      boolean canSampleClock = idle || buffer.oldestAgeMillis() < BACKLOG_MILLIS_MIN;
+      if (!canSampleClock && options.isService() && isClockSampleDue()) {
+        return; // continues with a sample once the batches in flight are acknowledged
+      }
       FeedOutbox.SealedBatch next = buffer.next(flushers > 0 || (idle && !isPacing()));
       if (next == null) {
         return;
@@ -350,8 +364,8 @@ public final class FeedStream implements AutoCloseable {
         retryPolicy.startWaiting(System.nanoTime());
       }
       Batch.Builder batch = next.batch().toBuilder();
-      // The cluster cannot distinguish a batch that waited in a queue from a clock that is behind.
-      if (idle || buffer.oldestAgeMillis() < BACKLOG_MILLIS_MIN) {
+      if (canSampleClock) {
+        clockSampleNanos = System.nanoTime();
         batch.setSourceClockMillis(options.sourceClockMillis().getAsLong());
       }
       syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));

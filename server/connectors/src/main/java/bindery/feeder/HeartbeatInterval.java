@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Computes a feeder's heartbeat interval as a third of the cluster's {@code source-silent-after}
- * setting. The interval is at most one minute, so that a changed setting is noticed soon. Not
- * thread-safe.
+ * setting. The interval is at most 15 seconds, because the heartbeats of an idle feeder also carry
+ * its server's clock. Not thread-safe.
  */
 public final class HeartbeatInterval {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatInterval.class);
@@ -19,7 +19,7 @@ public final class HeartbeatInterval {
   private static final Duration DEFAULT_SILENT_AFTER = Duration.ofMinutes(15);
 
   private static final Duration INTERVAL_MIN = Duration.ofMillis(300);
-  private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+  private static final Duration INTERVAL_MAX = Duration.ofSeconds(15);
 
   private final AdminClient cluster;
   private Duration silentAfter = DEFAULT_SILENT_AFTER;

@@ -55,7 +55,7 @@ final class TailerCoverage {
 
   /** Returns the item that confirms the rows up to the last end of the file, if one is due. */
   Optional<Item> takeDue() {
-    if (Duration.between(reported, lastEndOfFile).abs().compareTo(INTERVAL) < 0) {
+    if (!isDue()) {
       return Optional.empty();
     }
     if (lastEndOfFile.isBefore(since)) {
@@ -64,5 +64,18 @@ final class TailerCoverage {
     Optional<Item> item = support.item(since, lastEndOfFile.minus(pollInterval));
     reported = item.isPresent() ? lastEndOfFile : reported;
     return item;
+  }
+
+  /** Returns an item that confirms no time, if one is due. It only carries the server's clock. */
+  Optional<Item> takeEmptyDue() {
+    if (!isDue()) {
+      return Optional.empty();
+    }
+    reported = lastEndOfFile;
+    return support.item(lastEndOfFile, lastEndOfFile);
+  }
+
+  private boolean isDue() {
+    return Duration.between(reported, lastEndOfFile).abs().compareTo(INTERVAL) >= 0;
   }
 }

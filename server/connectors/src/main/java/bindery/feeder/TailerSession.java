@@ -59,6 +59,7 @@ final class TailerSession {
   private boolean isSwept; // the last resync was complete and no row has failed since
   private long failedFileNumber; // number of the file with the last failed row
   private boolean isCleanedUp;
+  private boolean hasSentHeartbeat;
   private boolean isClean = true; // every row of this resync could be fed
   private long rejectedBefore;
   private long unfinishedBytes; // at the end of the file, when a resync last reached it
@@ -160,6 +161,7 @@ final class TailerSession {
       var unused = writer.sendFollowUps();
       if (tracker.hasCapacity() && state.takeHeartbeatRequest()) {
         writer.sendHeartbeat();
+        hasSentHeartbeat = true;
       }
       if (phase == Phase.READING || phase == Phase.TAILING) {
         read(current);
@@ -251,7 +253,7 @@ final class TailerSession {
         if (phase == Phase.TAILING && Files.exists(options.file()) && state.takeResyncRequest()) {
           closeTail();
         } else if (phase == Phase.TAILING) {
-          confirmIfComplete(current);
+          sendCoverage(current);
           resyncIfWorthwhile(current);
         }
         state.sleep(options.pollInterval());
@@ -260,16 +262,19 @@ final class TailerSession {
     }
   }
 
-  private void confirmIfComplete(LeaseJournal.Tail current)
-      throws ApiException, InterruptedException {
-    if (options.isAuthoritative()
-        && isSwept
-        && tracker.counts().rejected() == rejectedBefore
-        && current.missingFor().compareTo(options.pollInterval()) <= 0) {
-      Optional<Item> due = coverage.takeDue();
-      if (due.isPresent()) {
-        writer.put(due.get());
-      }
+  private void sendCoverage(LeaseJournal.Tail current) throws ApiException, InterruptedException {
+    if (current.missingFor().compareTo(options.pollInterval()) > 0) {
+      return;
+    }
+    Optional<Item> due = Optional.empty();
+    if (options.isAuthoritative() && isSwept && tracker.counts().rejected() == rejectedBefore) {
+      due = coverage.takeDue();
+    } else if (!hasSentHeartbeat && stream.isClockSampleDue()) {
+      // Heartbeats carry the clock too, and would stop confirming history after this item.
+      due = coverage.takeEmptyDue();
+    }
+    if (due.isPresent()) {
+      writer.put(due.get());
     }
   }
 

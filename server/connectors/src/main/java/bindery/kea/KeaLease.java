@@ -92,7 +92,16 @@ public record KeaLease(
     return isHeld() && (valid == DhcpTime.INFINITY || cltt + valid >= now);
   }
 
-  private boolean isHeld() {
+  /**
+   * Returns whether Kea ended the lease only because its own clock showed the expiry time. A lease
+   * that was released before has no lifetime.
+   */
+  public boolean isReclaimed() {
+    return state == STATE_EXPIRED && valid > 0;
+  }
+
+  /** Returns whether Kea has the lease assigned to a client, whatever its expiry time is. */
+  public boolean isHeld() {
     return (state == STATE_HELD || state == STATE_REGISTERED) && valid > 0;
   }
 

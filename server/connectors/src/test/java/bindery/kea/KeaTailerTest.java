@@ -310,4 +310,19 @@ final class KeaTailerTest extends TailerTestBase {
     assertThat(statusLines)
         .anyMatch(line -> line.startsWith("resynced: ") && line.contains("skipped 1"));
   }
+
+  @Test
+  void idleTailer_thatCannotConfirmHistory_stillSendsItsClock() {
+    cluster.setLevel(6);
+    var unused = new RunningTailer(options(false)).awaitCaughtUp();
+    long idleSince = System.currentTimeMillis();
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> cluster.sourceClockMillis() > idleSince);
+
+    assertThat(cluster.items())
+        .allMatch(
+            item ->
+                item.hasCoverage()
+                    && item.getCoverage().getSince() == item.getCoverage().getUntil());
+  }
 }

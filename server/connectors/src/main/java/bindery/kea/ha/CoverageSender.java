@@ -66,6 +66,9 @@ final class CoverageSender {
       refreshNanos = System.nanoTime() + support.refresh().toNanos();
     }
     if (isUnbroken()) {
+      if (pollTime.isBefore(since)) {
+        since = pollTime; // the clock was set back
+      }
       Instant until = pollTime.minusMillis(arrivalDelay.millis()).minus(MARGIN);
       // If the feed is full, the next confirmation includes this one.
       var unused = support.item(since, until).filter(feed::trySend);

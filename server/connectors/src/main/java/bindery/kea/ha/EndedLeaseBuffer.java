@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Buffers the released or expired leases found on one HA server during a reconciliation, because
+ * Buffers the released or declined leases found on one HA server during a reconciliation, because
  * its partner may still hold them as active. After all servers have been read, they are sent as
  * updates with their own CLT, so the newest state wins in any order.
  *
@@ -25,10 +25,11 @@ final class EndedLeaseBuffer {
   }
 
   void add(KeaLease lease) {
-    if (encodedItems.size() >= capacity) {
+    Optional<Item> end = hasOverflowed ? Optional.empty() : toEndItem(lease);
+    if (end.isPresent() && encodedItems.size() >= capacity) {
       hasOverflowed = true;
-    } else if (!hasOverflowed) {
-      toEndItem(lease).ifPresent(item -> encodedItems.add(item.toByteArray()));
+    } else {
+      end.ifPresent(item -> encodedItems.add(item.toByteArray()));
     }
   }
 
@@ -40,8 +41,15 @@ final class EndedLeaseBuffer {
     return () -> encodedItems.stream().map(EndedLeaseBuffer::parse).iterator();
   }
 
-  /** Returns an item that only ends the lease; empty if its client is invalid. */
+  /**
+   * Returns an item that only ends the lease; empty if the lease is held or its client is invalid.
+   * It is also empty for a reclaimed lease, because the server's clock may be ahead. The sweep
+   * removes that lease once no server holds it.
+   */
   static Optional<Item> toEndItem(KeaLease lease) {
+    if (lease.isHeld() || lease.isReclaimed()) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(Item.newBuilder().setExchange(lease.toRemoval()).build());
     } catch (MalformedLeaseException e) {

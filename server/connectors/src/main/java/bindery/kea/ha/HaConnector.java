@@ -160,16 +160,18 @@ public final class HaConnector implements AutoCloseable {
         new ReconciliationReporter(
             metrics,
             () -> SweepCount.await(admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
+    KeaServerMonitor monitor =
+        new KeaServerMonitor(
+            new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock);
     HaMaintenanceLoop maintenanceLoop =
         new HaMaintenanceLoop(
-            new KeaServerMonitor(
-                new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock),
+            monitor,
             new HeartbeatSender(feed, gaps, trackers.unreported(), new HeartbeatInterval(admin)),
             new CoverageSender(
                 feed, gaps, trackers.unreported(), arrivalDelay, new CoverageSupport(admin), clock),
             new LeaseRechecker(trackers, feed, gaps, metrics, clock),
             new KeaReconciler(
-                feed, options.pageLeases(), limits.ended(), clock, reporter, trackers),
+                feed, options.pageLeases(), limits.ended(), clock, monitor, reporter, trackers),
             gaps,
             feed,
             options.reconcileEvery(),

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class HaMaintenanceLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HaMaintenanceLoop.class);
   private static final long TICK_MILLIS = 500;
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
   // Reconciliation runs for at most a fifth of the time.
@@ -126,7 +125,8 @@ final class HaMaintenanceLoop implements AutoCloseable {
   private void tick() throws InterruptedException {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
     Instant pollTime = coverage.now();
-    boolean polls = isPollRequested.getAndSet(false) || isDue(lastPollNanos, POLL_INTERVAL);
+    boolean polls =
+        isPollRequested.getAndSet(false) || isDue(lastPollNanos, KeaServerMonitor.POLL_INTERVAL);
     if (polls) {
       lastPollNanos = System.nanoTime();
       if (monitor.poll()) {
@@ -139,7 +139,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
       return;
     }
     if (pollResult.active() != null) {
-      heartbeats.sendIfDue();
+      heartbeats.sendIfDue(polls);
     }
     rechecker.run(pollResult);
     if (polls && pollResult.incompleteReasons().isEmpty()) {

@@ -34,14 +34,18 @@ final class HeartbeatSender {
     this.intervalSource = intervalSource;
   }
 
-  /** Call only while Kea is serving. May block for a few seconds to fetch the interval. */
-  void sendIfDue() throws InterruptedException {
+  /**
+   * Call only while Kea is serving. May block for a few seconds to fetch the interval.
+   *
+   * @param isAfterPoll sends in any case, because the batch carries the clock that the poll read
+   */
+  void sendIfDue(boolean isAfterPoll) throws InterruptedException {
     boolean isDue =
         lastSentNanos == null || System.nanoTime() - lastSentNanos >= interval.toNanos();
     Alive.Builder alive = Alive.newBuilder().setUnreported(unreported.hasUnreportedLeases());
     gaps.currentGap().ifPresent(gap -> alive.setMissingSince(gap.sinceSeconds()));
     Alive next = alive.build();
-    if (!isDue && next.equals(lastSent)) {
+    if (!isDue && !isAfterPoll && next.equals(lastSent)) {
       return;
     }
     if (isDue) {

@@ -3,10 +3,14 @@ package bindery.kea.ha;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Estimates Kea's clock as the local clock plus the last measured offset. Kea reports whole
+ * Estimates Kea's clock as the local clock plus the last measured offset. Of several servers, the
+ * slowest clock counts, because a lease is live while any of them says so. Kea reports whole
  * seconds, so offsets below two seconds are ignored. Thread-safe.
  */
 final class KeaClock implements InstantSource {
@@ -22,18 +26,36 @@ final class KeaClock implements InstantSource {
     this.localClock = localClock;
   }
 
-  /** Takes a time that Kea reported between two local ones; returns its lead in milliseconds. */
-  long update(Instant keaTime, long sentMillis, long receivedMillis) {
-    long lowest = keaTime.toEpochMilli() - receivedMillis;
-    long highest = keaTime.toEpochMilli() + 1_000 - sentMillis; // Kea truncates to seconds
+  /** A time that a server reported between two local times, in milliseconds since 1970. */
+  record Reading(Instant keaTime, long sentMillis, long receivedMillis) {}
+
+  /**
+   * Takes the readings of all servers that responded. Without any, Kea's time becomes unknown.
+   *
+   * @return the offset that is furthest from this host's clock, in milliseconds; positive if that
+   *     server is ahead
+   */
+  long update(List<Reading> readings) {
+    if (readings.isEmpty()) {
+      localOriginMillis = OptionalLong.empty();
+      return 0;
+    }
+    List<Long> offsets = readings.stream().map(this::offsetOf).toList();
+    offsetMillis = Collections.min(offsets);
+    localOriginMillis = OptionalLong.of(localOriginMillis());
+    return Collections.max(offsets, Comparator.comparingLong(Math::abs));
+  }
+
+  private long offsetOf(Reading reading) {
+    long keaMillis = reading.keaTime().toEpochMilli();
+    long lowest = keaMillis - reading.receivedMillis();
+    long highest = keaMillis + 1_000 - reading.sentMillis(); // Kea truncates to seconds
     // History is shifted by the offset, so a slow poll changes it only as far as it proves.
     long offset =
         highest - lowest <= OFFSET_MIN.toMillis()
             ? (lowest + highest) / 2
             : Math.max(lowest, Math.min(offsetMillis, highest));
-    offsetMillis = Math.abs(offset) < OFFSET_MIN.toMillis() ? 0 : offset;
-    localOriginMillis = OptionalLong.of(localOriginMillis());
-    return offsetMillis;
+    return Math.abs(offset) < OFFSET_MIN.toMillis() ? 0 : offset;
   }
 
   private long localOriginMillis() {
@@ -41,8 +63,8 @@ final class KeaClock implements InstantSource {
   }
 
   /**
-   * Returns Kea's time for the cluster, which expires leases by it. Returns 0 if Kea has not
-   * responded since the local clock was last set.
+   * Returns Kea's time for the cluster, which expires leases by it. Returns 0 if no server
+   * responded to the last poll, or the local clock was set since.
    */
   long knownMillis() {
     OptionalLong origin = localOriginMillis;

@@ -27,10 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resyncs the cluster with Kea by reading all leases page by page and feeding the active ones as
- * copies, so that leases Kea no longer holds are removed. {@link KeaServerPoller} decides which
- * servers are read. Updates that arrive meanwhile count as part of the resync, and Kea keeps
- * serving. Not thread-safe.
+ * Resyncs the cluster with Kea by reading all leases page by page and feeding the held ones as
+ * copies, so that the sweep removes the others. A held lease is fed even if it seems to have
+ * expired, because Kea's clock may be wrong. {@link KeaServerPoller} decides which servers are
+ * read. Updates that arrive meanwhile count as part of the resync, and Kea keeps serving. Not
+ * thread-safe.
  */
 final class KeaReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(KeaReconciler.class);
@@ -42,6 +43,7 @@ final class KeaReconciler {
   private final int pageLeases;
   private final int endedMax;
   private final InstantSource keaClock;
+  private final KeaServerMonitor monitor;
   private final ReconciliationReporter reporter;
   private final ReorderDetector reorderDetector;
   private final LeaseRollbackDetector rollbackDetector;
@@ -66,12 +68,14 @@ final class KeaReconciler {
       int pageLeases,
       int endedMax,
       InstantSource keaClock,
+      KeaServerMonitor monitor,
       ReconciliationReporter reporter,
       LeaseTrackers trackers) {
     this.feed = feed;
     this.pageLeases = pageLeases;
     this.endedMax = endedMax;
     this.keaClock = keaClock;
+    this.monitor = monitor;
     this.reporter = reporter;
     reorderDetector = trackers.reorderDetector();
     rollbackDetector = trackers.rollbackDetector();
@@ -284,6 +288,7 @@ final class KeaReconciler {
     long held = 0;
     String from = KeaHaClient.FIRST_PAGE;
     for (int page = 0; page < PAGES_MAX; page++) {
+      monitor.refreshClockIfDue();
       List<JsonNode> leases = kea.fetchPage(from, pageLeases);
       for (JsonNode lease : leases) {
         held += visitor.visit(lease) ? 1 : 0;
@@ -389,7 +394,7 @@ final class KeaReconciler {
       throws SyncAbortedException, InterruptedException {
     try {
       KeaLease parsed = LeaseJsonParser.parse(lease);
-      Optional<Item> end = isActive(parsed) ? Optional.empty() : EndedLeaseBuffer.toEndItem(parsed);
+      Optional<Item> end = EndedLeaseBuffer.toEndItem(parsed);
       if (end.isPresent()) {
         putEnd(generation, end.get());
       }
@@ -416,7 +421,7 @@ final class KeaReconciler {
     return lease.isActive(keaClock.instant().getEpochSecond());
   }
 
-  // Only active leases may be fed as copies; the resync removes the others. For a server that is
+  // Only held leases may be fed as copies; the resync removes the others. For a server that is
   // read for the first time, also probe whether the cluster accepts its leases.
   private boolean feedLease(
       JsonNode lease,
@@ -428,13 +433,23 @@ final class KeaReconciler {
     String address = lease.path("ip-address").asText("a lease without ip-address");
     try {
       KeaLease parsed = LeaseJsonParser.parse(lease);
-      if (!isActive(parsed)) {
+      if (!parsed.isHeld()) {
         ended.add(parsed);
         return false;
       }
       longestLifetimeSeconds = Math.max(longestLifetimeSeconds, parsed.valid());
-      rollbackDetector.recordFound(parsed.key(), parsed.cltt());
       Exchange held = parsed.toExchange();
+      if (!isActive(parsed)) {
+        // The cluster decides whether it has expired. It must not replace a newer grant: an old
+        // lease file would then end all leases, without the sweep limit.
+        Item copy = Item.newBuilder().setExchange(held.toBuilder().setCopy(true)).build();
+        if (checkSize(copy, address, failures)) {
+          feed.putSyncItem(
+              generation, copy, result -> failures.recordRejects(address, held, result));
+        }
+        return false;
+      }
+      rollbackDetector.recordFound(parsed.key(), parsed.cltt());
       if (rollbackDetector.isFromEndOfEarlierRun(parsed.cltt())) {
         reorderDetector.requeue(held);
       }
@@ -447,10 +462,7 @@ final class KeaReconciler {
           Item.newBuilder()
               .setExchange(held.toBuilder().setCopy(isCopy).setCurrent(isCopy && isOnlyServer))
               .build();
-      if (item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX) {
-        failures.add(
-            address,
-            "the lease and its relay data are too large: " + item.getSerializedSize() + " bytes");
+      if (!checkSize(item, address, failures)) {
         return false;
       }
       feed.putSyncItem(
@@ -497,6 +509,16 @@ final class KeaReconciler {
       failures.add(address, String.valueOf(e.getMessage()));
       return false;
     }
+  }
+
+  /** Returns whether the item can be sent, and otherwise records a failure. */
+  private static boolean checkSize(Item item, String address, Failures failures) {
+    int size = item.getSerializedSize();
+    if (size > FeedStream.ITEM_BYTES_MAX) {
+      failures.add(address, "the lease and its relay data are too large: " + size + " bytes");
+      return false;
+    }
+    return true;
   }
 
   private void put(long generation, Item item, Failures failures)

@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
  * and opens a gap when a change may have lost updates. Not thread-safe.
  */
 final class KeaServerMonitor {
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(KeaServerMonitor.class);
   private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
@@ -23,6 +25,7 @@ final class KeaServerMonitor {
 
   private PollResult lastResult = PollResult.NONE;
   private Set<KeaHaClient> unreachable = Set.of(); // as last logged
+  private long clockReadNanos = System.nanoTime();
   private boolean hasFoundServer;
   private boolean isSilent;
   private boolean isSkewLogged;
@@ -41,12 +44,14 @@ final class KeaServerMonitor {
   /** Blocks to poll every server. Returns whether a failed reconciliation may now succeed. */
   boolean poll() throws InterruptedException {
     lastResult = poller.poll();
+    long skewMillis = clock.update(lastResult.clocks());
+    clockReadNanos = System.nanoTime();
     lastResult.changes().forEach(gaps::open);
     metrics.setUnreachableServers(lastResult.unreachable().size());
     boolean hasChanged = logUnreachableChange() || !lastResult.changes().isEmpty();
     ActiveServer active = lastResult.active();
     if (active != null) {
-      onActiveServer(active);
+      onActiveServer(active, skewMillis);
       return hasChanged;
     }
     metrics.setKeaStatus(false, 0);
@@ -58,6 +63,14 @@ final class KeaServerMonitor {
     }
     isSilent = true;
     return hasChanged;
+  }
+
+  /** Keeps Kea's clock up to date during a reconciliation, which delays the polls. May block. */
+  void refreshClockIfDue() throws InterruptedException {
+    if (System.nanoTime() - clockReadNanos >= POLL_INTERVAL.toNanos()) {
+      var unused = clock.update(poller.readClocks(lastResult.toRead()));
+      clockReadNanos = System.nanoTime();
+    }
   }
 
   private boolean logUnreachableChange() {
@@ -78,7 +91,7 @@ final class KeaServerMonitor {
     return true;
   }
 
-  private void onActiveServer(ActiveServer active) {
+  private void onActiveServer(ActiveServer active, long skewMillis) {
     KeaHaClient kea = active.server();
     HaStatus status = active.status();
     if (isSilent) {
@@ -86,7 +99,6 @@ final class KeaServerMonitor {
           "event=kea_answers {} is serving clients in HA state {}", kea.uri(), status.stateText());
     }
     isSilent = false;
-    long skewMillis = clock.update(status.clock(), active.sentMillis(), active.receivedMillis());
     metrics.setKeaStatus(true, skewMillis / 1e3);
     boolean isSkewed = Math.abs(skewMillis) >= SKEW_WARNING_THRESHOLD.toMillis();
     if (isSkewed != isSkewLogged) {

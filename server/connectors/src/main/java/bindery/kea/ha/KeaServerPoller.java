@@ -63,7 +63,7 @@ final class KeaServerPoller {
     this.unsyncedServers = unsyncedServers;
   }
 
-  record ActiveServer(KeaHaClient server, HaStatus status, long sentMillis, long receivedMillis) {}
+  record ActiveServer(KeaHaClient server, HaStatus status) {}
 
   /**
    * The result of polling all servers.
@@ -73,6 +73,7 @@ final class KeaServerPoller {
    * @param inactiveReasons why each of the other servers is not known to be serving
    * @param changes events since the last poll that may have lost updates, which Kea queues in
    *     memory and sends only once
+   * @param clocks the clocks of the servers in {@code toRead}
    * @param clockAheadSeconds the most seconds that a server's clock is ahead of this host's; 0 if
    *     negligible
    */
@@ -82,6 +83,7 @@ final class KeaServerPoller {
       Map<KeaHaClient, String> unreachable,
       List<String> inactiveReasons,
       List<String> changes,
+      List<KeaClock.Reading> clocks,
       long clockAheadSeconds) {
     /** Returns the reasons why reading the servers may not find all leases; empty if it will. */
     List<String> incompleteReasons() {
@@ -94,7 +96,7 @@ final class KeaServerPoller {
     }
 
     static final PollResult NONE =
-        new PollResult(null, List.of(), Map.of(), List.of(), List.of(), 0);
+        new PollResult(null, List.of(), Map.of(), List.of(), List.of(), List.of(), 0);
   }
 
   private record ProbeResult(
@@ -161,7 +163,7 @@ final class KeaServerPoller {
     List<String> inactiveReasons = new ArrayList<>();
     List<String> changes = new ArrayList<>();
     long nowSeconds = System.currentTimeMillis() / 1_000;
-    List<ProbeResult> results = probeAll();
+    List<ProbeResult> results = probeAll(servers);
     for (ProbeResult result : results) {
       KeaHaClient server = result.server();
       HaStatus status = result.status();
@@ -174,13 +176,13 @@ final class KeaServerPoller {
             current.isServing() && servesAlone(status),
             status.unsentUpdates(),
             nowSeconds);
-        if (!status.states().stream().allMatch(BACKUP::equals)) {
+        if (!isBackup(status)) {
           toRead.add(server);
         }
         if (!current.isServing()) {
           inactiveReasons.add(server.uri() + " is in HA state " + status.stateText());
         } else if (first == null) {
-          first = new ActiveServer(server, status, result.sentMillis(), result.receivedMillis());
+          first = new ActiveServer(server, status);
         }
       } else {
         inactiveReasons.add(result.failure());
@@ -219,7 +221,29 @@ final class KeaServerPoller {
     }
     long clockAheadSeconds =
         results.stream().mapToLong(KeaServerPoller::clockAheadSeconds).max().orElse(0);
-    return new PollResult(first, toRead, unreachable, inactiveReasons, changes, clockAheadSeconds);
+    return new PollResult(
+        first, toRead, unreachable, inactiveReasons, changes, clocksOf(results), clockAheadSeconds);
+  }
+
+  /** Reads only the clocks of these servers, and leaves other changes to the next poll. Blocks. */
+  List<KeaClock.Reading> readClocks(List<KeaHaClient> targets) throws InterruptedException {
+    return clocksOf(probeAll(targets));
+  }
+
+  private static List<KeaClock.Reading> clocksOf(List<ProbeResult> results) {
+    List<KeaClock.Reading> clocks = new ArrayList<>();
+    for (ProbeResult result : results) {
+      HaStatus status = result.status();
+      if (status != null && !isBackup(status)) {
+        clocks.add(
+            new KeaClock.Reading(status.clock(), result.sentMillis(), result.receivedMillis()));
+      }
+    }
+    return clocks;
+  }
+
+  private static boolean isBackup(HaStatus status) {
+    return status.states().stream().allMatch(BACKUP::equals);
   }
 
   private static long clockAheadSeconds(ProbeResult result) {
@@ -244,9 +268,9 @@ final class KeaServerPoller {
         || status.states().stream().anyMatch(STANDALONE_STATES::contains);
   }
 
-  private List<ProbeResult> probeAll() throws InterruptedException {
+  private List<ProbeResult> probeAll(List<KeaHaClient> targets) throws InterruptedException {
     List<Callable<ProbeResult>> probes = new ArrayList<>();
-    servers.forEach(server -> probes.add(() -> probe(server)));
+    targets.forEach(server -> probes.add(() -> probe(server)));
     List<ProbeResult> results = new ArrayList<>();
     for (Future<ProbeResult> result : executor.invokeAll(probes)) {
       try {

@@ -105,7 +105,7 @@ final class LeaseRechecker {
     long cltt = keaClock.instant().getEpochSecond() - 1;
     try {
       KeaLease newest = fetchNewest(pollResult, key);
-      if (newest == null || !newest.isActive(0)) {
+      if (newest == null || !newest.isHeld()) {
         endForAnyClient(end.toBuilder().setCltt(cltt));
       }
     } catch (MalformedLeaseException e) {
@@ -122,10 +122,10 @@ final class LeaseRechecker {
       KeaLease newest = fetchNewest(pollResult, key);
       if (newest == null
           || report.isConfirmedBy(newest.cltt())
-          || (newest.isActive(0) && newest.cltt() == report.rollbackCltt())) {
+          || (newest.isHeld() && newest.cltt() == report.rollbackCltt())) {
         return;
       }
-      if (!newest.isActive(0)) {
+      if (!newest.isHeld()) {
         endRolledBack(newest, report);
         return;
       }
@@ -184,7 +184,7 @@ final class LeaseRechecker {
       Exchange found = newest.toExchange();
       Item item = Item.newBuilder().setExchange(found).build();
       // A put loses to another feeder's put of the same second, but a SEEN still corrects the line.
-      boolean hasLine = newest.isActive(0) && found.getRelaysCount() > 0;
+      boolean hasLine = newest.isHeld() && found.getRelaysCount() > 0;
       var unused =
           feed.submit(
               hasLine ? List.of(item, StaleLeaseProbe.seenItem(found, key)) : List.of(item));
@@ -204,12 +204,16 @@ final class LeaseRechecker {
   }
 
   // Returns the newest version on any server, active or ended; null if no server has the lease.
+  // A reclaimed version does not count, because its server's clock may be ahead.
   static @Nullable KeaLease fetchNewest(PollResult pollResult, LeaseKey key)
       throws IOException, MalformedLeaseException, InterruptedException {
     KeaLease newest = null;
     for (KeaHaClient kea : pollResult.toRead()) {
       Optional<JsonNode> held = kea.fetchLease(key);
-      newest = held.isPresent() ? newer(newest, LeaseJsonParser.parse(held.get())) : newest;
+      if (held.isPresent()) {
+        KeaLease lease = LeaseJsonParser.parse(held.get());
+        newest = lease.isReclaimed() ? newest : newer(newest, lease);
+      }
     }
     return newest;
   }
@@ -219,7 +223,7 @@ final class LeaseRechecker {
     if (one == null || other.cltt() > one.cltt()) {
       return other;
     }
-    boolean isEnd = !other.isActive(0); // ignores expiry
+    boolean isEnd = !other.isHeld();
     return other.cltt() == one.cltt() && isEnd ? other : one;
   }
 }

@@ -241,12 +241,13 @@ class HaConnectorTest {
         FakeKeaHaServer.address(7),
         FakeKeaHaServer.lease(7).put("cltt", 1_700_000_000).put("valid-lft", 10));
     connectAndReconcile();
-    assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2, 3, 4, 5);
+    // Lease 7 is sent too, because only the cluster judges expiry.
+    assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2, 3, 4, 5, 7);
     kea.leases.remove(FakeKeaHaServer.address(2));
     kea.restart();
     await()
         .atMost(HaConnectorFixture.TIMEOUT)
-        .until(() -> cluster.activeLeases().equals(Set.of(1, 3, 4, 5)));
+        .until(() -> cluster.activeLeases().equals(Set.of(1, 3, 4, 5, 7)));
   }
 
   @Test

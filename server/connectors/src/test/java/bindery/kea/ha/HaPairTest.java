@@ -201,10 +201,10 @@ class HaPairTest extends HaPairTestBase {
   void lease_activeOnOneAndEndedOnOther_isEndedInAnyOrder(int ended) throws Exception {
     for (int number = 1; number <= 4; number++) {
       addLease(number % 2 == 0 ? first : second, lease(number, 100));
-      int state = number <= 2 ? 3 : 2;
+      int state = number <= 2 ? 3 : 2; // Kea 2 reclaims a released lease
       addLease(
           number % 2 == 0 ? second : first,
-          lease(number, 50).put("state", state).put("valid-lft", state == 3 ? 0 : 2_000));
+          lease(number, 50).put("state", state).put("valid-lft", 0));
     }
     // Released without a new CLT.
     ObjectNode released = lease(5, 100);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -14,10 +15,24 @@ final class KeaClockTest {
 
   private final KeaClock clock = new KeaClock(InstantSource.fixed(NOW));
 
+  private static long update(KeaClock target, Instant time, long sentMillis, long receivedMillis) {
+    return target.update(List.of(new KeaClock.Reading(time, sentMillis, receivedMillis)));
+  }
+
+  @Test
+  void knownMillis_serverStopsWhileAhead_isUnknown() {
+    assertThat(update(clock, NOW.plusSeconds(7_200), MILLIS, MILLIS)).isPositive();
+    assertThat(clock.knownMillis()).isGreaterThan(MILLIS);
+
+    assertThat(clock.update(List.of())).isZero();
+
+    assertThat(clock.knownMillis()).isZero();
+  }
+
   @Test
   void update_slowRequestOrResponse_findsNoOffset() {
-    assertThat(clock.update(NOW, MILLIS - 5_000, MILLIS)).isZero();
-    assertThat(clock.update(NOW, MILLIS, MILLIS + 8_000)).isZero();
+    assertThat(update(clock, NOW, MILLIS - 5_000, MILLIS)).isZero();
+    assertThat(update(clock, NOW, MILLIS, MILLIS + 8_000)).isZero();
   }
 
   @Test
@@ -25,26 +40,26 @@ final class KeaClockTest {
     AtomicReference<Instant> local = new AtomicReference<>(NOW);
     KeaClock stepped = new KeaClock(local::get);
     assertThat(stepped.knownMillis()).isZero();
-    assertThat(stepped.update(NOW, MILLIS, MILLIS)).isZero();
+    assertThat(update(stepped, NOW, MILLIS, MILLIS)).isZero();
     assertThat(stepped.knownMillis()).isEqualTo(MILLIS);
 
     local.set(NOW.plusSeconds(3_600));
 
     assertThat(stepped.knownMillis()).isZero();
-    assertThat(stepped.update(NOW, MILLIS + 3_600_000, MILLIS + 3_600_000)).isNegative();
+    assertThat(update(stepped, NOW, MILLIS + 3_600_000, MILLIS + 3_600_000)).isNegative();
     assertThat(stepped.knownMillis()).isEqualTo(MILLIS + 500);
   }
 
   @Test
   void update_slowPollAfterFastOne_keepsItsOffset() {
-    assertThat(clock.update(NOW.plusSeconds(30), MILLIS, MILLIS)).isEqualTo(30_500);
-    assertThat(clock.update(NOW.plusSeconds(30), MILLIS - 9_000, MILLIS)).isEqualTo(30_500);
+    assertThat(update(clock, NOW.plusSeconds(30), MILLIS, MILLIS)).isEqualTo(30_500);
+    assertThat(update(clock, NOW.plusSeconds(30), MILLIS - 9_000, MILLIS)).isEqualTo(30_500);
     assertThat(clock.millis()).isEqualTo(MILLIS + 30_500);
   }
 
   @Test
   void update_slowPollContradictsOffset_takesNearestPossibleOne() {
-    assertThat(clock.update(NOW.plusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(30_000);
-    assertThat(clock.update(NOW.minusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(-24_000);
+    assertThat(update(clock, NOW.plusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(30_000);
+    assertThat(update(clock, NOW.minusSeconds(30), MILLIS - 5_000, MILLIS)).isEqualTo(-24_000);
   }
 }

@@ -1,5 +1,7 @@
 package bindery.store.apply;
 
+import bindery.log.v1.Lease.EndReason;
+import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.model.ItemOrigin;
@@ -80,6 +82,33 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    */
   boolean putReplaces(LeaseRecord otherLength) {
     return isNewerThan(otherLength.cltt()) || cltt == otherLength.cltt();
+  }
+
+  /**
+   * Returns true if the update reports the expiry of a lease that has expired only by a clock that
+   * is ahead. The client still uses that lease. Reads hide it until the clock is corrected.
+   */
+  boolean isEarlyExpiry(LeaseDecision decision) {
+    LeaseRecord stored = decision.existing;
+    return stored != null
+        && decision.update.operation() == Operation.END
+        && decision.update.reason() == EndReason.EXPIRED
+        && stored.isLive(now)
+        && !stored.isLive(now + origin.state().futureAfter());
+  }
+
+  /**
+   * Returns true if this copy is older than the stored lease, and has expired by both cluster time
+   * and its server's clock. It then does not show that the server holds the stored lease.
+   */
+  boolean isExpiredOlderCopy(LeaseDecision lost) {
+    LeaseRecord stored = lost.existing;
+    long slowerNow = now + Math.min(0, origin.state().futureAfter());
+    return copy
+        && stored != null
+        && lost.update.operation() == Operation.PUT
+        && lost.update.granted() < stored.granted()
+        && DhcpTime.end(lost.update.granted(), lost.update.valid()) <= slowerNow;
   }
 
   boolean endBeats(Tombstone tombstone) {

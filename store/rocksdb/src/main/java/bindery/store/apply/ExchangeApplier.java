@@ -124,7 +124,13 @@ final class ExchangeApplier {
             current.reconsider(decision, exchange);
           }
         };
-    decisions.forEach(reconsider);
+    for (LeaseDecision decision : decisions) {
+      if (rules.ignoresEarlyExpiry() && resolver.isEarlyExpiry(decision)) {
+        decision.applies = false;
+      } else {
+        reconsider.accept(decision);
+      }
+    }
     if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
       ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
     }
@@ -291,7 +297,9 @@ final class ExchangeApplier {
           stale.setNewerCltt(Math.max(stale.getNewerCltt(), resolver.newerCltt(decision)));
         }
         periods.recordStale(decision);
-        markHolder(decision, exchange.client(), origin);
+        if (!(rules.sweepsDespiteExpiredCopy() && resolver.isExpiredOlderCopy(decision))) {
+          markHolder(decision, exchange.client(), origin);
+        }
         continue;
       }
       switch (decision.update.operation()) {

@@ -138,6 +138,16 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
 
+  /** An expiry that a server reports only because its clock is ahead does not end the lease. */
+  public boolean ignoresEarlyExpiry() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** A copy of an older grant that has expired does not protect the stored lease from the sweep. */
+  public boolean sweepsDespiteExpiredCopy() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
   /** A lease is on the link that both its subnet id and its own address or prefix select. */
   public boolean followsServerSubnet() {
     return level >= LEVEL_OF_SERVER_ORDER;

@@ -1,0 +1,50 @@
+package bindery.store.history;
+
+import static bindery.store.apply.ApplyFixture.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease.EndReason;
+import bindery.store.apply.ApplyFixture;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when a live lease is removed because its server reports it as expired. */
+final class ReportedExpiryTest extends TimelineTestBase {
+  ReportedExpiryTest(@TempDir Path directory) {
+    super(directory);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "8, 7200, EXPIRED, true",
+    "8, 7200, RELEASED, false",
+    "8, 0, EXPIRED, false",
+    "7, 7200, EXPIRED, false"
+  })
+  void end_isIgnoredOnlyIfTheClockCausedIt(
+      int level, long ahead, EndReason reason, boolean isKept) {
+    ApplyFixture.Feed kea = start(level);
+    send(kea, 10, at(10, X).put(P, 1_000, 1_000).item());
+
+    Item end = at(10, X).end(P, reason).current().item();
+    assertThat(kea.sendWithClock(end, NOW + 10 + ahead).hasRefusal()).isFalse();
+
+    assertThat(cluster.binding(0, X).isPresent()).isEqualTo(isKept);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, -2000, false", "8, -100, true", "8, 10, true", "7, -2000, true"})
+  void copy_fromServerThatIsAhead_preventsSweepUnlessExpiredByBothClocks(
+      int level, long granted, boolean isKept) {
+    ApplyFixture.Feed kea = start(level);
+    send(kea, 10, at(10, X).put(P, 1_000, 1_000).item());
+    assertThat(kea.sendWithClock(alive(0), NOW + 7_200).hasRefusal()).isFalse();
+
+    resync(kea, 20, at(granted, X).put(P, 1_000, 1_000).copy());
+
+    assertThat(cluster.binding(0, X).isPresent()).isEqualTo(isKept);
+  }
+}
