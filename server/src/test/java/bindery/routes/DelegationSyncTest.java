@@ -204,6 +204,39 @@ final class DelegationSyncTest {
     }
   }
 
+  // A node closes the connection after each error. With 40 links, the queries are pipelined.
+  @ParameterizedTest(name = "{0} links")
+  @ValueSource(ints = {4, 40})
+  void emptyLinksOfASilentSource_doNotBlockTheOtherLinks(int count, @TempDir Path directory)
+      throws IOException {
+    host =
+        new InterfaceSnapshot(
+            IntStream.rangeClosed(1, count)
+                .mapToObj(i -> RouteSamples.port("v" + i, i, "2001:db8:1:" + i + "::1/64"))
+                .toList());
+    try (QueryStoreFixture store = oneLink(directory)) {
+      for (int i = 1; i <= count; i++) {
+        int valid = i % 2 == 0 ? 7_200 : 120;
+        store
+            .link("v" + i, List.of("2001:db8:1:" + i + "::/64"), List.of())
+            .feed(exchange(1 + i, "v" + i).addLeases(delegated("3fff:" + i + "::/56", 60, valid)));
+      }
+      store.heartbeat().at(NOW + 3_600).tick();
+      try (ActiveServersFixture servers = new ActiveServersFixture(store, 1);
+          CapturedLog log = CapturedLog.of("bindery.routes.DelegationSync");
+          RunningSync running = startSync(servers.addresses())) {
+        await().until(() -> fullAnswerCount() > 0);
+
+        for (int i = 2; i <= count; i += 2) {
+          assertThat(calls).anyMatch(isLive("3fff:" + i + "::/56"));
+        }
+        assertThat(log.lines())
+            .anyMatch(line -> line.contains("event=delegations_partly " + count / 2 + " of"));
+        await().until(() -> running.sync().subscribedCount() >= count / 2);
+      }
+    }
+  }
+
   // The second server's clock is ahead by more than retain-ended.
   @Test
   void dataMissing_isFollowedByABulkQuery(@TempDir Path directory) throws IOException {

@@ -116,9 +116,10 @@ final class DelegationTracker implements DelegationReceiver {
   public synchronized void onUnavailable(String reason) {
     if (!reason.equals(unavailableReason)) {
       LOG.warn(
-          "event=delegations_unknown cannot get the delegated prefixes from any server;"
-              + " keeping existing routes: {}; routes stay until their leases expire, and no"
-              + " new routes are added; check the servers, the network, and that"
+          "event=delegations_unknown no server gives a complete answer;"
+              + " keeping existing routes: {}; routes stay until their leases expire. Prefixes in a"
+              + " partial answer still get routes, but others may be missing; check the servers,"
+              + " the network, and that"
               + " leasequery.requestors lists this relay",
           reason);
     }
