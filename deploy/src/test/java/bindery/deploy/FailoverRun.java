@@ -36,9 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Restarts, kills and disconnects nodes while a relay queries through HAProxy and through
- * keepalived's virtual address: {@code FailoverRun DIR RESTARTS}. RESTARTS is the number of nodes
- * in the rolling restart. Prints how long each failover takes.
+ * Stops a feeder, and restarts, kills and disconnects nodes, while a relay queries through HAProxy
+ * and through keepalived's virtual address: {@code FailoverRun DIR RESTARTS}. RESTARTS is the
+ * number of nodes in the rolling restart. Prints how long each failover takes.
  */
 final class FailoverRun {
   // The answer is larger than all socket buffers between a node and the relay.
@@ -66,6 +66,7 @@ final class FailoverRun {
     try {
       run.start();
       run.checkAccess();
+      run.checkStoppedFeeder();
       run.checkRollingRestart(Integer.parseInt(arguments[1]));
       run.checkKilledNode();
       run.checkVanishedHost();
@@ -151,6 +152,24 @@ final class FailoverRun {
       assertThat(RawDhcpOption.parse(reply.getData(), 4, reply.getLength()))
           .anyMatch(option -> option.code() == 45);
     }
+  }
+
+  // No Kea runs here, so the nodes must stay reachable although their data may be outdated.
+  private void checkStoppedFeeder() throws Exception {
+    String server = "--server=" + FailoverSite.api("n1");
+    site.runAndKillFeeder("stopped");
+    program.runSuccessfully("settings", "set", "--source-silent-after=1s", server);
+    site.awaitUnfed();
+
+    for (String address : List.of(SERVER_HOST, VIRTUAL_ADDRESS)) {
+      queryUntilAnswered(address);
+    }
+    checkUnlistedHostIsRefused();
+    checkUdp();
+
+    // Only the one-time import remains, which is older than source-silent-after too.
+    program.runSuccessfully("source", "remove", "stopped", server);
+    site.awaitHealthy();
   }
 
   private void checkRollingRestart(int restarts) throws Exception {

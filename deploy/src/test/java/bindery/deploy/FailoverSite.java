@@ -137,6 +137,32 @@ final class FailoverSite {
     nodes.put(node, launch(node, command));
   }
 
+  /** Runs a long-running feeder of an empty lease file, and kills it after its first resync. */
+  void runAndKillFeeder(String source) throws IOException, InterruptedException {
+    Path leases =
+        Files.writeString(
+            directory.resolve(source + ".csv"),
+            "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
+                + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n");
+    List<String> command = new ArrayList<>(List.of("env", "XDG_STATE_HOME=" + directory));
+    command.addAll(
+        program.commandLine(
+            "feed",
+            "kea-csv",
+            leases.toString(),
+            "--follow",
+            "--source=" + source,
+            "--server=" + api("n1")));
+    Process feeder = launch(source, command);
+    waitUntil("the first resync ends", () -> !lastLine(source, "resynced").isEmpty());
+    feeder.destroyForcibly().waitFor();
+  }
+
+  /** Waits until HAProxy has found that no node has current data. */
+  void awaitUnfed() {
+    NODES.forEach(node -> waitUntil("HAProxy removes " + node, () -> !isUsedByHaproxy(node)));
+  }
+
   Process process(String node) {
     return Objects.requireNonNull(nodes.get(node));
   }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the setups that keep Kea's own leasequery: the pilot, and HAProxy's last resort. */
+/** Tests the setups that keep Kea's own leasequery: the pilot, and HAProxy's fallback. */
 final class BesideKeaIT {
   private static final Path PILOT_DOC = Path.of("..", "docs", "pilot.md");
 

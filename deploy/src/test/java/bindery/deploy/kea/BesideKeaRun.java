@@ -11,6 +11,7 @@ import bindery.deploy.kea.Subscriber.Ia;
 import bindery.deploy.kea.SubscriberNetwork.Port;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,9 +24,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the commands of docs/pilot.md beside a real Kea. Then stops the nodes of a cluster one by
- * one, while many relays query through the packaged HAProxy configuration, and prints the longest
- * wait.
+ * Runs the commands of docs/pilot.md beside a real Kea. Then stops the feeder, Kea, and the nodes
+ * of a cluster one by one, while many relays query through the packaged HAProxy configuration, and
+ * prints the longest wait.
  *
  * <p>Arguments: {@code DIRECTORY DOCUMENT}.
  */
@@ -39,12 +40,17 @@ final class BesideKeaRun {
   private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
   private static final InetSocketAddress PROXY =
       new InetSocketAddress(KeaTestbed.KEA_ADDRESS, 6_547);
+  private static final InetSocketAddress RELEASED_PROXY =
+      new InetSocketAddress(KeaTestbed.KEA_ADDRESS, 7_547);
+  private static final Path RELEASED_CONFIG =
+      Path.of("src/test/resources/released/haproxy-0.4.0.cfg");
   // Like many routers, it does not ask for the relay data.
   private static final byte[] QUERY =
       SocketRequestor.byLink(SimulatedRelayHop.parseAddress(Port.FIBRE.link), false);
 
   private final KeaTestbed testbed;
   private final Path keaHome;
+  private int expectedClients = CLIENTS;
 
   private BesideKeaRun(KeaTestbed testbed, Path keaHome) {
     this.testbed = testbed;
@@ -73,19 +79,23 @@ final class BesideKeaRun {
     SystemCommands.run("ip -6 route add local " + RELAY_PREFIX + "/64 dev lo");
     Files.writeString(Path.of("/proc/sys/net/ipv6/ip_nonlocal_bind"), "1");
     for (int number = 1; number <= CLIENTS; number++) {
-      new Subscriber(
-              SubscriberPopulation.duid(0, number),
-              List.of(new Ia(RawDhcpMessage.IA_PD, 1)),
-              new SubscriberLine(Port.FIBRE, number),
-              new GrantLedger())
-          .ask(RawDhcpMessage.REQUEST);
+      grantPrefix(number);
     }
   }
 
-  private static void assertWhole(SocketRequestor.Answer answer) {
+  private static void grantPrefix(int number) throws IOException {
+    new Subscriber(
+            SubscriberPopulation.duid(0, number),
+            List.of(new Ia(RawDhcpMessage.IA_PD, 1)),
+            new SubscriberLine(Port.FIBRE, number),
+            new GrantLedger())
+        .ask(RawDhcpMessage.REQUEST);
+  }
+
+  private void assertWhole(SocketRequestor.Answer answer) {
     assertThat(answer.finalStatus()).isZero();
     assertThat(answer.clientData())
-        .hasSize(CLIENTS)
+        .hasSize(expectedClients)
         .allMatch(client -> !client.relayData().isEmpty());
   }
 
@@ -157,30 +167,69 @@ final class BesideKeaRun {
                 "--source=kea1",
                 "--kea-config=" + keaHome.resolve("etc/kea-dhcp6.conf")));
     feed.addAll(KeaTestbed.serverOptions());
-    var unused = testbed.startFeeder("kea-csv", feed);
+    RestartableProcess feeder = testbed.startFeeder("kea-csv", feed);
     RestartableProcess haproxy =
-        testbed.startFeeder(
-            "haproxy", List.of("haproxy", "-db", "-f", haproxyConfig().toString()), Map.of());
+        startHaproxy(
+            testbed.program().binDirectory().resolveSibling("etc/haproxy/haproxy.cfg"), PROXY);
 
     awaitUp(haproxy, "leasequery", 3);
     queryFromAllRelays("all nodes up");
+    stopFeederAndKea(feeder, haproxy);
     nodes.get(0).process().kill();
     awaitUp(haproxy, "leasequery", 2);
-    queryFromAllRelays("one node down");
+    queryFromAllRelays("Kea and one node down");
     nodes.get(1).process().kill();
     awaitUp(haproxy, "leasequery", 0);
     awaitUp(haproxy, "without-quorum", 1);
-    queryFromAllRelays("two nodes down");
+    queryFromAllRelays("Kea and two nodes down");
     assertThat(nodes.get(2).process().log()).contains("event=stale_read");
+    testbed.kea().start();
     nodes.get(2).process().kill();
     awaitUp(haproxy, "without-quorum", 0);
     queryFromAllRelays("all nodes down");
   }
 
-  private Path haproxyConfig() throws IOException {
+  /** Checks who answers without a feeder. Afterwards the feeder runs again, and Kea does not. */
+  private void stopFeederAndKea(RestartableProcess feeder, RestartableProcess haproxy)
+      throws Exception {
+    await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
+    RestartableProcess released = startHaproxy(RELEASED_CONFIG, RELEASED_PROXY);
+    feeder.kill();
+    testbed.run("settings", "set", "--source-silent-after=1s");
+
+    // Only Kea knows this client, so the size of an answer shows who sent it.
+    grantPrefix(CLIENTS + 1);
+    expectedClients = CLIENTS + 1;
+    awaitUp(haproxy, "leasequery", 0);
+    awaitUp(released, "leasequery", 0);
+    awaitUp(haproxy, "without-quorum", 3);
+    queryFromAllRelays("feeder down");
+
+    expectedClients = CLIENTS;
+    String relay = RELAY_PREFIX + "ffff";
+    assertWhole(SocketRequestor.sendFrom(relay, RELEASED_PROXY, QUERY));
+    testbed.kea().process().signal("STOP");
+    assertThatThrownBy(() -> SocketRequestor.sendFrom(relay, PROXY, QUERY))
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(SocketTimeoutException.class);
+    assertWhole(SocketRequestor.sendFrom(relay, PROXY, QUERY));
+
+    testbed.kea().process().kill();
+    queryFromAllRelays("feeder and Kea down");
+    assertWhole(SocketRequestor.sendFrom(relay, RELEASED_PROXY, QUERY));
+    released.kill();
+
+    testbed.run("settings", "set", "--source-silent-after=15m");
+    feeder.start();
+    expectedClients = CLIENTS + 1;
+    awaitUp(haproxy, "leasequery", 3);
+  }
+
+  private RestartableProcess startHaproxy(Path template, InetSocketAddress address)
+      throws IOException {
     String config =
-        Files.readString(testbed.program().binDirectory().resolveSibling("etc/haproxy/haproxy.cfg"))
-            .replace("bind [::]:547", "bind [::]:" + PROXY.getPort())
+        Files.readString(template)
+            .replace("bind [::]:547", "bind [::]:" + address.getPort())
             .replace("src 2001:db8:ff::7", "src " + RELAY_PREFIX + "/64");
     for (int number = 1; number <= KeaTestbed.NODE_COUNT; number++) {
       KeaTestbedNode node = testbed.nodes().get(number - 1);
@@ -189,11 +238,13 @@ final class BesideKeaRun {
               "[2001:db8:ff::1" + number + "]:547",
               node.leasequeryAddress() + " addr " + node.httpAddress().replace(":", " port "));
     }
-    return Files.writeString(testbed.directory().resolve("haproxy.cfg"), config);
+    String name = "haproxy-" + address.getPort();
+    Path file = Files.writeString(testbed.directory().resolve(name + ".cfg"), config);
+    return testbed.startFeeder(name, List.of("haproxy", "-db", "-f", file.toString()), Map.of());
   }
 
   // HAProxy starts with every server up, so the first wait needs a whole answer too.
-  private static void awaitUp(RestartableProcess haproxy, String backend, int count) {
+  private void awaitUp(RestartableProcess haproxy, String backend, int count) {
     await()
         .atMost(TIMEOUT)
         .failFast(haproxy::requireAlive)
@@ -216,7 +267,7 @@ final class BesideKeaRun {
         .contains(" is DOWN");
   }
 
-  private static void queryFromAllRelays(String state) throws Exception {
+  private void queryFromAllRelays(String state) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(RELAYS);
     List<Future<SocketRequestor.Answer>> answers = new ArrayList<>();
     long start = System.nanoTime();

@@ -6,9 +6,11 @@ import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;
 import bindery.v1.SyncProgress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Shows which sources are disconnected or behind, and how far their resyncs have come, across the
@@ -27,6 +29,21 @@ public final class FeederActivity {
 
   public boolean isDisconnected(Source source) {
     return reportOf(source).getDisconnected();
+  }
+
+  /**
+   * Returns true if there are long-running sources, and each of them is disconnected or silent.
+   * One-time imports do not count, because no updates are expected from them.
+   */
+  public boolean haveAllStopped(List<Source> sources, Predicate<Source> isSilent) {
+    List<Source> longRunning = sources.stream().filter(this::isLongRunning).toList();
+    return !longRunning.isEmpty()
+        && longRunning.stream().allMatch(isSilent.or(this::isDisconnected));
+  }
+
+  // The store has no flag below level 5, and there is no report just after a start.
+  private boolean isLongRunning(Source source) {
+    return source.getFollows() || source.getLongRunning() || reportOf(source).getLongRunning();
   }
 
   /** Returns the lag of the source's slowest feeder; empty if no connected feeder reports one. */

@@ -149,6 +149,12 @@ final class NodeHealth implements Readiness {
       return Optional.of("the store is damaged, and waits for a repair");
     }
     try (StoreView view = running.store().view()) {
+      // The plain check must still pass: if the DHCPv6 server is down too, only nodes can answer.
+      if (needsQuorum
+          && FeederActivity.of(running).haveAllStopped(view.sources(), view::isSilent)) {
+        return Optional.of(
+            "no source is being fed, so the data may be outdated (see bindery source list)");
+      }
       return WithheldReason.forAllQueries(view)
           .map(
               reason ->

@@ -9,6 +9,7 @@ import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.model.HostPort;
+import bindery.v1.Alive;
 import bindery.v1.BeginSync;
 import bindery.v1.ClusterStatus;
 import bindery.v1.EndSync;
@@ -22,11 +23,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a running node reports the cluster's state and the progress of a first sync. */
+/**
+ * Tests that a running node reports the cluster's state, the progress of a first sync, and stopped
+ * sources.
+ */
 final class NodeStatusTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -44,6 +49,39 @@ final class NodeStatusTest {
               .setValid(3_600));
     }
     return Item.newBuilder().setExchange(exchange).build();
+  }
+
+  @Test
+  void queryz_whileTheOnlySourceIsSilent_failsOnlyWithQuorum(@TempDir Path directory)
+      throws Exception {
+    Item heartbeat = Item.newBuilder().setAlive(Alive.getDefaultInstance()).build();
+    try (SingleNodeCluster node =
+            SingleNodeCluster.start(directory, Map.of("feed.source-silent-after", "1s"));
+        ServerList api = new ServerList(List.of(HostPort.parse(node.apiAddress())), null);
+        FeedStream feed =
+            FeedStream.open(
+                api, new FeederId("kea", "a", 1), FeedOptions.DEFAULT.asService(), acked -> {})) {
+      feed.put(exchangeWithTwoLeases());
+      feed.put(heartbeat);
+      feed.flush();
+
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> node.get("/queryz?quorum").contains("no source is being fed"));
+      assertThat(node.response("/queryz?quorum").statusCode()).isEqualTo(503);
+      for (String path : List.of("/queryz", "/readyz", "/livez")) {
+        assertThat(node.response(path).statusCode()).as(path).isEqualTo(200);
+      }
+
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> {
+                feed.put(heartbeat);
+                feed.flush();
+                return node.response("/queryz?quorum").statusCode() == 200;
+              });
+    }
   }
 
   @Test
