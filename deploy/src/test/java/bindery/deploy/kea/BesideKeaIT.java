@@ -10,7 +10,7 @@ final class BesideKeaIT {
   private static final Path PILOT_DOC = Path.of("..", "docs", "pilot.md");
 
   @Test
-  void pilotAndLastResort_answerListedRelaysOnly(@TempDir Path directory) throws Exception {
+  void pilotAndFallback_answerListedRelaysOnly(@TempDir Path directory) throws Exception {
     NamespaceRunner.run(
         BesideKeaRun.class,
         KeaRunParameters.TIMEOUT_MINUTES,

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * then becomes disconnected only after {@link #RECONNECT_TIME}, or if another member reports so.
  *
  * <p>The store remembers that a source has had such a feeder, so the warning survives a restart of
- * the cluster. That flag is separate from {@code follows}, which affects answers.
+ * the cluster.
  */
 final class FeederTracker {
   /**

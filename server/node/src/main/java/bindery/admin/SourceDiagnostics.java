@@ -259,7 +259,8 @@ final class SourceDiagnostics {
         + ClusterSettingsMapper.formatDuration(
             view.effectiveSettings().getSourceSilentAfterSeconds())
         + "). Check that its feeder is running and can reach the DHCP server. Until then, queries"
-        + " that match only its expired leases get QueryTerminated instead of an empty answer";
+        + " that match only its expired leases get QueryTerminated instead of an empty answer."
+        + " Answers with live leases still succeed, but may lack others";
   }
 
   private void checkConflicts(List<Source> sources) {
