@@ -184,7 +184,8 @@ final class ReleasedDataTest {
               Optional.empty(),
               servers,
               auxiliaryServers,
-              messages::add);
+              messages::add,
+              links -> {});
       CompletableFuture<Void> finished =
           CompletableFuture.runAsync(
               () -> {

@@ -3,6 +3,7 @@ package bindery.apiclient;
 import bindery.apiclient.ServerList.Effect;
 import bindery.v1.ChangeLinksRequest;
 import bindery.v1.ChangeLinksResponse;
+import bindery.v1.CheckLinkUsageRequest;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.DeleteLinkResponse;
 import bindery.v1.FeedGrpc;
@@ -15,6 +16,8 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -114,5 +117,18 @@ public final class LinkClient {
         Effect.READ,
         deadline,
         channel -> stub(channel).listLinks(ListLinksRequest.getDefaultInstance()));
+  }
+
+  /**
+   * Returns the names of the links that would lose something that a live lease uses.
+   *
+   * @param planned the contents of all new and changed links; only a name for a deleted link
+   * @throws ApiException also if the node is too old for this call
+   */
+  public List<String> findInUse(Collection<Link> planned)
+      throws ApiException, InterruptedException {
+    CheckLinkUsageRequest request = CheckLinkUsageRequest.newBuilder().addAllLinks(planned).build();
+    return servers.call(
+        Effect.READ, deadline, channel -> stub(channel).checkLinkUsage(request).getInUseList());
   }
 }

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Polls a Kea configuration and imports its links into the cluster whenever the content changes. An
  * unreadable configuration is logged and retried when it changes or after a delay. A refused link
- * is retried with exponential backoff. Invalid subnets are logged once and the rest is imported.
- * Not thread-safe.
+ * is retried with exponential backoff. A removal that waits for leases to end is retried every
+ * minute. Invalid subnets are logged once and the rest is imported. Not thread-safe.
  */
 public final class KeaLinkSync {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLinkSync.class);
@@ -47,6 +47,7 @@ public final class KeaLinkSync {
   private List<String> loggedProblems = List.of();
   private long lastFailureNanos;
   private Duration retryDelay = RETRY_DELAY_MIN;
+  private volatile List<String> keptLinks = List.of();
   private volatile boolean isReimportRequested;
 
   /** Does not poll yet. The reporter receives a summary line for each import. */
@@ -80,10 +81,15 @@ public final class KeaLinkSync {
     return isReimportRequested;
   }
 
+  /** Returns the links that keep what the configuration lacks, for their leases. Thread-safe. */
+  public List<String> keptLinks() {
+    return keptLinks;
+  }
+
   /** Imports a changed configuration. False means retry soon: the cluster or Kea is down. */
   public boolean poll() throws InterruptedException {
     boolean isRetryDue =
-        !(lastError.isEmpty() && refusedLinks.isEmpty())
+        !(lastError.isEmpty() && refusedLinks.isEmpty() && keptLinks.isEmpty())
             && nanoClock.getAsLong() - lastFailureNanos >= retryDelay.toNanos();
     if (isReimportRequested) {
       isReimportRequested = false;
@@ -121,7 +127,12 @@ public final class KeaLinkSync {
       LinkImporter.Result result = importer.apply(parsed, source);
       logProblems(parsed);
       boolean isSameRefusals = logRefusedLinks(result.refused());
-      if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals) {
+      boolean isSameKept = result.kept().equals(keptLinks);
+      keptLinks = result.kept();
+      if (!keptLinks.isEmpty()) {
+        retryDelay = RETRY_DELAY_MIN;
+      }
+      if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals && isSameKept) {
         LOG.debug("links from {} are up to date", provider.name());
       } else {
         reporter.accept("links from " + provider.name() + ": " + result.summary());

@@ -36,6 +36,12 @@ public enum KeaRequirement {
       Impact.DETAILS,
       "Subnets in the database are not checked, and get no links",
       "Set `--control-socket`, and let the feeder's user write to it"),
+  REMOVED_SUBNETS(
+      Feeders.BOTH,
+      "Kea's configuration has the subnets and relays that live leases use",
+      Impact.DETAILS,
+      "The links keep them until those leases end, so routers still get their routes",
+      "Correct the configuration, or wait. To remove them now, run `bindery link import-kea`"),
   MISSED_GRANTS(
       Feeders.BOTH,
       "Updates arrive while Kea counts new grants. Needs `--control-socket`",

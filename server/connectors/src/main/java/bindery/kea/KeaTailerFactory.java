@@ -29,6 +29,7 @@ public final class KeaTailerFactory {
    * @param controlSocket Kea's control socket; if empty, no heartbeats are sent
    * @param configuration the file to sync links from; if empty, links come from the control socket,
    *     if there is one
+   * @param onLinkSync receives the link import, if there is one, before it first runs
    */
   public static LeaseFileTailer create(
       TailerOptions options,
@@ -36,7 +37,8 @@ public final class KeaTailerFactory {
       Optional<Path> configuration,
       ServerList servers,
       ServerList adminServers,
-      Consumer<String> reporter) {
+      Consumer<String> reporter,
+      Consumer<KeaLinkSync> onLinkSync) {
     return new LeaseFileTailer(
         options,
         new KeaLeaseJournal(options.file(), options.pollInterval()),
@@ -46,7 +48,7 @@ public final class KeaTailerFactory {
         sendHeartbeat -> {
           List<BackgroundTask> tasks = new ArrayList<>();
           configProvider(controlSocket, configuration)
-              .map(provider -> linkSyncTask(provider, options, adminServers, reporter))
+              .map(provider -> linkSyncTask(provider, options, adminServers, reporter, onLinkSync))
               .ifPresent(tasks::add);
           controlSocket
               .map(
@@ -77,7 +79,8 @@ public final class KeaTailerFactory {
       KeaConfigProvider provider,
       TailerOptions options,
       ServerList adminServers,
-      Consumer<String> reporter) {
+      Consumer<String> reporter,
+      Consumer<KeaLinkSync> onLinkSync) {
     KeaLinkSync linkSync =
         new KeaLinkSync(
             provider,
@@ -87,6 +90,7 @@ public final class KeaTailerFactory {
                 change -> reporter.accept("link " + change)),
             reporter,
             System::nanoTime);
+    onLinkSync.accept(linkSync);
     return new BackgroundTask() {
       @Override
       public Duration runOnce() throws InterruptedException {

@@ -62,9 +62,8 @@ final class LinkContents {
     interfaceIds.addAll(added.interfaceIds);
   }
 
-  /** Adds a configured link. Its interface-ids replace those of the source, as they did in Kea. */
+  /** Adds a configured link. */
   void add(KeaLink link, String source) {
-    removeInterfaceIds(source);
     for (Bytes id : link.interfaceIds()) {
       interfaceIds.add(
           SourceInterfaceId.newBuilder()

@@ -16,6 +16,9 @@ final class LinkDraft {
   /** True if a link of the Kea configuration maps to this link. */
   boolean isClaimed;
 
+  /** True if the link must lose only what moves to another link. */
+  boolean isKept;
+
   /** The link that took over this link's prefixes; null while any prefix remains here. */
   @Nullable LinkDraft successor;
 

@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.v1.ChangeLinksResponse;
 import bindery.v1.DeleteLinkResponse;
+import bindery.v1.Link;
 import bindery.v1.PutLinkResponse;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,10 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the links of a Kea configuration to the cluster. The changes planned by {@link
@@ -24,6 +29,7 @@ import java.util.function.Consumer;
  * thread-safe; blocks like {@link LinkClient}.
  */
 public final class LinkImporter {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkImporter.class);
   private static final String NOT_ATOMIC_NOTICE =
       "importing links one at a time, because this certificate is restricted to certain sources or"
           + " the node is an older version; if one link is refused, the others are still imported";
@@ -33,7 +39,9 @@ public final class LinkImporter {
   private final boolean isAtomic;
 
   /**
-   * Creates an importer that falls back to changing links one at a time if the cluster refuses one.
+   * Creates an importer for a feeder. It removes nothing that a live lease uses, because Kea may
+   * not have loaded the configuration. It falls back to changing links one at a time if the cluster
+   * refuses one.
    *
    * @param listener receives {@code new NAME}, {@code changed NAME} or {@code deleted NAME} after
    *     each change, so that progress is known if a later call fails
@@ -49,8 +57,9 @@ public final class LinkImporter {
   }
 
   /**
-   * Creates an importer that changes nothing if the cluster refuses a link. If the cluster does not
-   * support batches, it changes links one at a time and notifies the listener.
+   * Creates an importer for an operator's command, which also removes what live leases use. It
+   * changes nothing if the cluster refuses a link. If the cluster does not support batches, it
+   * changes links one at a time and notifies the listener.
    */
   public static LinkImporter atomic(LinkClient client, Consumer<String> listener) {
     return new LinkImporter(client, listener, true);
@@ -68,6 +77,7 @@ public final class LinkImporter {
    *
    * @param deleted links whose contents all moved to other links
    * @param refused links that stayed as they were
+   * @param kept links that keep what the configuration lacks, because live leases may use it
    * @param bindingsMoved bindings moved to another link so far
    * @param job the job that moves the remaining bindings; 0 if none remain
    */
@@ -77,6 +87,7 @@ public final class LinkImporter {
       List<String> deleted,
       int unchanged,
       List<Refusal> refused,
+      List<String> kept,
       long bindingsMoved,
       long job) {
     public Result {
@@ -84,6 +95,7 @@ public final class LinkImporter {
       changed = List.copyOf(changed);
       deleted = List.copyOf(deleted);
       refused = List.copyOf(refused);
+      kept = List.copyOf(kept);
     }
 
     public boolean hasChanges() {
@@ -98,6 +110,7 @@ public final class LinkImporter {
           + unchanged
           + " unchanged"
           + (deleted.isEmpty() ? "" : ", " + deleted.size() + " deleted")
+          + (kept.isEmpty() ? "" : ", " + kept.size() + " with postponed removals")
           + (refused.isEmpty() ? "" : ", " + refused.size() + " refused");
     }
   }
@@ -123,7 +136,7 @@ public final class LinkImporter {
   private Result apply(List<KeaLink> links, boolean isComplete, String source)
       throws ApiException, InterruptedException {
     ImportRun run = new ImportRun();
-    LinkMergePlanner.Plan plan = plan(links, isComplete, source);
+    LinkMergePlanner.Plan plan = run.plan(links, isComplete, source);
     try {
       if (run.applyInBatches(plan)) {
         return run.result(plan);
@@ -137,7 +150,7 @@ public final class LinkImporter {
       }
       // The HA partner may have imported first; plan again to merge with its link.
       LinkMergePlanner.Plan previous = plan;
-      plan = plan(links, isComplete, source);
+      plan = run.plan(links, isComplete, source);
       if (isAtomic && plan.equals(previous)) {
         throw e;
       }
@@ -147,15 +160,10 @@ public final class LinkImporter {
     }
     run.applyIndividually(plan);
     if (!run.refused.isEmpty()) {
-      plan = plan(links, isComplete, source);
+      plan = run.plan(links, isComplete, source);
       run.applyIndividually(plan);
     }
     return run.result(plan);
-  }
-
-  private LinkMergePlanner.Plan plan(List<KeaLink> links, boolean isComplete, String source)
-      throws ApiException, InterruptedException {
-    return LinkMergePlanner.plan(links, isComplete, source, client.list().getLinksList());
   }
 
   private final class ImportRun {
@@ -167,6 +175,39 @@ public final class LinkImporter {
     private final Set<String> reasons = new HashSet<>();
     private long moved;
     private long job;
+    private List<String> kept = List.of();
+
+    LinkMergePlanner.Plan plan(List<KeaLink> links, boolean isComplete, String source)
+        throws ApiException, InterruptedException {
+      List<Link> stored = client.list().getLinksList();
+      LinkMergePlanner.Plan full = LinkMergePlanner.plan(links, isComplete, source, stored);
+      kept = List.of();
+      if (isAtomic || full.changes().isEmpty()) {
+        return full;
+      }
+      Map<String, Link> planned = full.finalLinks();
+      LinkMergePlanner.Plan safe =
+          LinkMergePlanner.plan(links, isComplete, source, stored, planned.keySet());
+      if (safe.equals(full)) {
+        return full; // it only adds and moves
+      }
+      try {
+        Set<String> inUse = Set.copyOf(client.findInUse(planned.values()));
+        safe = LinkMergePlanner.plan(links, isComplete, source, stored, inUse);
+      } catch (ApiException e) {
+        LOG.info(
+            "event=link_usage_unknown {}; cannot check which subnets have live leases, so this"
+                + " import removes nothing from the links; the check will be repeated",
+            e.getMessage());
+      }
+      Map<String, Link> applied = safe.finalLinks();
+      kept =
+          Stream.concat(planned.keySet().stream(), applied.keySet().stream())
+              .distinct()
+              .filter(name -> !Objects.equals(planned.get(name), applied.get(name)))
+              .toList();
+      return safe;
+    }
 
     /**
      * Applies the changes atomically, or in several requests if they exceed the size limit of one.
@@ -276,6 +317,7 @@ public final class LinkImporter {
           List.copyOf(deleted),
           (int) unchanged,
           refusals,
+          kept,
           moved,
           job);
     }

@@ -66,6 +66,15 @@ public final class LinkMergePlanner {
       changes = List.copyOf(changes);
       unchanged = List.copyOf(unchanged);
     }
+
+    /**
+     * Returns the final contents of each changed link by name; a deleted link has only its name.
+     */
+    Map<String, Link> finalLinks() {
+      Map<String, Link> links = new LinkedHashMap<>();
+      changes.forEach(change -> links.put(change.link().getName(), change.link()));
+      return links;
+    }
   }
 
   /** A put or deletion of one link, based on a stored version, which is 0 for a new link. */
@@ -74,7 +83,14 @@ public final class LinkMergePlanner {
   /** Unless the links are all that the server has, nothing is removed for being absent. */
   public static Plan plan(
       List<KeaLink> links, boolean isComplete, String source, List<Link> stored) {
+    return plan(links, isComplete, source, stored, Set.of());
+  }
+
+  /** Plans an import in which the stored links named in {@code kept} lose only what moves. */
+  static Plan plan(
+      List<KeaLink> links, boolean isComplete, String source, List<Link> stored, Set<String> kept) {
     LinkMergePlanner merge = new LinkMergePlanner(source, stored);
+    merge.drafts.values().forEach(draft -> draft.isKept = kept.contains(draft.name));
     Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
     targets.forEach(merge::removeFromOtherLinks);
     merge.removeReassignedSelectors(targets);
@@ -212,11 +228,17 @@ public final class LinkMergePlanner {
 
   private void add(KeaLink link, LinkDraft draft, boolean isComplete) {
     boolean isNamedByImport = draft.name.equals(link.name()) || draft.name.startsWith(source + "/");
-    if (isComplete && isNamedByImport && draft.after.otherSourceSubnets.isEmpty()) {
+    if (isComplete
+        && !draft.isKept
+        && isNamedByImport
+        && draft.after.otherSourceSubnets.isEmpty()) {
       draft.after.clearRanges();
       draft.after.subnetIds.clear();
     }
     draft.after.subnetIds.removeIf(LinkChangeSequencer::isPlaceholder);
+    if (!draft.isKept) {
+      draft.after.removeInterfaceIds(source);
+    }
     draft.after.add(link, source);
   }
 
@@ -234,7 +256,7 @@ public final class LinkMergePlanner {
       LinkDraft successor = draft.successor;
       if (successor != null) {
         draft.after.subnetIds.removeIf(LinkChangeSequencer::isPlaceholder);
-        draft.after.removeInterfaceIds(source);
+        successor.isKept |= draft.isKept;
         successor.after.add(draft.after);
         draft.after.subnetIds.clear();
       }

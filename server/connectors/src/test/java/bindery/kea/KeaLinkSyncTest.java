@@ -6,6 +6,7 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.model.Ipv6Address;
 import bindery.tls.CapturedLog;
+import bindery.v1.Finding;
 import bindery.v1.Link;
 import bindery.v1.Prefix;
 import bindery.v1.SourceSubnet;
@@ -22,7 +23,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -385,5 +388,26 @@ final class KeaLinkSyncTest {
 
     assertThat(linkSync.poll()).isFalse();
     assertThat(linkSync.poll()).isFalse();
+  }
+
+  // The fake cluster lacks CheckLinkUsage, like a node of 0.4.0.
+  @Test
+  void poll_usageUnknown_removesNothingAndWarns() throws Exception {
+    KeaChecker checker =
+        new KeaChecker(
+            new KeaSettingsReader(Optional.empty(), Optional.empty(), Map.of()),
+            new LeaseFileChecks(file, Map.of()),
+            Set.of());
+    checker.reportKeptLinks(linkSync::keptLinks);
+    write(1, "2001:db8:1::/64");
+    assertThat(linkSync.poll()).isTrue();
+    assertThat(checker.check()).extracting(Finding::getName).doesNotContain("removed-subnets");
+
+    write(1, "2001:db8:22::/64");
+    assertThat(linkSync.poll()).isTrue();
+
+    assertThat(new LinkClient(servers, Duration.ofSeconds(60)).list().getLinks(0).getPrefixesList())
+        .hasSize(2);
+    assertThat(checker.check()).extracting(Finding::getName).contains("removed-subnets");
   }
 }

@@ -80,7 +80,13 @@ abstract class TailerTestBase {
         TailerOptions options, Optional<Path> controlSocket, Optional<Path> configuration) {
       tailer =
           KeaTailerFactory.create(
-              options, controlSocket, configuration, servers, adminServers, statusLines::add);
+              options,
+              controlSocket,
+              configuration,
+              servers,
+              adminServers,
+              statusLines::add,
+              links -> {});
       Thread thread =
           new Thread(
               () -> {

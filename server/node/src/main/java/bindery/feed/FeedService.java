@@ -14,6 +14,8 @@ import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
 import bindery.v1.ChangeLinksRequest;
 import bindery.v1.ChangeLinksResponse;
+import bindery.v1.CheckLinkUsageRequest;
+import bindery.v1.CheckLinkUsageResponse;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.DeleteLinkResponse;
 import bindery.v1.FeedGrpc;
@@ -184,6 +186,12 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
   @Override
   public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> response) {
     links.list(response);
+  }
+
+  @Override
+  public void checkLinkUsage(
+      CheckLinkUsageRequest request, StreamObserver<CheckLinkUsageResponse> response) {
+    links.checkUsage(request, response);
   }
 
   /** Closes all streams with UNAVAILABLE and stops proposing. */

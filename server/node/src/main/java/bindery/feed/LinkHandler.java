@@ -14,9 +14,12 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
+import bindery.store.LinkUsage;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
+import bindery.v1.CheckLinkUsageRequest;
+import bindery.v1.CheckLinkUsageResponse;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.DeleteLinkResponse;
 import bindery.v1.Link;
@@ -29,6 +32,7 @@ import bindery.v1.SourceSubnet;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -246,6 +250,34 @@ public final class LinkHandler {
           response.onNext(links.build());
           response.onCompleted();
         });
+  }
+
+  void checkUsage(CheckLinkUsageRequest request, StreamObserver<CheckLinkUsageResponse> response) {
+    List<bindery.log.v1.Link> planned;
+    try {
+      planned = request.getLinksList().stream().map(LinkHandler::validatePlanned).toList();
+    } catch (IllegalArgumentException e) {
+      response.onError(
+          Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+      return;
+    }
+    afterBarrier(
+        response,
+        () -> {
+          List<String> inUse;
+          try (StoreView view = views.get()) {
+            inUse = LinkUsage.findInUse(view, planned);
+          }
+          response.onNext(CheckLinkUsageResponse.newBuilder().addAllInUse(inUse).build());
+          response.onCompleted();
+        });
+  }
+
+  private static bindery.log.v1.Link validatePlanned(Link link) {
+    boolean isDeletion = link.equals(Link.newBuilder().setName(link.getName()).build());
+    return isDeletion
+        ? bindery.log.v1.Link.newBuilder().setName(link.getName()).build()
+        : validate(link);
   }
 
   /** Returns the log form, or throws an {@link IllegalArgumentException} that names the field. */

@@ -32,6 +32,7 @@ enum ApiPermission {
           Map.entry(FeedGrpc.getReportFindingsMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getPutLinkMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getChangeLinksMethod().getFullMethodName(), FEED),
+          Map.entry(FeedGrpc.getCheckLinkUsageMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getListLinksMethod().getFullMethodName(), VIEW_STATUS),
           Map.entry(AdminGrpc.getStatusMethod().getFullMethodName(), VIEW_STATUS),
           Map.entry(HealthGrpc.getCheckMethod().getFullMethodName(), VIEW_STATUS),

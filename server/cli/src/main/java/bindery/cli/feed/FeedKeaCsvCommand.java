@@ -169,7 +169,8 @@ public final class FeedKeaCsvCommand extends BaseCommand {
                     Optional.ofNullable(keaConfig),
                     servers,
                     auxiliaryServers,
-                    reporter),
+                    reporter,
+                    links -> checker.reportKeptLinks(links::keptLinks)),
             arguments.api(),
             command.getErr());
     if (keaConfig == null && controlSocket == null) {

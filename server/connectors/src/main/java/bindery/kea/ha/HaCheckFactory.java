@@ -42,6 +42,7 @@ public final class HaCheckFactory {
                 options.keaUrls(),
                 () -> HaMetrics.leaseUpdates(connector.metrics())),
             options.accepted());
+    checker.reportKeptLinks(connector::keptLinks);
     return new FindingReporter(checker, servers, options.source(), options.feeder());
   }
 }

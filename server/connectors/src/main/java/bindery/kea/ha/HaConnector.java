@@ -201,6 +201,10 @@ public final class HaConnector implements AutoCloseable {
         feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers, reporter);
   }
 
+  List<String> keptLinks() {
+    return linkSync.keptLinks();
+  }
+
   private static HaEndpoint listen(
       HaOptions options, HaCommandHandler commands, HaPages pages, GapTracker gaps)
       throws IOException {

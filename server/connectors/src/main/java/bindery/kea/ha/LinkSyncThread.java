@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.kea.KeaLinkSync;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,10 @@ final class LinkSyncThread implements AutoCloseable {
   /** Returns whether the import has succeeded or failed, so that leases need not wait for it. */
   boolean isDone() {
     return isDone;
+  }
+
+  List<String> keptLinks() {
+    return linkSync.keptLinks();
   }
 
   private void run() {
