@@ -184,7 +184,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}; certificates that were created together expire on all nodes on the same day"
           runbook: docs/monitor.md#binderycertificateends
       - alert: BinderyCertificateEndsSoon
         expr: min by (job, instance) (label_replace(bindery_tls_certificate_end_seconds, "of", "certificate", "", "") or label_replace(bindery_tls_authority_end_seconds, "of", "authority", "", "")) - time() < 7 * 86400
@@ -192,7 +192,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "the node or CA certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}; certificates that were created together expire on all nodes on the same day"
           runbook: docs/monitor.md#binderycertificateendssoon
       - alert: BinderySourceDisconnected
         expr: max by (job, source) (bindery_source_disconnected) == 1

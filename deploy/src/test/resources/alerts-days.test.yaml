@@ -17,7 +17,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n2, severity: warning }
             exp_annotations:
-              summary: "the node or CA certificate of n2 expires in 7d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 7d 12h 0m 0s; certificates that were created together expire on all nodes on the same day"
               runbook: docs/monitor.md#binderycertificateends
       - { eval_time: 12h, alertname: BinderyCertificateEndsSoon }
       - eval_time: 36h
@@ -25,16 +25,16 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n1, severity: warning }
             exp_annotations:
-              summary: "the node or CA certificate of n1 expires in 29d 12h 0m 0s"
+              summary: "the node or CA certificate of n1 expires in 29d 12h 0m 0s; certificates that were created together expire on all nodes on the same day"
               runbook: docs/monitor.md#binderycertificateends
           - exp_labels: { job: bindery, instance: n2, severity: warning }
             exp_annotations:
-              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s; certificates that were created together expire on all nodes on the same day"
               runbook: docs/monitor.md#binderycertificateends
       - eval_time: 36h
         alertname: BinderyCertificateEndsSoon
         exp_alerts:
           - exp_labels: { job: bindery, instance: n2, severity: critical }
             exp_annotations:
-              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s"
+              summary: "the node or CA certificate of n2 expires in 6d 12h 0m 0s; certificates that were created together expire on all nodes on the same day"
               runbook: docs/monitor.md#binderycertificateendssoon

@@ -3,6 +3,7 @@ package bindery.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.fault.FakeTimeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -138,6 +139,67 @@ final class MutualTlsFeedIT {
     } finally {
       tailer.destroyForcibly().waitFor();
     }
+  }
+
+  @Test
+  void nodeAndFeeder_certificatesExpired_startAndRecoverAfterRenewal() throws Exception {
+    String pki = cluster.caDirectory().toString();
+    cluster.stop(3);
+    runTwoYearsAgo("cert", "renew", "n3", "--dir", pki);
+    runTwoYearsAgo("cert", "client", "late", "--role", "feeder", "--source", "late", "--dir", pki);
+    cluster.installCertificates(3);
+    Path config =
+        cluster.writeConfig(
+            3, MutualTlsCluster.NAME, cluster.tlsDirectory(3), directory.resolve("unused"));
+    PackagedProgram.CommandResult check =
+        program.run("node", "--config", config.toString(), "--check");
+    assertThat(check.exitCode()).isEqualTo(2);
+    assertThat(check.err()).contains("expired on");
+    String leases = program.home().resolve("sample/kea-leases6.csv").toString();
+    List<String> feed =
+        new ArrayList<>(
+            List.of(
+                "feed",
+                "kea-csv",
+                leases,
+                "--source",
+                "late",
+                "--feeder",
+                "late",
+                "--server",
+                cluster.apiAddress(3)));
+    feed.addAll(cluster.tlsOptions("late"));
+    assertThat(program.run(feed.toArray(new String[0])).exitCode()).isEqualTo(2);
+
+    cluster.start(3);
+    feed.add("--follow");
+    Path log = directory.resolve("late.log");
+    Process tailer = program.start(log, List.of(), feed.toArray(new String[0]));
+    try {
+      String warning = "event=tls_certificate_invalid";
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.log(3).contains(warning) && Files.readString(log).contains(warning));
+      await().atMost(TIMEOUT).until(() -> (cluster.log(1) + cluster.log(2)).contains("expired on"));
+
+      program.runSuccessfully("cert", "renew", "n3", "late", "--dir", pki);
+      cluster.installCertificates(3);
+      cluster.awaitReady(3);
+      await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("resynced"));
+    } finally {
+      tailer.destroyForcibly().waitFor();
+    }
+  }
+
+  private static void runTwoYearsAgo(String... arguments) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(program.commandLine(arguments)).redirectErrorStream(true);
+    FakeTimeClock.attach(
+        builder.environment(), Files.writeString(directory.resolve("clock"), "-730d"));
+    Path log = directory.resolve("past.log");
+    Process process = builder.redirectOutput(log.toFile()).start();
+    await().atMost(TIMEOUT).until(() -> !process.isAlive());
+    assertThat(process.exitValue()).as(Files.readString(log)).isZero();
   }
 
   @Test

@@ -18,6 +18,7 @@ import bindery.store.rocks.StoreOptions;
 import bindery.tls.CapturedLog;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
+import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -243,17 +244,18 @@ final class MemberTlsTest {
 
   @Test
   void problems_wrongNodeCertificate_areReported() throws Exception {
-    assertThat(TlsConfig.problems(edge.node("n2", "127.0.0.1"), "edge", "n1"))
+    assertThat(TlsConfig.problems(edge.node("n2", "127.0.0.1"), "edge", "n1", ValidityPolicy.WARN))
         .singleElement()
         .asString()
         .contains("tls.cert: " + edge.files("n2").certificate())
         .contains(
             "the certificate was issued to node n2 (expected node n1); create one with bindery cert node n1");
-    assertThat(TlsConfig.problems(edge.client("n1", Role.OPERATOR), "edge", "n1"))
+    assertThat(
+            TlsConfig.problems(edge.client("n1", Role.OPERATOR), "edge", "n1", ValidityPolicy.WARN))
         .singleElement()
         .asString()
         .contains("the certificate was issued to operator n1 (expected node n1");
-    assertThat(TlsConfig.problems(edge.node("n1", "127.0.0.1"), "core", "n1"))
+    assertThat(TlsConfig.problems(edge.node("n1", "127.0.0.1"), "core", "n1", ValidityPolicy.WARN))
         .singleElement()
         .asString()
         .contains("grants no role in cluster core; it contains bindery:edge/node/n1");

@@ -37,7 +37,7 @@ final class TlsFilesTest {
   }
 
   private static List<String> problems(TlsFiles files) {
-    return files.problems(option -> "--" + option);
+    return files.problems(option -> "--" + option, ValidityPolicy.REJECT);
   }
 
   private void assertProblem(TlsFiles files, String... fragments) {
@@ -110,6 +110,47 @@ final class TlsFilesTest {
     assertProblem(edge.expired("late"), "--cert: ", "late.crt", "expired on", "bindery cert renew");
     assertProblem(
         edge.notYetValid("early"), "early.crt", "is not valid before", "check this host's clock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"expired on", "is not valid before"})
+  void service_certificateOutsideValidityPeriod_warnsUntilItIsReplaced(String reason)
+      throws Exception {
+    TlsFiles files = reason.equals("expired on") ? edge.expired("own") : edge.notYetValid("own");
+    ReloadingTls tls = ReloadingTls.open(files, CertificateNameVerifier.ANY, ValidityPolicy.WARN);
+    try (CapturedLog log = new CapturedLog(ReloadingTls.class)) {
+      tls.reloadIfChanged();
+      tls.reloadIfChanged();
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("WARN event=tls_certificate_invalid", reason);
+      assertThat(tls.warnings()).anyMatch(warning -> warning.contains(reason));
+
+      replaceFiles(good, files);
+      tls.reloadIfChanged();
+      assertThat(log.lines()).last().asString().startsWith("INFO event=tls_certificate_valid");
+      assertThat(tls.warnings()).noneMatch(warning -> warning.contains(reason));
+    }
+  }
+
+  @Test
+  void service_certificateChangedToExpired_keepsPrevious() throws Exception {
+    ReloadingTls tls = ReloadingTls.open(good, CertificateNameVerifier.ANY, ValidityPolicy.WARN);
+    var before = tls.certificate();
+    replaceFiles(edge.expired("late"), good);
+    tls.reloadIfChanged();
+    assertThat(tls.certificate()).isEqualTo(before);
+  }
+
+  @Test
+  void service_expiredCertificateFromOtherCa_isRefused() throws Exception {
+    TlsFiles other = new TestCertificates(directory.resolve("other"), "other").expired("late");
+    TlsFiles files = new TlsFiles(good.ca(), other.certificate(), other.key());
+    assertThat(files.problems(option -> option, ValidityPolicy.WARN))
+        .singleElement()
+        .asString()
+        .contains("not a trusted CA");
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Shifts a child process's wall clock with libfaketime, by an offset that can change while it runs.
  */
-final class FakeTimeClock {
+public final class FakeTimeClock {
   private static final Path LIBRARIES = Path.of("/usr/lib");
   private static final int DEPTH = 3;
 
@@ -21,7 +21,7 @@ final class FakeTimeClock {
    *
    * @param file contains the offset, such as {@code +5s}; reread once a second
    */
-  static void attach(Map<String, String> environment, Path file) {
+  public static void attach(Map<String, String> environment, Path file) {
     environment.put("LD_PRELOAD", library().toString());
     environment.put("FAKETIME_TIMESTAMP_FILE", file.toString());
     environment.put("FAKETIME_CACHE_DURATION", "1");

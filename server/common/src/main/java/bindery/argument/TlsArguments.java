@@ -1,8 +1,10 @@
 package bindery.argument;
 
 import bindery.command.InvalidOptionsException;
+import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;
 import bindery.tls.TlsFiles;
+import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,16 +42,30 @@ public final class TlsArguments {
           "Private key for --cert (PEM, unencrypted PKCS #8). Must not be readable by other users.")
   private @Nullable Path key;
 
+  private ValidityPolicy validity = ValidityPolicy.REJECT;
+  private @Nullable ReloadingTls
+      loaded; // shared by all connections, so that each event is logged once
+
+  /** Lets a service start although its certificate is expired or not yet valid. */
+  public void allowInvalidDates() {
+    validity = ValidityPolicy.WARN;
+  }
+
   /** Loads the TLS files, if given, or throws a {@link ParameterException} with all problems. */
   public Optional<ReloadingTls> load() {
+    if (loaded != null) {
+      return Optional.of(loaded);
+    }
     List<String> problems = new ArrayList<>();
     TlsFiles files = TlsFiles.of(ca, certificate, key, TlsArguments::flagName, problems);
     if (files != null) {
-      problems.addAll(files.problems(TlsArguments::flagName));
+      problems.addAll(files.problems(TlsArguments::flagName, validity));
     }
     if (problems.isEmpty() && files != null) {
       try {
-        return Optional.of(ReloadingTls.open(files));
+        loaded = ReloadingTls.open(files, CertificateNameVerifier.ANY, validity);
+        loaded.logValidityChange();
+        return Optional.of(loaded);
       } catch (IOException e) {
         problems.add(String.valueOf(e.getMessage())); // a file changed after the check
       }

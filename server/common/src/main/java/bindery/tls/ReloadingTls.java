@@ -1,5 +1,6 @@
 package bindery.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -44,13 +45,17 @@ public final class ReloadingTls {
   private final ReloadingValue<TlsMaterial> material;
   private volatile long lastCheckNanos = System.nanoTime();
 
-  private ReloadingTls(TlsFiles files, CertificateNameVerifier localVerifier) throws IOException {
+  @GuardedBy("this") private boolean isInvalidLogged;
+
+  private ReloadingTls(
+      TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
+      throws IOException {
     this.files = files;
     this.localVerifier = localVerifier;
     material =
         new ReloadingValue<>(
             List.of(files.ca(), files.certificate(), files.key()),
-            () -> read(files, localVerifier));
+            () -> read(files, localVerifier, validity));
     revocations = new ReloadingCrls(files.crl(), material.get().issuers());
     keyManager = new ReloadingKeySelector(this, material.get());
   }
@@ -61,7 +66,7 @@ public final class ReloadingTls {
    * @throws IOException for the first of the {@link TlsFiles#problems}
    */
   public static ReloadingTls open(TlsFiles files) throws IOException {
-    return open(files, CertificateNameVerifier.ANY);
+    return open(files, CertificateNameVerifier.ANY, ValidityPolicy.REJECT);
   }
 
   /**
@@ -69,14 +74,16 @@ public final class ReloadingTls {
    *
    * @param localVerifier verifies the local certificate, now and at each reload
    */
-  public static ReloadingTls open(TlsFiles files, CertificateNameVerifier localVerifier)
+  public static ReloadingTls open(
+      TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier);
+    return new ReloadingTls(files, localVerifier, validity);
   }
 
-  private static TlsMaterial read(TlsFiles files, CertificateNameVerifier localVerifier)
+  private static TlsMaterial read(
+      TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    TlsMaterial material = files.read();
+    TlsMaterial material = files.read(validity);
     try {
       localVerifier.check(material.certificate(), "");
     } catch (CertificateException e) {
@@ -184,10 +191,34 @@ public final class ReloadingTls {
     if (revocations.reloadIfChanged(material.get().issuers())) {
       revocationListeners.forEach(Runnable::run);
     }
+    logValidityChange();
+  }
+
+  /** Logs once that the certificate is outside its validity period, and once that this is over. */
+  public synchronized void logValidityChange() {
+    try {
+      TrustDiagnoser.checkValidity(material.get().keyPair().chain());
+      if (isInvalidLogged) {
+        LOG.info(
+            "event=tls_certificate_valid cert={} the certificate is now valid",
+            files.certificate());
+      }
+      isInvalidLogged = false;
+    } catch (CertificateException e) {
+      if (!isInvalidLogged) {
+        LOG.warn(
+            "event=tls_certificate_invalid cert={} {}; new TLS connections fail until the clock"
+                + " or the file is corrected; no restart is needed",
+            files.certificate(),
+            e.getMessage());
+      }
+      isInvalidLogged = true;
+    }
   }
 
   private TlsMaterial reload() throws IOException {
-    TlsMaterial loaded = read(files, localVerifier);
+    // A refused file is read again at each check, so it is loaded as soon as it becomes valid.
+    TlsMaterial loaded = read(files, localVerifier, ValidityPolicy.REJECT);
     keyManager.use(loaded);
     return loaded;
   }
@@ -200,10 +231,15 @@ public final class ReloadingTls {
         error);
   }
 
-  /** Returns the current warnings: unusable files, revocation, an overdue CRL or a near expiry. */
+  /** Returns the current warnings: unusable files, revocation, an overdue CRL or validity dates. */
   public List<String> warnings() {
     TlsMaterial current = material.get();
     List<String> warnings = revocations.warnings(current.certificate());
+    if (Instant.now().isBefore(current.notBefore())) {
+      warnings.add(
+          "%s is not valid before %s: new connections fail (check this host's clock)"
+              .formatted(files.certificate(), current.notBefore()));
+    }
     Optional<String> reloadFailure = material.error();
     if (reloadFailure.isPresent()) {
       warnings.add(

@@ -77,7 +77,7 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
   }
 
   /** Returns a sentence for each current problem with the files. */
-  public List<String> problems(UnaryOperator<String> optionLocation) {
+  public List<String> problems(UnaryOperator<String> optionLocation, ValidityPolicy validity) {
     List<String> problems = new ArrayList<>();
     collectProblem(CA, () -> PemFile.read(ca).certificates(), optionLocation, problems);
     collectProblem(CERT, () -> PemFile.read(certificate).certificates(), optionLocation, problems);
@@ -87,11 +87,14 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
             collectProblem(
                 CRL, () -> PemFile.read(file).revocationLists(), optionLocation, problems));
     if (problems.isEmpty()) {
-      collectProblem(CERT, this::read, optionLocation, problems);
+      collectProblem(CERT, () -> read(validity), optionLocation, problems);
     }
     if (problems.isEmpty() && crl.isPresent()) {
       collectProblem(
-          CRL, () -> RevocationLists.read(crl.get(), read().issuers()), optionLocation, problems);
+          CRL,
+          () -> RevocationLists.read(crl.get(), read(validity).issuers()),
+          optionLocation,
+          problems);
     }
     return problems;
   }
@@ -115,18 +118,21 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
   }
 
   /**
-   * Reads all files except the CRL, and checks that a peer could accept the certificate now.
+   * Reads all files except the CRL, and checks that a peer could accept the certificate.
    *
-   * @throws IOException if a file is unreadable or invalid, the files do not match, or the
-   *     certificate is outside its validity period; the message names the file
+   * @throws IOException if a file is unreadable or invalid, the files do not match, or the policy
+   *     rejects the certificate's dates; the message names the file
    */
-  TlsMaterial read() throws IOException {
+  TlsMaterial read(ValidityPolicy validity) throws IOException {
     List<X509Certificate> caCertificates = PemFile.read(ca).certificates();
     checkPrivate(key);
     TlsMaterial material =
         TlsMaterial.of(new KeyPairFiles(certificate, key).read(), caCertificates);
     try {
-      TrustDiagnoser.check(material.keyPair().chain(), caCertificates, ca.toString());
+      if (validity == ValidityPolicy.REJECT) {
+        TrustDiagnoser.checkValidity(material.keyPair().chain());
+      }
+      TrustDiagnoser.checkIssuer(material.keyPair().chain(), caCertificates, ca.toString());
     } catch (CertificateException e) {
       throw new IOException(certificate + ": " + e.getMessage(), e);
     }

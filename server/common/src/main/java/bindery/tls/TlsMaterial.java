@@ -53,6 +53,14 @@ record TlsMaterial(
     return Stream.concat(caCertificates.stream(), keyPair.chain().stream().skip(1)).toList();
   }
 
+  /** Returns the latest start of a validity period in the local certificate chain. */
+  Instant notBefore() {
+    return keyPair.chain().stream()
+        .map(one -> one.getNotBefore().toInstant())
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
   /** Returns the earliest expiry in the local certificate chain. */
   Instant expiry() {
     Instant expiry = certificate().getNotAfter().toInstant();

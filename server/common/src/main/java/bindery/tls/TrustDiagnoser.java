@@ -23,6 +23,11 @@ final class TrustDiagnoser {
   static void check(
       List<X509Certificate> chain, List<X509Certificate> caCertificates, String caLocation)
       throws CertificateException {
+    checkValidity(chain);
+    checkIssuer(chain, caCertificates, caLocation);
+  }
+
+  static void checkValidity(List<X509Certificate> chain) throws CertificateException {
     for (X509Certificate one : chain) {
       try {
         one.checkValidity();
@@ -40,6 +45,11 @@ final class TrustDiagnoser {
             BasicReason.NOT_YET_VALID);
       }
     }
+  }
+
+  static void checkIssuer(
+      List<X509Certificate> chain, List<X509Certificate> caCertificates, String caLocation)
+      throws CertificateException {
     X509Certificate last = chain.get(chain.size() - 1);
     if (caCertificates.stream().noneMatch(ca -> isIssuedBy(last, ca))) {
       throw error(

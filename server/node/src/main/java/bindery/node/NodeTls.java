@@ -15,6 +15,7 @@ import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import bindery.tls.TlsRejectionLog;
+import bindery.tls.ValidityPolicy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -72,13 +73,17 @@ final class NodeTls implements AutoCloseable {
 
   /** Reads and starts polling the TLS files; throws for any {@link TlsConfig#problems}. */
   static NodeTls start(TlsFiles files, String cluster, String node) throws IOException {
-    List<String> problems = TlsConfig.problems(files, cluster, node);
+    List<String> problems = TlsConfig.problems(files, cluster, node, ValidityPolicy.WARN);
     if (!problems.isEmpty()) {
       throw new IOException(String.join("; ", problems));
     }
     NodeTls tls =
         new NodeTls(
-            cluster, node, ReloadingTls.open(files, TlsConfig.requireNodeName(cluster, node)));
+            cluster,
+            node,
+            ReloadingTls.open(
+                files, TlsConfig.requireNodeName(cluster, node), ValidityPolicy.WARN));
+    tls.live.logValidityChange();
     var unused =
         tls.scheduler.scheduleWithFixedDelay(
             tls.live::reloadIfChanged,

@@ -16,6 +16,7 @@ import bindery.node.Node;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
+import bindery.tls.ValidityPolicy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -67,7 +68,7 @@ final class TlsConfigTest {
     NodeConfig secured =
         load(nonLoopback + "tls: { ca: /none/ca, cert: /none/crt, key: /none/key }");
     assertThat(secured.tls()).isPresent();
-    assertThat(secured.fileProblems())
+    assertThat(secured.fileProblems(ValidityPolicy.REJECT))
         .containsExactly(
             "tls.ca: /none/ca: no such file (expected a PEM file)",
             "tls.cert: /none/crt: no such file (expected a PEM file)",
@@ -137,7 +138,7 @@ final class TlsConfigTest {
             section(own).replace(" }", ", crl: " + edge.crl() + " }"));
     ConfigSource source = new ConfigSource(flags, Map.of(), file);
     NodeConfig config = source.load();
-    assertThat(config.fileProblems()).isEmpty();
+    assertThat(config.fileProblems(ValidityPolicy.REJECT)).isEmpty();
     List<HostPort> api =
         List.of(HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN))));
     try (Node node = Node.start(source, config);

@@ -45,6 +45,12 @@ public final class ApiArguments {
     return new ServerList(servers, security(), new WrongPortDiagnoser());
   }
 
+  /** Like {@link #servers}, but an expired or not yet valid certificate is only a warning. */
+  public ServerList serversForService() {
+    tls.allowInvalidDates();
+    return servers();
+  }
+
   /** Returns a separate list for each server, in the order given. The caller closes them. */
   public List<ServerList> individualServers() {
     ApiSecurity security = security();

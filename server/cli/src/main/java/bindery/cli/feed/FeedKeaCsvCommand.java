@@ -177,7 +177,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
       printMessage(
           "Warning: Kea's settings are not checked without --kea-config or --control-socket");
     }
-    try (ServerList servers = arguments.api().servers();
+    try (ServerList servers = arguments.api().serversForService();
         FindingReporter findings =
             new FindingReporter(checker, servers, feeder.source(), feeder.feeder())) {
       findings.start();

@@ -183,8 +183,8 @@ public final class FeedKeaHaCommand extends BaseCommand {
       CompletableFuture<Optional<ApiException>> termination)
       throws CommandException, IOException, InterruptedException, ExecutionException {
     Optional<ApiException> failure;
-    try (ServerList servers = arguments.api().servers();
-        ServerList auxiliaryServers = arguments.api().servers();
+    try (ServerList servers = arguments.api().serversForService();
+        ServerList auxiliaryServers = arguments.api().serversForService();
         HaConnector connector =
             HaConnector.start(
                 options,

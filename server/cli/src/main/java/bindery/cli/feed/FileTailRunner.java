@@ -49,8 +49,8 @@ final class FileTailRunner {
    * @throws java.io.IOException if a file that exists at startup cannot be read
    */
   ExitCode run(Map<String, String> environment) throws Exception {
-    try (ServerList servers = api.servers();
-        ServerList auxiliaryServers = api.servers()) {
+    try (ServerList servers = api.serversForService();
+        ServerList auxiliaryServers = api.serversForService()) {
       LeaseFileTailer tailer = factory.create(options, servers, auxiliaryServers, this::report);
       return LongRunningCommand.run(
           () -> {

@@ -17,6 +17,7 @@ import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.SampleConfig;
 import bindery.node.config.Setting;
+import bindery.tls.ValidityPolicy;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +109,8 @@ public final class NodeCommand extends BaseCommand {
       e.problems().forEach(problem -> printMessage("Error: " + problem));
       return CommandLine.ExitCode.USAGE;
     }
-    List<String> fileProblems = loaded.fileProblems();
+    List<String> fileProblems =
+        loaded.fileProblems(check ? ValidityPolicy.REJECT : ValidityPolicy.WARN);
     if (!fileProblems.isEmpty()) {
       fileProblems.forEach(fileProblem -> printMessage("Error: " + fileProblem));
       return CommandLine.ExitCode.USAGE;

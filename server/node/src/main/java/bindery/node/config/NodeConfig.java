@@ -4,6 +4,7 @@ import bindery.base.StateDirectory;
 import bindery.model.Member;
 import bindery.raft.model.ReplicaOptions;
 import bindery.tls.TlsFiles;
+import bindery.tls.ValidityPolicy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,12 +150,13 @@ public final class NodeConfig {
   }
 
   /** Reads the TLS and credential files, and describes each problem that prevents startup. */
-  public List<String> fileProblems() {
+  public List<String> fileProblems(ValidityPolicy validity) {
     List<String> problems = new ArrayList<>();
     tls()
         .ifPresent(
             files ->
-                problems.addAll(TlsConfig.problems(files, identity.cluster(), identity.node())));
+                problems.addAll(
+                    TlsConfig.problems(files, identity.cluster(), identity.node(), validity)));
     var unused =
         keaHa()
             .map(endpoint -> endpoint.options(identity.node(), identity.dataDirectory(), problems));

@@ -6,6 +6,7 @@ import bindery.tls.NoPrincipalException;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
+import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -58,11 +59,12 @@ public final class TlsConfig {
     return files == null ? null : files.withCrl(crl);
   }
 
-  public static List<String> problems(TlsFiles files, String cluster, String node) {
-    List<String> problems = files.problems(name -> SECTION + name);
+  public static List<String> problems(
+      TlsFiles files, String cluster, String node, ValidityPolicy validity) {
+    List<String> problems = files.problems(name -> SECTION + name, validity);
     if (problems.isEmpty()) {
       try {
-        var unused = ReloadingTls.open(files, requireNodeName(cluster, node));
+        var unused = ReloadingTls.open(files, requireNodeName(cluster, node), validity);
       } catch (IOException e) {
         problems.add(SECTION + TlsFiles.CERT + ": " + e.getMessage());
       }

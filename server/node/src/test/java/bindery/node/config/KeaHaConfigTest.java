@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import bindery.kea.ha.CommitWait;
+import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -111,7 +112,7 @@ final class KeaHaConfigTest {
             """
                 .formatted(directory.resolve("none"), directory.resolve("no.crt"), key));
 
-    assertThat(config.fileProblems())
+    assertThat(config.fileProblems(ValidityPolicy.REJECT))
         .anySatisfy(
             p -> assertThat(p).startsWith("kea-ha.password-file: ").contains("no such file"))
         .anySatisfy(p -> assertThat(p).startsWith("kea-ha.certificate: ").contains("no such file"))

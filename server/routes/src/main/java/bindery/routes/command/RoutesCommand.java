@@ -205,6 +205,9 @@ public final class RoutesCommand extends BaseCommand {
 
   @Override
   public Integer call() throws Exception {
+    if (!isDryRun) {
+      tls.allowInvalidDates();
+    }
     try (RouteService service = new RouteService(options(err()))) {
       if (isDryRun) {
         return dryRun(service).number();
