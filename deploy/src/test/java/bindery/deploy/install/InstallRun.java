@@ -212,6 +212,16 @@ final class InstallRun {
     assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("event=stopped node=n1");
     node.runChecked("systemctl start bindery");
 
+    // A full disk must not use up a start limit.
+    node.runChecked("systemctl stop bindery && mount -t tmpfs -o size=1m full /var/lib/bindery");
+    node.runChecked("systemctl start --no-block bindery");
+    await()
+        .atMost(TIMEOUT.plusMinutes(1))
+        .until(() -> Integer.parseInt(property(node, "NRestarts")) > 5);
+    assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("free disk space");
+    node.runChecked("umount --lazy /var/lib/bindery");
+    await().atMost(TIMEOUT).until(() -> property(node, "ActiveState").equals("active"));
+
     // A permanent error must not cause a restart.
     node.runChecked(
         "cp /etc/bindery/bindery.yaml good && echo 'nod: n1' >> /etc/bindery/bindery.yaml");
