@@ -185,6 +185,8 @@ public final class LeasequeryServer implements AutoCloseable {
    * quorum is lost.
    *
    * @param ports reserved for the same options; closed with the server
+   * @param replayed completes when the store has replayed the local log. Before that, a read
+   *     without a quorum would lack leases that this node has already served
    * @param barrier called once for each valid query
    * @param views pins a store snapshot; the server closes all of them before {@link #close} returns
    * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
@@ -194,18 +196,21 @@ public final class LeasequeryServer implements AutoCloseable {
   public static LeasequeryServer start(
       LeasequeryPorts ports,
       LeasequeryOptions options,
+      CompletionStage<?> replayed,
       ReadBarrier barrier,
       Supplier<StoreView> views,
       ChangeSource changes,
       Consumer<StoreException> onStoreFailure)
       throws IOException {
-    return start(ports, options, barrier, views, changes, onStoreFailure, System::nanoTime);
+    return start(
+        ports, options, replayed, barrier, views, changes, onStoreFailure, System::nanoTime);
   }
 
   /** Starts a server whose connections measure their timeouts with the given clock. */
   static LeasequeryServer start(
       LeasequeryPorts ports,
       LeasequeryOptions options,
+      CompletionStage<?> replayed,
       ReadBarrier barrier,
       Supplier<StoreView> views,
       ChangeSource changes,
@@ -228,7 +233,7 @@ public final class LeasequeryServer implements AutoCloseable {
             connectionNanos);
     server.warnIfLoopbackOnly();
     server.scheduleRefresh();
-    server.checkReadiness();
+    var unused = replayed.thenRun(() -> server.onScanThread(server::checkReadiness));
     return server;
   }
 

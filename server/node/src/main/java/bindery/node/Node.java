@@ -216,6 +216,7 @@ public final class Node implements AutoCloseable {
             LeasequeryServer.start(
                 ports,
                 options,
+                replica.replayed(),
                 new ReplicaReadBarrier(replica),
                 replica::trustedView,
                 replica.store(),

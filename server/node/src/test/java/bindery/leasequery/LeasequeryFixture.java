@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,7 @@ final class LeasequeryFixture implements AutoCloseable {
   // firstBarrier is used until the server listens, barrier for every query.
   ActiveQueryOptions active = ActiveQueryOptions.OFF;
   ChangeSource changes;
+  CompletionStage<?> replayed = CompletableFuture.completedStage(true);
   ReadBarrier firstBarrier;
   volatile ReadBarrier barrier;
 
@@ -132,6 +134,7 @@ final class LeasequeryFixture implements AutoCloseable {
         LeasequeryServer.start(
             LeasequeryPorts.reserve(options),
             options,
+            replayed,
             this::barrier,
             store::view,
             changes,

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,20 @@ final class LeasequeryStartupTest {
       assertThat(all.get(0).status()).isEqualTo(11);
       assertThat(all.get(0).statusText()).contains("no bindings have been received");
       assertThat(all.get(0).data(2)).isEqualTo(QueryStoreFixture.SERVER.toString());
+    }
+  }
+
+  @Test
+  void start_duringLogReplay_listensOnlyAfterIt(@TempDir Path directory) throws IOException {
+    try (QueryStoreFixture store = QueryStoreFixture.neverFed(directory);
+        LeasequeryFixture fixture = new LeasequeryFixture(store)) {
+      CompletableFuture<Boolean> replayed = new CompletableFuture<>();
+      fixture.replayed = replayed;
+      fixture.startAsync();
+      await().during(Duration.ofMillis(500)).until(() -> !fixture.server().isListening());
+
+      replayed.complete(true);
+      fixture.awaitListening();
     }
   }
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -101,6 +102,14 @@ public final class Replica implements AutoCloseable {
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns a stage that completes when this node has applied the entries that it knew to be
+   * committed at its start. That needs no leader. Dependent actions must not block.
+   */
+  public CompletionStage<?> replayed() {
+    return parts.replayed.minimalCompletionStage();
   }
 
   public StoreHealth storeHealth() {

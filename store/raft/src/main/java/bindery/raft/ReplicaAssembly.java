@@ -3,6 +3,7 @@ package bindery.raft;
 import bindery.base.DaemonThreads;
 import bindery.base.Plural;
 import bindery.base.ResourceCloser;
+import bindery.peer.v1.StoreState;
 import bindery.raft.checkpoint.CheckpointFetcher;
 import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.member.FastElectionTrigger;
@@ -55,6 +56,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -62,6 +64,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +92,7 @@ public final class ReplicaAssembly {
   final ScheduledThreadPoolExecutor timer;
 
   public final Peers peers;
+  final KnownMembers knownMembers;
   final MemberAdmission admission;
   final RevertDetector reverts;
   final PeerConnectivity connectivity;
@@ -113,6 +117,10 @@ public final class ReplicaAssembly {
   final LocalProgress progress;
   final LastQueriesExchange lastQueries;
 
+  /** Completes when the entries that were committed before this start are applied. */
+  final CompletableFuture<@Nullable Void> replayed = new CompletableFuture<>();
+
+  private final AppliedIndex committedAtStart;
   private final PeerReconnector reconnector;
   private final ResourceCloser closer;
 
@@ -180,7 +188,7 @@ public final class ReplicaAssembly {
 
     // The connections to the other members, which must admit a new data directory.
     peers = closer.add(new Peers(node, identity.members(), options.tls()));
-    KnownMembers knownMembers = KnownMembers.open(directory.path());
+    knownMembers = KnownMembers.open(directory.path());
     admission = new MemberAdmission(directory, knownMembers, peers::isMember);
     connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
     reverts = new RevertDetector(node, new StartsFile(directory.path()));
@@ -217,6 +225,7 @@ public final class ReplicaAssembly {
     StartupRecovery recovery =
         StartupRecovery.open(directory, options.store(), retention, checkpointFetcher);
     store = closer.add(recovery.store());
+    committedAtStart = recovery.committed();
     storeHealth.load();
     lastRepairSeconds = new StoreRepair(directory).lastRepairSeconds();
     progress.setStore(recovery, checkpointFetcher);
@@ -307,6 +316,7 @@ public final class ReplicaAssembly {
     Housekeeping housekeeping = new Housekeeping(this);
     events.attach(proposer, housekeeping);
     ratis.start();
+    replayCommitted();
     progress.setRatis(ratis);
     disk.watchLog(ratis::oldestUnsyncedIndex);
     closer
@@ -317,6 +327,18 @@ public final class ReplicaAssembly {
     housekeeping.start();
     reconnector.start(ratis::reconnect);
     closer.add(new FastElectionTrigger(peers, heartbeats, ratis, progress, node)).start();
+  }
+
+  // An entry that meets damage stops the node, so a faulty store waits for a leader. Until then it
+  // can still answer from what it has.
+  private void replayCommitted() {
+    if (committedAtStart.index() > appliedIndex()
+        && storeHealth.state() == StoreState.INTACT
+        && ratis.restoreCommitIndex(committedAtStart)) {
+      var unused = waiters.await(committedAtStart.index()).thenRun(() -> replayed.complete(null));
+    } else {
+      replayed.complete(null);
+    }
   }
 
   // Other, empty members could elect one of themselves and start a separate history.

@@ -15,6 +15,7 @@ import bindery.store.model.StoreDamagedException;
 import bindery.store.tool.StoreDigest;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -225,6 +226,23 @@ public final class StoreScrubber implements AutoCloseable {
     } else {
       postponeRetry();
     }
+    repairMetadataFiles();
+  }
+
+  // Only a start reads these files, and it fails without them. Their content is still in memory.
+  private void repairMetadataFiles() throws IOException {
+    ReplicaAssembly parts = replica.parts();
+    parts.directory.repairMarker(StoreScrubber::logRewritten);
+    parts.knownMembers.repair(StoreScrubber::logRewritten);
+    parts.files.skipped().repair(parts.directory.path(), StoreScrubber::logRewritten);
+    parts.files.metadataRepair().repair(parts.ratis.division(), StoreScrubber::logRewritten);
+    parts.store.repairPointer(StoreScrubber::logRewritten);
+  }
+
+  private static void logRewritten(Path file) {
+    LOG.warn(
+        "event=metadata_file_rewritten {} was damaged or missing, and is written again; nothing was lost; check the disk",
+        file);
   }
 
   private boolean passes(Runnable check) {

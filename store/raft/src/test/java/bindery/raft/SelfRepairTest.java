@@ -51,12 +51,16 @@ class SelfRepairTest {
   }
 
   private void startScrubbers() {
+    startScrubbers(Duration.ofDays(1));
+  }
+
+  private void startScrubbers(Duration interval) {
     cluster
         .running()
         .forEach(
             (node, replica) -> {
               replica.publishReport(NodeReport.newBuilder().setReady(true).build());
-              scrubbers.put(node, StoreScrubber.start(replica, Duration.ofDays(1)));
+              scrubbers.put(node, StoreScrubber.start(replica, interval));
             });
   }
 
@@ -143,6 +147,41 @@ class SelfRepairTest {
     awaitLinks("n1", "before");
     assertThat(cluster.dataDirectory("n1").resolve("damaged-store")).isNotEmptyDirectory();
     assertThat(cluster.get("n1").lastRepairSeconds()).isPositive();
+  }
+
+  @Test
+  void damagedManifest_isFoundByAScrub_andTheStoreIsReplaced() throws Exception {
+    flip(files("n3", "MANIFEST-.*").get(0), 20);
+
+    startScrubbers(Duration.ofSeconds(3));
+    awaitExit("n3");
+
+    assertThat(cluster.failures().get("n3")).contains("MANIFEST");
+    assertThat(cluster.start("n3").lastRepairSeconds()).isPositive();
+    awaitLinks("n3", "before");
+  }
+
+  @Test
+  void damagedMetadataFiles_areRewrittenByAScrub() throws Exception {
+    cluster.stop("n3");
+    cluster.start("n3"); // so that Ratis has written no configuration in this run
+    commit("restarted");
+    List<Path> metadata = files("n3", "member|known|generation|raft-meta|raft-meta\\.conf");
+    assertThat(metadata).hasSize(5);
+    for (Path file : metadata) {
+      Files.writeString(file, "garbage");
+    }
+
+    startScrubbers(Duration.ofSeconds(1));
+    for (Path file : metadata) {
+      await().atMost(TestCluster.TIMEOUT).until(() -> Files.size(file) > "garbage".length());
+    }
+
+    scrubbers.values().forEach(StoreScrubber::close);
+    cluster.stop("n3");
+    assertThat(cluster.start("n3").lastRepairSeconds()).isZero();
+    cluster.stop("n1");
+    commit("after"); // needs the vote of n3
   }
 
   @Test

@@ -22,11 +22,13 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import bindery.store.row.Schema;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.RocksDB;
@@ -168,6 +170,14 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       StoreChecksums.verifyOpen(database, isCancelled);
     } finally {
       database.release();
+    }
+  }
+
+  /** Rewrites the file that names the current database, if it is damaged. Thread-safe. */
+  public void repairPointer(Consumer<Path> onRewritten) throws IOException {
+    synchronized (writeLock) {
+      checkWritable();
+      storeDirectory.repairPointer(current.directory(), onRewritten);
     }
   }
 

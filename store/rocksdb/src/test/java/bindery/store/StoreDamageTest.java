@@ -1,6 +1,7 @@
 package bindery.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -8,12 +9,15 @@ import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
+import bindery.store.rocks.StoreCheckpoints;
 import bindery.store.rocks.StoreChecksums;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.ColumnFamily;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +26,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Tests that damaged table files are recognized, and that the rest of the store keeps working. */
+/** Tests that damaged files are recognized, and that the rest of the store keeps working. */
 class StoreDamageTest {
   private static final byte[] KEY = {1, 2, 3};
 
@@ -50,12 +54,6 @@ class StoreDamageTest {
     fixture.flush();
   }
 
-  private void flipBit() throws IOException {
-    byte[] bytes = Files.readAllBytes(table);
-    bytes[3] ^= 1;
-    Files.write(table, bytes);
-  }
-
   private void assertScrubFinds(String kind) {
     assertThatThrownBy(() -> StoreChecksums.verifyOpen(database, () -> false))
         .isInstanceOf(StoreDamagedException.class)
@@ -64,7 +62,7 @@ class StoreDamageTest {
 
   @Test
   void getAll_corruptBlock_failsAndIsRemembered() throws IOException {
-    flipBit();
+    flipBit(table, 3);
 
     assertThatThrownBy(() -> database.reader().getAll(ColumnFamily.BINDING, List.of(KEY)))
         .isInstanceOf(StoreDamagedException.class);
@@ -84,6 +82,70 @@ class StoreDamageTest {
     Files.delete(directory.resolve("CURRENT"));
 
     assertScrubFinds("missing");
+  }
+
+  private Path manifest() throws IOException {
+    return directory.resolve(Files.readString(directory.resolve("CURRENT")).strip());
+  }
+
+  private static void flipBit(Path file, long position) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(position);
+      int original = open.read();
+      open.seek(position);
+      open.write(original ^ 16);
+    }
+  }
+
+  private void assertScrubFindsFlips(Path file, int step) throws IOException {
+    for (long position = Files.size(file) - 1; position >= 0; position -= step) {
+      flipBit(file, position);
+      assertScrubFinds(file.getFileName().toString());
+      flipBit(file, position);
+    }
+    StoreChecksums.verifyOpen(database, () -> false);
+  }
+
+  @Test
+  void scrub_corruptManifestOrCurrentFile_isDamage() throws IOException {
+    assertScrubFindsFlips(manifest(), 5);
+    assertScrubFindsFlips(directory.resolve("CURRENT"), 1);
+  }
+
+  @Test
+  void scrub_manifestOfManyBlocks_verifiesAll() throws IOException {
+    // The MANIFEST has each table's first and last key.
+    fixture.write(batch -> batch.put(ColumnFamily.CLIENT, new byte[150_000]));
+    fixture.flush();
+
+    assertThat(Files.size(manifest())).isGreaterThan(300_000);
+    assertScrubFindsFlips(manifest(), 30_000);
+  }
+
+  @Test
+  void scrub_truncatedManifest_isDamage() throws IOException {
+    Files.write(manifest(), new byte[0]);
+
+    assertScrubFinds("is shorter than");
+  }
+
+  @Test
+  void scrub_manifestRecordBeingAppended_passes() throws IOException {
+    Files.write(manifest(), new byte[] {1, 2, 3, 4, 50, 0, 1, 9}, StandardOpenOption.APPEND);
+
+    assertThatCode(() -> StoreChecksums.verifyOpen(database, () -> false))
+        .doesNotThrowAnyException();
+  }
+
+  // RocksDB takes a record that seems to extend past the file for an interrupted write.
+  @Test
+  void checkpoint_corruptRecordLengthInManifest_fails(@TempDir Path other) throws IOException {
+    long record = Files.size(manifest());
+    writeTable(ColumnFamily.CLIENT);
+    flipBit(manifest(), record + 5);
+
+    assertThatThrownBy(() -> StoreCheckpoints.create(database, other.resolve("checkpoint")))
+        .isInstanceOf(StoreDamagedException.class);
   }
 
   @Test
@@ -107,7 +169,7 @@ class StoreDamageTest {
 
   @Test
   void scrub_corruptTable_pausesOnlyItsCompaction_soWritesContinue() throws IOException {
-    flipBit();
+    flipBit(table, 3);
     assertScrubFinds("corrupt");
 
     for (int i = 0; i < 40; i++) { // beyond the number of files at which RocksDB stops writes

@@ -2,25 +2,32 @@ package bindery.raft.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import bindery.base.DirectReader;
 import bindery.base.DurableFiles;
 import bindery.raft.model.PeriodicTask;
 import bindery.raft.storage.DiskReserve;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Properties;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites Ratis's metadata files (term and vote, configuration) if a full disk has left them
- * empty.
+ * empty, or a scrub finds them damaged.
  *
  * <p>Ratis replaces these files as a whole, and on a full disk with empty ones. A member that has
  * forgotten its vote must not vote again, so it would be lost. Ratis still has the contents in
@@ -40,8 +47,16 @@ public final class RatisMetadataRepair implements PeriodicTask {
     this.reserve = reserve;
   }
 
-  void setStorage(RaftStorage openedStorage) {
+  void setStorage(RaftStorage openedStorage) throws IOException {
     storage = openedStorage;
+    Path file = logDirectory.resolve("raft-meta.conf");
+    if (Files.exists(file) && Files.size(file) > 0) {
+      try {
+        configuration = LogEntryProto.parseFrom(Files.readAllBytes(file));
+      } catch (InvalidProtocolBufferException ignored) {
+        // Ratis logs this, and takes the configuration from its log.
+      }
+    }
   }
 
   /** Records the configuration that Ratis should have written. */
@@ -60,6 +75,78 @@ public final class RatisMetadataRepair implements PeriodicTask {
     if (entry != null) {
       repairIfEmpty(logDirectory.resolve("raft-meta.conf"), entry::toByteArray);
     }
+  }
+
+  /**
+   * Compares both files on the disk with Ratis's state, and rewrites those that differ.
+   *
+   * <p>Ratis can replace a file at any time. So each file is opened before the state is read, and
+   * is written in place, which never overwrites a newer file. It is skipped during a change of the
+   * state.
+   */
+  public void repair(RaftServer.Division division, Consumer<Path> onRewritten) throws IOException {
+    repairVote(division, onRewritten);
+    repairConfiguration(division, onRewritten);
+  }
+
+  private void repairVote(RaftServer.Division division, Consumer<Path> onRewritten)
+      throws IOException {
+    Path file = logDirectory.resolve("raft-meta");
+    try (FileChannel channel = openOrCreate(file)) {
+      RaftStorageMetadata vote = division.getRaftStorage().getMetadataFile().getMetadata();
+      if (!containsVote(DirectReader.readOrEmpty(file), vote) && isLatest(vote, division)) {
+        overwrite(channel, encode(vote));
+        onRewritten.accept(file);
+      }
+    }
+  }
+
+  // Ratis saves a vote for another member under this lock. A candidate first raises its term.
+  private static boolean isLatest(RaftStorageMetadata vote, RaftServer.Division division)
+      throws IOException {
+    synchronized (division) {
+      return vote.equals(division.getRaftStorage().getMetadataFile().getMetadata())
+          && vote.getTerm() == division.getInfo().getCurrentTerm();
+    }
+  }
+
+  private static boolean containsVote(byte[] content, RaftStorageMetadata vote) throws IOException {
+    Properties fields = new Properties();
+    try {
+      fields.load(new StringReader(new String(content, UTF_8)));
+    } catch (IllegalArgumentException e) {
+      return false; // an invalid escape sequence
+    }
+    return String.valueOf(vote.getTerm()).equals(fields.getProperty("term"))
+        && vote.getVotedFor().toString().equals(fields.getProperty("votedFor"));
+  }
+
+  private void repairConfiguration(RaftServer.Division division, Consumer<Path> onRewritten)
+      throws IOException {
+    LogEntryProto entry = configuration;
+    if (entry == null) {
+      return;
+    }
+    Path file = logDirectory.resolve("raft-meta.conf");
+    try (FileChannel channel = openOrCreate(file)) {
+      // Ratis uses a new configuration before it saves it.
+      if (!Arrays.equals(DirectReader.readOrEmpty(file), entry.toByteArray())
+          && division.getRaftConf().getLogEntryIndex() == entry.getIndex()) {
+        overwrite(channel, entry.toByteArray());
+        onRewritten.accept(file);
+      }
+    }
+  }
+
+  private static FileChannel openOrCreate(Path file) throws IOException {
+    return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+
+  private void overwrite(FileChannel channel, byte[] content) throws IOException {
+    channel.truncate(0); // a partial write to a bad sector would fail
+    DurableFiles.writeFully(channel, ByteBuffer.wrap(content));
+    channel.force(true);
+    DurableFiles.sync(logDirectory);
   }
 
   // Ratis reads this file as Java properties.

@@ -7,6 +7,7 @@ import bindery.raft.model.Leadership;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.storage.DataDirectory;
+import bindery.store.model.AppliedIndex;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -144,6 +145,22 @@ public final class RatisServer implements Leadership {
               directory, FutureFailure.root(e)),
           e);
     }
+  }
+
+  /**
+   * Makes Ratis apply the log up to an entry that was committed before this start. Ratis does not
+   * store its commit index, and would wait for a leader.
+   *
+   * @return false if the log no longer has that entry
+   */
+  public boolean restoreCommitIndex(AppliedIndex committed) {
+    TermIndex entry = TermIndex.valueOf(committed.term(), committed.index());
+    if (!entry.equals(log().getTermIndex(committed.index()))) {
+      return false;
+    }
+    // The apply thread polls the commit index, so it needs no signal.
+    var unused = log().updateCommitIndex(committed.index(), committed.term(), false);
+    return true;
   }
 
   public RaftServer server() {

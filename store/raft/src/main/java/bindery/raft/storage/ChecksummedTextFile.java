@@ -1,5 +1,6 @@
 package bindery.raft.storage;
 
+import bindery.base.DirectReader;
 import bindery.base.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,7 +28,22 @@ final class ChecksummedTextFile {
 
   /** Replaces the file atomically and durably. */
   static void write(Path file, String lines) throws IOException {
-    DurableFiles.write(file, lines + CHECKSUM_PREFIX + crc(lines) + "\n");
+    DurableFiles.write(file, withChecksum(lines));
+  }
+
+  /**
+   * Rewrites the file unless the disk has these lines. A missing file counts as having no lines.
+   */
+  static void repair(Path file, String lines, Consumer<Path> onRewritten) throws IOException {
+    boolean isUnused = lines.isEmpty() && Files.notExists(file);
+    if (!isUnused && !DirectReader.hasContent(file, withChecksum(lines))) {
+      write(file, lines);
+      onRewritten.accept(file);
+    }
+  }
+
+  private static String withChecksum(String lines) {
+    return lines + CHECKSUM_PREFIX + crc(lines) + "\n";
   }
 
   /**

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists a recent commit index in the file {@code reach}, so that a truncated Raft log is
- * detected at startup.
+ * Persists a recent commit index in the file {@code reach}, so that a starting node detects a
+ * truncated Raft log, and can apply the committed entries without a leader.
  *
  * <pre>
  * reach = index(8) crc32c(4)    ; a committed entry that was on this disk, and its checksum
@@ -65,8 +65,8 @@ public final class CommitWatermarkFile implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       // The disk monitor reports disk problems.
       LOG.debug(
-          "event=log_reach_unwritten {}: {}; cannot update this file, which is used only to"
-              + " detect a truncated Raft log at startup",
+          "event=log_reach_unwritten {}: {}; cannot update this file, which records the commit"
+              + " index for the next start",
           file,
           e.toString());
     }
@@ -98,7 +98,7 @@ public final class CommitWatermarkFile implements AutoCloseable {
     }
     LOG.warn(
         "event=log_reach_damaged the commit watermark file {} is damaged; ignoring it until"
-            + " it is rewritten; it is used only to detect a truncated Raft log at startup, so no"
+            + " it is rewritten; recent updates are applied only when there is a leader; no"
             + " action is needed",
         file);
     return -1;

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,6 +240,11 @@ public final class DataDirectory implements AutoCloseable {
       next.write(root);
       marker = next;
     }
+  }
+
+  /** Rewrites the marker's file if it is damaged. */
+  public synchronized void repairMarker(Consumer<Path> onRewritten) throws IOException {
+    marker.repair(root, onRewritten);
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Holds the content of the file {@code member}, which records the cluster and node that own a data
@@ -121,17 +122,23 @@ public record DirectoryMarker(
   }
 
   public void write(Path dataDirectory) throws IOException {
-    ChecksummedTextFile.write(
-        dataDirectory.resolve(FILE),
-        String.join(
-            "\n",
-            FORMAT + " " + VERSION,
-            "cluster " + cluster,
-            "node " + node,
-            "group " + group,
-            "folder " + directoryId.hex(),
-            "state " + state.name().toLowerCase(java.util.Locale.ROOT),
-            "checkpoint " + checkpoint,
-            ""));
+    ChecksummedTextFile.write(dataDirectory.resolve(FILE), lines());
+  }
+
+  void repair(Path dataDirectory, Consumer<Path> onRewritten) throws IOException {
+    ChecksummedTextFile.repair(dataDirectory.resolve(FILE), lines(), onRewritten);
+  }
+
+  private String lines() {
+    return String.join(
+        "\n",
+        FORMAT + " " + VERSION,
+        "cluster " + cluster,
+        "node " + node,
+        "group " + group,
+        "folder " + directoryId.hex(),
+        "state " + state.name().toLowerCase(java.util.Locale.ROOT),
+        "checkpoint " + checkpoint,
+        "");
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Records the data directory id of each member durably in the file {@code known}. The file is a
@@ -70,11 +71,20 @@ public final class KnownMembers {
     }
   }
 
+  /** Rewrites the file if it is damaged. */
+  public synchronized void repair(Consumer<Path> onRewritten) throws IOException {
+    ChecksummedTextFile.repair(file, lines(), onRewritten);
+  }
+
   @GuardedBy("this") private void write() throws IOException {
+    ChecksummedTextFile.write(file, lines());
+  }
+
+  @GuardedBy("this") private String lines() {
     StringBuilder text = new StringBuilder();
     directoryIds.forEach(
         (name, directoryId) ->
             text.append(name).append(' ').append(directoryId.hex()).append('\n'));
-    ChecksummedTextFile.write(file, text.toString());
+    return text.toString();
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
@@ -80,9 +81,18 @@ public record SkippedEntries(List<Entry> entries) {
     if (!all.contains(entry)) {
       all.add(entry);
     }
+    ChecksummedTextFile.write(dataDirectory.resolve(FILE), lines(all));
+  }
+
+  /** Rewrites the file if it is damaged. */
+  public void repair(Path dataDirectory, Consumer<Path> onRewritten) throws IOException {
+    ChecksummedTextFile.repair(dataDirectory.resolve(FILE), lines(entries), onRewritten);
+  }
+
+  private static String lines(List<Entry> all) {
     StringBuilder lines = new StringBuilder();
     all.forEach(each -> lines.append(each).append('\n'));
-    ChecksummedTextFile.write(dataDirectory.resolve(FILE), lines.toString());
+    return lines.toString();
   }
 
   /** Parses an entry's command, or returns {@link Skipped} if the entry is marked. */

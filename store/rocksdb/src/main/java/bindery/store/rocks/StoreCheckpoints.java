@@ -34,6 +34,7 @@ public final class StoreCheckpoints {
       Path databasePath = StoreDirectory.firstDatabase(target);
       checkpoint.createCheckpoint(databasePath.toString());
       StoreDirectory.setCurrent(target, databasePath);
+      ManifestVerifier.verifyCheckpoint(databasePath);
       StoreChecksums.verifyClosed(target);
       return readAppliedIndex(target);
     } catch (RocksDBException e) {

@@ -51,23 +51,7 @@ public final class StoreChecksums {
     if (!found.isEmpty()) {
       throw found.get(0);
     }
-    checkMetadataExists(database);
-  }
-
-  // RocksDB keeps working without these files, until its next start.
-  private static void checkMetadataExists(RocksDbHandle database) {
-    try {
-      for (String name : database.db().getLiveFiles(false).files) {
-        Path file = Path.of(database.directory().toString(), name);
-        if (name.matches("/(CURRENT|MANIFEST-.*)")
-            && Files.notExists(file)
-            && database.db().getLiveFiles(false).files.contains(name)) {
-          throw new StoreDamagedException("a file of the store is missing: " + file);
-        }
-      }
-    } catch (RocksDBException e) {
-      throw RocksDbHandle.toStoreException("cannot list " + database.directory(), e);
-    }
+    ManifestVerifier.verifyOpen(database);
   }
 
   private static Optional<StoreDamagedException> findDamage(

@@ -1,5 +1,6 @@
 package bindery.store.rocks;
 
+import bindery.base.DirectReader;
 import bindery.base.DurableFiles;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +95,8 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public static Optional<Path> currentDatabase(Path directory) {
     try {
-      String name = Files.readString(directory.resolve(POINTER), StandardCharsets.US_ASCII).strip();
+      String name =
+          Files.readString(directory.resolve(POINTER), StandardCharsets.ISO_8859_1).strip();
       if (!DATABASE_NAME.matcher(name).matches()) {
         throw new StoreDamagedException(
             "corrupt file %s: it contains \"%s\" (expected rows-NNNNNNNNNN)"
@@ -151,6 +154,15 @@ public final class StoreDirectory implements AutoCloseable {
       DurableFiles.write(directory.resolve(POINTER), database.getFileName() + "\n");
     } catch (IOException e) {
       throw new StoreException("cannot write " + directory.resolve(POINTER) + ": " + e, e);
+    }
+  }
+
+  /** Rewrites the pointer file unless it names this database, and then reports its path. */
+  public void repairPointer(Path database, Consumer<Path> onRewritten) throws IOException {
+    Path file = directory.resolve(POINTER);
+    if (!DirectReader.hasContent(file, database.getFileName() + "\n")) {
+      setCurrent(directory, database);
+      onRewritten.accept(file);
     }
   }
 
