@@ -37,6 +37,7 @@
     <argLine></argLine> <!-- JVM options of the tests; the coverage profile sets it -->
     <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
+    <it.outputToFile>true</it.outputToFile>
     <quick>false</quick>
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests> <!-- true leaves the system tests -->
@@ -171,7 +172,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
-          <configuration><redirectTestOutputToFile>true</redirectTestOutputToFile></configuration>
+          <configuration><redirectTestOutputToFile>${it.outputToFile}</redirectTestOutputToFile></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>

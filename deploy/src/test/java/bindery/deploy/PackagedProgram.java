@@ -43,6 +43,11 @@ public final class PackagedProgram {
     return new PackagedProgram(home, directory);
   }
 
+  /** Uses an existing installation, given the path of its {@code bin/bindery}. */
+  public static PackagedProgram ofLauncher(Path launcher, Path directory) throws IOException {
+    return new PackagedProgram(launcher.toRealPath().resolve("../..").normalize(), directory);
+  }
+
   /** Returns the installation directory. */
   Path home() {
     return home;

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -22,6 +23,8 @@ public final class SocketRequestor {
   static final int DONE = 16;
   static final int DATA = 17;
 
+  private static final byte BASE_TIME = 100;
+  private static final long YEAR_2000_SECONDS = 946_684_800;
   private static final byte[] REQUESTOR_DUID = HexFormat.of().parseHex("0003000102005e10000a");
   private static final int TIMEOUT_MILLIS = 120_000;
   private static final AtomicInteger TRANSACTION = new AtomicInteger(0x0e0a00);
@@ -58,6 +61,14 @@ public final class SocketRequestor {
         }
       }
       return data;
+    }
+
+    /** Returns the base-time of the REPLY in seconds since 1970, if it has one. */
+    public OptionalLong baseTime() {
+      return RawDhcpOption.parse(frames.get(0), 6, frames.get(0).length).stream()
+          .filter(option -> option.code() == BASE_TIME)
+          .mapToLong(option -> YEAR_2000_SECONDS + ByteBuffer.wrap(option.data()).getInt())
+          .findFirst();
     }
 
     /** Returns the status code of the REPLY, or 0 if it has none. */
@@ -105,8 +116,19 @@ public final class SocketRequestor {
     return buildQuery(1, link, option(5, body), relayData);
   }
 
+  /**
+   * Builds a query by link-address that requests base-time, for which a node commits a log entry.
+   */
+  public static byte[] byLinkWithBaseTime(byte[] link) {
+    return buildQuery(4, link, new byte[0], option(6, new byte[] {0, BASE_TIME}));
+  }
+
   private static byte[] buildQuery(int type, byte[] link, byte[] key, boolean relayData) {
     byte[] optionRequest = relayData ? option(6, new byte[] {0, 47}) : new byte[0];
+    return buildQuery(type, link, key, optionRequest);
+  }
+
+  private static byte[] buildQuery(int type, byte[] link, byte[] key, byte[] optionRequest) {
     byte[] body = new byte[17 + key.length + optionRequest.length];
     body[0] = (byte) type;
     System.arraycopy(link, 0, body, 1, 16);

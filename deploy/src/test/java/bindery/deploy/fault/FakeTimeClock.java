@@ -22,7 +22,7 @@ public final class FakeTimeClock {
    * @param file contains the offset, such as {@code +5s}; reread once a second
    */
   public static void attach(Map<String, String> environment, Path file) {
-    environment.put("LD_PRELOAD", library().toString());
+    environment.put("LD_PRELOAD", library("libfaketime.so.1").toString());
     environment.put("FAKETIME_TIMESTAMP_FILE", file.toString());
     environment.put("FAKETIME_CACHE_DURATION", "1");
     environment.put("FAKETIME_DONT_FAKE_MONOTONIC", "1");
@@ -33,15 +33,14 @@ public final class FakeTimeClock {
     environment.put("FAKETIME_DISABLE_SHM", "1");
   }
 
-  private static Path library() {
+  /** Finds one of the installed variants of libfaketime by its file name. */
+  public static Path library(String name) {
     try (Stream<Path> files =
-        Files.find(LIBRARIES, DEPTH, (path, attributes) -> path.endsWith("libfaketime.so.1"))) {
+        Files.find(LIBRARIES, DEPTH, (path, attributes) -> path.endsWith(name))) {
       return files
           .findFirst()
           .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "libfaketime.so.1 is missing (apt-get install faketime)"));
+              () -> new IllegalStateException(name + " is missing (apt-get install faketime)"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -35,7 +35,8 @@ public final class SystemCommands {
         .until(() -> output(List.of(command.split(" "))).contains("inet6"));
   }
 
-  private static String output(List<String> command) {
+  /** Runs a command, and returns its standard output and standard error. */
+  public static String output(List<String> command) {
     String text = String.join(" ", command);
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

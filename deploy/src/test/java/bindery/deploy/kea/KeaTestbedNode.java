@@ -48,6 +48,17 @@ final class KeaTestbedNode {
    */
   static KeaTestbedNode create(PackagedProgram program, Path directory, int number, String apiHost)
       throws IOException {
+    return create(program, directory, number, apiHost, Map.of());
+  }
+
+  /** Creates a node whose process has additional environment variables. */
+  static KeaTestbedNode create(
+      PackagedProgram program,
+      Path directory,
+      int number,
+      String apiHost,
+      Map<String, String> environment)
+      throws IOException {
     Path home = Files.createDirectories(directory.resolve("n" + number));
     Path file = home.resolve("bindery.yaml");
     Files.writeString(
@@ -81,7 +92,7 @@ final class KeaTestbedNode {
         new RestartableProcess(
             "n" + number,
             program.commandLine("node", "--config", file.toString()),
-            Map.of(),
+            environment,
             home.resolve("log")));
   }
 
@@ -118,6 +129,10 @@ final class KeaTestbedNode {
 
   String apiAddress() {
     return endpoint(number, API);
+  }
+
+  String raftAddress() {
+    return endpoint(number, RAFT);
   }
 
   void editConfig(UnaryOperator<String> edit) throws IOException {

@@ -1,0 +1,196 @@
+package bindery.deploy.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.ParsedClientData;
+import bindery.deploy.RawDhcpOption;
+import bindery.deploy.fault.SystemCommands;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Simulates customers who each get one prefix through a relay, and then renew it or vanish without
+ * a Release. Records Kea's replies, which alone decide who must have a route.
+ */
+final class BadDayCustomers {
+  private static final int DHCP_PORT = 547;
+  private static final int RETRANSMIT_MILLIS = 500;
+  private static final int ATTEMPTS_MAX = 120;
+  private static final int IA_HEADER_OCTETS = 12;
+  private static final int VANISH_ONE_IN = 3;
+  private static final int LIFETIME_SECONDS = (int) BadDayKeaConfig.LIFETIME.toSeconds();
+  private static final byte[] RELAY_ID = HexFormat.of().parseHex("0003000102005e100001");
+
+  private final SimulatedTime time;
+  private final Random random;
+  private final DatagramSocket relay;
+  private final List<Grant> grants = new ArrayList<>();
+  private final Set<Integer> vanishing = new HashSet<>();
+  private int transaction;
+
+  /**
+   * One reply of Kea. Times are seconds since 1970.
+   *
+   * @param prefix in the format of {@link ParsedClientData}
+   * @param serial the valid minus the preferred lifetime. The customer asks for one more at each
+   *     renewal, so an answer shows which grant the cluster has, whatever the clocks say
+   * @param end when the customer stops using the prefix
+   * @param serverEnd when the lease expires by the server's clock
+   */
+  record Grant(int customer, String prefix, int serial, long end, long serverEnd) {
+    /** Returns the next hop and the interface, as {@code ip route} prints them. */
+    String route() {
+      return "via " + peerAddress(customer) + " dev port" + port(customer);
+    }
+
+    @Override
+    public String toString() {
+      return "%s (grant %d, until %s)".formatted(prefix, serial, Instant.ofEpochSecond(end));
+    }
+  }
+
+  /** Opens the relay's socket, which stays open until this process exits. */
+  BadDayCustomers(SimulatedTime time, long seed) throws IOException {
+    this.time = time;
+    random = new Random(seed);
+    String address = DhcpLoadGenerator.relayAddress(0);
+    SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
+    relay = new DatagramSocket(new InetSocketAddress(address, DHCP_PORT));
+    relay.setSoTimeout(RETRANSMIT_MILLIS);
+  }
+
+  /** Returns each customer's last grant, even if it has ended. */
+  List<Grant> grants() {
+    return List.copyOf(grants);
+  }
+
+  /** Connects a new customer. */
+  void add(BadDayKeaHost server) throws IOException {
+    int customer = grants.size();
+    if (random.nextInt(VANISH_ONE_IN) == 0) {
+      vanishing.add(customer);
+    }
+    grants.add(request(server, customer, 0));
+  }
+
+  /** Extends the leases that are past half of their lifetime, unless the customer has vanished. */
+  void renewDue(BadDayKeaHost server) throws IOException {
+    for (Grant grant : grants()) {
+      long remaining = grant.end() - time.now();
+      if (remaining > 0
+          && remaining <= LIFETIME_SECONDS / 2
+          && !vanishing.contains(grant.customer())) {
+        Grant renewal = request(server, grant.customer(), grant.serial() + 1);
+        assertThat(renewal.prefix()).as("the renewed prefix").isEqualTo(grant.prefix());
+        grants.set(grant.customer(), renewal);
+      }
+    }
+  }
+
+  private static int port(int customer) {
+    return BootedRouter.PORTS.get(customer % BootedRouter.PORTS.size());
+  }
+
+  private static String peerAddress(int customer) {
+    return "fe80::1:%x".formatted(customer);
+  }
+
+  private Grant request(BadDayKeaHost server, int customer, int serial) throws IOException {
+    byte[] ia = find(exchange(server, buildMessage(customer, serial)), RawDhcpMessage.IA_PD);
+    byte[] body =
+        find(RawDhcpOption.parse(ia, IA_HEADER_OCTETS, ia.length), RawDhcpMessage.IAPREFIX);
+    var lease =
+        new SimulatedDhcpClient.Lease(
+            RawDhcpMessage.IA_PD, new SimulatedDhcpClient.HexBytes(HexFormat.of().formatHex(body)));
+    long valid = lease.validSeconds();
+    assertThat(valid - ByteBuffer.wrap(body).getInt())
+        .as("valid minus preferred lifetime")
+        .isEqualTo(serial);
+    return new Grant(
+        customer, lease.key(), serial, time.now() + valid, server.clock().now() + valid);
+  }
+
+  // Renewals are Rebinds, which either server of a pair accepts.
+  private byte[] buildMessage(int customer, int serial) {
+    RawDhcpMessage message =
+        RawDhcpMessage.of(
+                serial == 0 ? RawDhcpMessage.SOLICIT : RawDhcpMessage.REBIND, ++transaction)
+            .addOption(
+                RawDhcpMessage.CLIENTID,
+                HexFormat.of().parseHex("000300010200%08x".formatted(customer)))
+            .addOption(RawDhcpMessage.ELAPSED_TIME, new byte[2])
+            .addOption(RawDhcpMessage.IA_PD, buildIa(customer, serial));
+    if (serial == 0) {
+      message.addOption(RawDhcpMessage.RAPID_COMMIT, new byte[0]);
+    }
+    SimulatedRelayHop hop =
+        new SimulatedRelayHop(
+            SimulatedRelayHop.parseAddress(BootedRouter.linkAddress(port(customer))),
+            SimulatedRelayHop.parseAddress(peerAddress(customer)),
+            SimulatedRelayHop.options("port" + port(customer), "line-" + customer, RELAY_ID));
+    return RawDhcpMessage.relayForward(0, hop, message.octets());
+  }
+
+  // Each customer asks for another prefix, so that a Kea that has lost its leases grants none
+  // twice.
+  private static byte[] buildIa(int customer, int serial) {
+    byte[] prefix =
+        SimulatedRelayHop.parseAddress("3fff:%d:%x::".formatted(port(customer), customer));
+    byte[] hint =
+        RawDhcpMessage.option(
+            RawDhcpMessage.IAPREFIX,
+            ByteBuffer.allocate(25)
+                .putInt(LIFETIME_SECONDS - serial)
+                .putInt(LIFETIME_SECONDS)
+                .put((byte) 56)
+                .put(prefix)
+                .array());
+    return ByteBuffer.allocate(IA_HEADER_OCTETS + hint.length)
+        .putInt(1)
+        .putLong(0)
+        .put(hint)
+        .array();
+  }
+
+  private List<RawDhcpOption> exchange(BadDayKeaHost server, byte[] message) throws IOException {
+    InetSocketAddress target = new InetSocketAddress(server.address(), DHCP_PORT);
+    DatagramPacket request = new DatagramPacket(message, message.length, target);
+    relay.send(request);
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      DatagramPacket packet = new DatagramPacket(new byte[4_096], 4_096);
+      try {
+        relay.receive(packet);
+      } catch (SocketTimeoutException e) {
+        relay.send(request);
+        continue;
+      }
+      List<RawDhcpOption> reply =
+          RawDhcpMessage.replyOptions(
+              transaction, Arrays.copyOf(packet.getData(), packet.getLength()));
+      if (!reply.isEmpty()) {
+        return reply;
+      }
+    }
+    throw new IOException("no reply from Kea at " + target);
+  }
+
+  private static byte[] find(List<RawDhcpOption> options, int code) throws IOException {
+    return options.stream()
+        .filter(option -> option.code() == code)
+        .findFirst()
+        .orElseThrow(() -> new IOException("Kea's reply lacks option " + code))
+        .data();
+  }
+}

@@ -1,0 +1,72 @@
+package bindery.deploy.kea;
+
+import static java.util.stream.Collectors.toMap;
+
+import bindery.deploy.PackagedProgram;
+import bindery.deploy.ParsedClientData;
+import bindery.deploy.fault.SystemCommands;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Runs {@code bindery routes} against one node, starting with an empty kernel routing table.
+ * Several routers can run at once: they share the ports, but each has its own table.
+ */
+final class BootedRouter implements AutoCloseable {
+  /** The numbers of the customer-facing interfaces. */
+  static final List<Integer> PORTS = List.of(1, 2);
+
+  private final int table;
+  private final RestartableProcess process;
+
+  /** Starts a router. No earlier one may have used its table. */
+  BootedRouter(PackagedProgram program, Path directory, KeaTestbedNode node, int table) {
+    this.table = table;
+    List<String> command =
+        program.commandLine(
+            "routes", "--server", node.leasequeryAddress(), "--table", String.valueOf(table));
+    PORTS.forEach(port -> command.addAll(List.of("--link", linkAddress(port))));
+    String name = "router-" + table + "-of-" + node.process().name();
+    process = new RestartableProcess(name, command, Map.of(), directory.resolve(name + ".log"));
+    process.start();
+  }
+
+  /** Creates the ports in this process's network namespace. */
+  static void createPorts() {
+    for (int port : PORTS) {
+      SystemCommands.run("ip link add port%d up type veth peer name wire%d".formatted(port, port));
+      SystemCommands.run("ip link set wire%d up".formatted(port));
+      SystemCommands.run(
+          "ip address add %s/64 dev port%d nodad".formatted(linkAddress(port), port));
+    }
+  }
+
+  static String linkAddress(int port) {
+    return "2001:db8:" + port + "::1";
+  }
+
+  /** Returns true once the router has applied a successful answer. */
+  boolean hasAnswer() {
+    process.requireAlive();
+    return process.log().contains("event=routes_complete");
+  }
+
+  /**
+   * Returns the next hop and interface of each prefix in the kernel. Prefixes have the format of
+   * {@link ParsedClientData}.
+   */
+  Map<String, String> routes() {
+    // Listing one table fails until it has had a route.
+    return Pattern.compile("(?m)^(\\S+) (via \\S+ dev \\S+) table " + table + " ")
+        .matcher(SystemCommands.output(List.of("ip", "-6", "route", "show", "table", "all")))
+        .results()
+        .collect(toMap(route -> AnswerJudge.key(route.group(1)), route -> route.group(2)));
+  }
+
+  @Override
+  public void close() {
+    process.close();
+  }
+}
