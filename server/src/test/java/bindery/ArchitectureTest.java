@@ -9,11 +9,11 @@ import bindery.feeder.FeedInput;
 import bindery.feeder.LeaseJournal;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
 import bindery.store.row.EncodedClientData;
-import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -209,7 +209,7 @@ final class ArchitectureTest {
                               StoreOptions.class,
                               BindingKey.class,
                               BindingChange.class,
-                              SourceClocks.class,
+                              AnswerClocks.class,
                               BindingState.class,
                               StoredLease.class,
                               EncodedClientData.class,

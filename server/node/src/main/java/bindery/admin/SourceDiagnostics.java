@@ -252,7 +252,7 @@ final class SourceDiagnostics {
   }
 
   private String silentMessage(Source source) {
-    long quietSeconds = (view.clusterTimeMillis() - source.getLastItemMillis()) / 1_000;
+    long quietSeconds = (view.clusterTimeMillis() - view.lastContact(source).unixMillis()) / 1_000;
     return "is silent: it has sent nothing for "
         + quietSeconds
         + "s (expected an update or heartbeat every "

@@ -140,7 +140,7 @@ final class LookupSnapshot implements AutoCloseable {
       } else if (view.isSilent(source) || disconnected.contains(source)) {
         warnings.add(
             "%s has been silent since %s, so later grants and renewals are missing"
-                .formatted(name, Instant.ofEpochSecond(source.getLastItemMillis() / 1_000)));
+                .formatted(name, Instant.ofEpochSecond(view.lastContact(source).unixSeconds())));
       } else {
         warnings.addAll(SourceCaveats.of(view, source));
       }

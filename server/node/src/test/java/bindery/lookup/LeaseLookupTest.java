@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import bindery.log.v1.Exchange;
 import bindery.lookup.LookupFixture.Hop;
+import bindery.query.ClockedServer;
 import bindery.query.QueryStoreFixture;
+import bindery.store.BindingStore;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
@@ -94,6 +96,24 @@ final class LeaseLookupTest {
       assertThat(warnings.get())
           .anyMatch(
               text -> text.startsWith("source kea has been silent since 2026-01-01T00:00:00Z"));
+    }
+  }
+
+  @Test
+  void find_afterAnOutage_warnsUntilTheServerReportsItsClock() {
+    try (LookupFixture fixture = LookupFixture.open(directory)) {
+      fixture.store.level(BindingStore.LEVEL_SUPPORTED).finishJobs();
+      ClockedServer kea = new ClockedServer(fixture.store, "f", QueryStoreFixture.NOW);
+      Supplier<List<String>> warnings =
+          () -> fixture.find(value(kea.address(1))).getSummary().getWarningsList();
+      kea.grant(1, 300);
+
+      kea.advance(600);
+      fixture.store.at(QueryStoreFixture.NOW + 600).tick();
+      assertThat(warnings.get()).anyMatch(text -> text.contains("expired ones may seem valid"));
+
+      kea.grant(2, 300);
+      assertThat(warnings.get()).noneMatch(text -> text.contains("expired ones may seem valid"));
     }
   }
 

@@ -289,6 +289,11 @@ public final class StoreView implements AutoCloseable {
     return MetaRowCodec.readNumber(checkOpen(), MetaKey.DATA_LOST);
   }
 
+  /** Returns when the source last showed that it is being fed. Its silence counts from then. */
+  public ClusterTime lastContact(Source source) {
+    return SourceLiveness.lastContact(source);
+  }
+
   public boolean isSilent(Source source) {
     return SourceLiveness.isSilent(source, settings(), time);
   }
