@@ -33,6 +33,8 @@ final class BadDayRun {
   private static final Duration SMALL_CLOCK_ERROR = Duration.ofMinutes(20);
   // P-28 promises right answers two minutes after the clocks are steady.
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
+  // In real time. A node saves its commit index every second.
+  private static final Duration COMMIT_INDEX_DELAY = Duration.ofSeconds(2);
   private static final long DAY_TIMEOUT_MINUTES = 15;
   private static final int NEW_CUSTOMERS_PER_STEP = 2;
 
@@ -126,11 +128,7 @@ final class BadDayRun {
         passOutage();
         cluster.startAll();
       }
-      case ONLY_ONE_NODE_RETURNS -> {
-        KeaTestbedNode survivor = cluster.runningNodes().get(0);
-        passOutage();
-        cluster.start(survivor);
-      }
+      case ONLY_ONE_NODE_RETURNS -> restartOneNodeAlone();
       case LEADER_LOSES_POWER -> cluster.killLeader();
       case KEA_LOSES_POWER -> hosts.forEach(BadDayKeaHost::powerOff);
       case PRIMARY_LOSES_POWER -> primary.powerOff();
@@ -184,6 +182,15 @@ final class BadDayRun {
   private void passOutage() throws IOException {
     cluster.killAll();
     pass(OUTAGE);
+  }
+
+  private void restartOneNodeAlone() throws IOException {
+    KeaTestbedNode survivor = cluster.runningNodes().get(0);
+    waitFor("the stored grants to age").during(COMMIT_INDEX_DELAY).until(cluster::hasQuorum);
+    oracle.recordCommitIndexSaved();
+    pass(STEP);
+    passOutage();
+    cluster.start(survivor);
   }
 
   // The second grant follows the feeder's report of the wrong clock, and so confirms it.

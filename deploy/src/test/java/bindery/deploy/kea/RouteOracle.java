@@ -29,7 +29,9 @@ final class RouteOracle {
   private final Map<String, Grant> acknowledged = new HashMap<>();
   private Map<String, Grant> stored = new HashMap<>();
   private Map<String, Grant> inSnapshot = Map.of();
+  private Map<String, Grant> wellBeforeCrash = Map.of();
   private Set<Grant> lostByServer = Set.of();
+  private boolean maySweepLost;
 
   RouteOracle(
       BadDay day,
@@ -44,15 +46,32 @@ final class RouteOracle {
     this.hosts = hosts;
   }
 
-  /** Records the grants that an answer contains. */
+  /** Records the grants that an answer contains. Call it only while the cluster is fed. */
   void recordAnswer(Map<String, ParsedClientData.Lifetimes> leases) {
     for (Grant grant : customers.grants()) {
       ParsedClientData.Lifetimes lifetimes = leases.get(grant.prefix());
-      if (lifetimes != null && lifetimes.valid() - lifetimes.preferred() == grant.serial()) {
+      if (lifetimes != null
+          && (lifetimes.valid() - lifetimes.preferred() == grant.serial()
+              || isOutlastedByStored(grant))) {
         acknowledged.put(grant.prefix(), grant);
         stored.put(grant.prefix(), grant);
       }
     }
+    maySweepLost |=
+        !lostByServer.isEmpty()
+            && 2 * live().stream().filter(lostByServer::contains).count() <= live().size();
+  }
+
+  // After the server's clock is set back, a renewal can end before the earlier grant. Either gives
+  // the route.
+  private boolean isOutlastedByStored(Grant grant) {
+    Grant earlier = stored.get(grant.prefix());
+    return earlier != null && earlier.serverEnd() >= grant.serverEnd();
+  }
+
+  /** Records that a node that restarts alone must have all that is stored now. */
+  void recordCommitIndexSaved() {
+    wellBeforeCrash = Map.copyOf(stored);
   }
 
   void recordSnapshot() {
@@ -109,11 +128,11 @@ final class RouteOracle {
     return switch (excuse) {
       case NO_QUORUM -> !mustAnswer();
       case NOT_ACKNOWLEDGED -> !isLive(acknowledged.get(grant.prefix()));
+      case JUST_BEFORE_A_CRASH ->
+          !cluster.hasQuorum() && !isLive(wellBeforeCrash.get(grant.prefix()));
       case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
-      case LOST_BY_THE_SERVER ->
-          lostByServer.contains(grant)
-              && 2 * live().stream().filter(lostByServer::contains).count() <= live().size();
+      case LOST_BY_THE_SERVER -> maySweepLost && lostByServer.contains(grant);
     };
   }
 
