@@ -45,7 +45,7 @@ public final class ClockedServer {
     resync();
   }
 
-  String address(int host) {
+  public String address(int host) {
     return "2001:db8:%s::%x".formatted(name, host);
   }
 
