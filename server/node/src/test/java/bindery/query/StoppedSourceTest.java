@@ -73,6 +73,24 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @Test
+  void serverStoppedWhileAhead_losesItsLead_alsoWhileClusterTimeStandsStill() {
+    store.level(8);
+    kea.grant(1, HOUR);
+    nodeClock -= 2 * HOUR;
+    pass(0);
+    kea.advance(DAY);
+    kea.grant(2, 600);
+    run(120, kea::confirmCoverage);
+    kea.grant(3, 600);
+    run(60, () -> {});
+    assertThat(lifetimes()).containsOnlyKeys(2, 3);
+
+    run(60, () -> {});
+
+    assertThat(lifetimes()).containsOnlyKeys(1, 2, 3);
+  }
+
+  @Test
   void retiredSource_neitherExtendsNorWithholdsTheLeasesOfItsSuccessor() {
     kea.grant(1, 300);
     kea.grant(2, HOUR);

@@ -70,8 +70,8 @@ public final class ClockGuard {
   /**
    * Returns the time of an entry.
    *
-   * @param writeBatch is run after a jump or its undoing, which the entry's command must see. If
-   *     the entry is then replayed, the stored time shows that this is done
+   * @param writeBatch is run after a jump, its undoing or the end of a lead, which the entry's
+   *     command must see. If the entry is then replayed, the stored time shows that this is done
    */
   ClusterTime advance(
       RowReader reader,
@@ -96,6 +96,11 @@ public final class ClockGuard {
       writeBatch.run();
       return new ClusterTime(stamp);
     }
+    if (rules.timesLeadsByMembersClocks()
+        && before - stamp > ClusterTime.STEP_MILLIS
+        && markOverdueLeads(reader, batch, stamp)) {
+      writeBatch.run();
+    }
     if (jump.getHoldMillis() > 0) {
       long hold = jump.getHoldMillis() - (now - before);
       if (hold <= 0) {
@@ -105,6 +110,24 @@ public final class ClockGuard {
       batch.put(MetaKey.CLUSTER_TIME, now);
     }
     return new ClusterTime(now);
+  }
+
+  /**
+   * Cluster time stands still while the members' clocks are behind it, so a reader cannot see that
+   * a report has become old. Returns true if a source has changed.
+   */
+  private static boolean markOverdueLeads(RowReader reader, RowBatch batch, long stamp) {
+    boolean hasChanged = false;
+    for (Source stored : FeederSessions.readSources(reader)) {
+      Source.Builder source = stored.toBuilder();
+      for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
+        if (ServerClock.markIfOverdue(feeder, stamp)) {
+          FeederSessions.write(batch, source);
+          hasChanged = true;
+        }
+      }
+    }
+    return hasChanged;
   }
 
   /**

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class FeedEntryApplier {
   private final RowReader reader;
   private final AppliedIndex entry;
+  private final long stampMillis;
   private final ClusterTime time;
   private final LevelRules rules;
   private final FeederSessions sessions;
@@ -59,9 +60,11 @@ final class FeedEntryApplier {
 
   private record Part(Overlay overlay, ExchangeApplier applier) {}
 
-  FeedEntryApplier(RowReader reader, AppliedIndex entry, ClusterTime time, LevelRules rules) {
+  FeedEntryApplier(
+      RowReader reader, AppliedIndex entry, long stampMillis, ClusterTime time, LevelRules rules) {
     this.reader = reader;
     this.entry = entry;
+    this.stampMillis = stampMillis;
     this.time = time;
     this.rules = rules;
     gaps = SourceGapLog.of(reader, rules, time);
@@ -178,7 +181,7 @@ final class FeedEntryApplier {
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
     if (first == 0 && rules.provesHistory() && group.getSourceClockMillis() != 0) {
-      ServerClock.observe(feeder, group.getSourceClockMillis(), time, rules);
+      ServerClock.observe(feeder, group.getSourceClockMillis(), stampMillis, time, rules);
     }
     startMarkingIfNeeded(source);
     links.registerSource(source.getId(), source.getName());

@@ -127,7 +127,7 @@ public final class LogEntryApplier {
         case OPEN_SESSION ->
             result.setOpen(newSessions().open(command.getOpenSession(), position.index(), batch));
         case APPLY ->
-            new FeedEntryApplier(reader, position, time, rules)
+            new FeedEntryApplier(reader, position, command.getProposedAtMillis(), time, rules)
                 .apply(command.getApply(), batch, writeBatch)
                 .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
         case PUT_LINK, DELETE_LINK -> changeLink(command);

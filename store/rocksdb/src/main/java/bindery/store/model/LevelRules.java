@@ -183,6 +183,11 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
+  /** While cluster time stands still, the members' clocks decide when a server's lead ends. */
+  public boolean timesLeadsByMembersClocks() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
   /** The report that ends a doubt about a clock counts as a step, so that subscribers reload. */
   public boolean recordsClockConfirmations() {
     return level >= LEVEL_OF_DOUBT;

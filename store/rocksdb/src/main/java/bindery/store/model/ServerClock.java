@@ -29,9 +29,17 @@ public final class ServerClock {
 
   private ServerClock() {}
 
-  /** Records the server's clock from a batch, in milliseconds since 1970. */
+  /**
+   * Records the server's clock from a batch, in milliseconds since 1970.
+   *
+   * @param stampMillis the entry's timestamp, which is the time of the members' clocks
+   */
   public static void observe(
-      Feeder.Builder feeder, long clockMillis, ClusterTime time, LevelRules rules) {
+      Feeder.Builder feeder,
+      long clockMillis,
+      long stampMillis,
+      ClusterTime time,
+      LevelRules rules) {
     long sample = clockMillis - time.unixMillis();
     boolean isNew = !feeder.hasClock();
     FeederClock.Builder clock = feeder.getClockBuilder();
@@ -57,6 +65,9 @@ public final class ServerClock {
     }
     clock.setAheadSinceLevel6(isFromLevel6(clock) && secondsAhead(feeder) > 0 && !isStep);
     clock.clearUnconfirmedStep().setSampledMillis(time.unixMillis());
+    if (rules.timesLeadsByMembersClocks()) {
+      clock.clearOverdue().setMembersBehindMillis(time.millisSince(stampMillis));
+    }
     addSample(clock, sample, time, isNew || isStep);
   }
 
@@ -126,7 +137,21 @@ public final class ServerClock {
 
   /** Returns true if the last report is too old for a lead to count. */
   public static boolean isOverdue(FeederOrBuilder feeder, long nowMillis) {
-    return nowMillis - feeder.getClockOrBuilder().getSampledMillis() > REPORT_TIMEOUT_MILLIS;
+    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
+    return clock.getOverdue() || nowMillis - clock.getSampledMillis() > REPORT_TIMEOUT_MILLIS;
+  }
+
+  /** Marks a lead whose report is overdue by the members' clocks. Returns true if that is new. */
+  public static boolean markIfOverdue(Feeder.Builder feeder, long stampMillis) {
+    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
+    long age = stampMillis - (clock.getSampledMillis() - clock.getMembersBehindMillis());
+    if (clock.getOverdue()
+        || credibleSecondsAhead(feeder) <= 0
+        || Math.abs(age) <= REPORT_TIMEOUT_MILLIS) {
+      return false;
+    }
+    feeder.getClockBuilder().setOverdue(true);
+    return true;
   }
 
   private static boolean hasLostLargeLead(FeederOrBuilder feeder, long nowMillis) {

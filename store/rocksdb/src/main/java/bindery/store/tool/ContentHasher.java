@@ -97,7 +97,8 @@ final class ContentHasher {
     Source.Builder content = source.toBuilder();
     content.getFeedersBuilderList().stream()
         .filter(Feeder.Builder::hasClock)
-        .forEach(feeder -> feeder.getClockBuilder().clearUnconfirmedStep().clearUsual());
+        .forEach(
+            feeder -> feeder.getClockBuilder().clearUnconfirmedStep().clearUsual().clearOverdue());
     out.u8(SOURCE).lengthPrefixed(content.build().toByteArray());
     updateDigest();
   }
