@@ -3,7 +3,11 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.FeedStream;
+import bindery.feeder.FeederId;
 import bindery.feeder.LeaseFileTailer;
 import bindery.feeder.TailerOptions;
 import bindery.kea.KeaTailerFactory;
@@ -14,6 +18,9 @@ import bindery.released.JsonKeyFilter;
 import bindery.released.PositionFileRelocator;
 import bindery.released.Released;
 import bindery.store.BindingStore;
+import bindery.v1.Alive;
+import bindery.v1.Item;
+import bindery.v1.SourceStatus;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -103,6 +110,7 @@ final class ReleasedDataTest {
 
     try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
       assertContentHash(node, recorded);
+      reportClocks(node);
       ArrayNode answers = MAPPER.createArrayNode();
       for (String query : Files.readAllLines(released.file("queries"))) {
         answers.addAll(runQuery(node, query));
@@ -111,6 +119,24 @@ final class ReleasedDataTest {
       assertThat(expected).hasSizeGreaterThan(500);
       assertThat(JsonKeyFilter.retainKnownKeys(answers, expected))
           .containsExactlyElementsOf(expected);
+    }
+  }
+
+  /** Confirms the time since the recording, by which the lifetimes would otherwise be longer. */
+  private static void reportClocks(SingleNodeCluster node) throws Exception {
+    FeedOptions options = FeedOptions.DEFAULT.withSourceClock(System::currentTimeMillis);
+    try (ServerList api = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
+      for (SourceStatus source :
+          new AdminClient(api, Duration.ofMinutes(1)).status().getSourcesList()) {
+        FeederId feeder = new FeederId(source.getName(), "clock", 1);
+        try (FeedStream stream = FeedStream.open(api, feeder, options, acked -> {})) {
+          // The least delayed sample counts, so one slow commit changes no lifetime.
+          for (int sample = 0; sample < 3; sample++) {
+            var unused = stream.put(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());
+            stream.flush();
+          }
+        }
+      }
     }
   }
 

@@ -73,7 +73,7 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @Test
-  void serverStoppedWhileAhead_losesItsLead_alsoWhileClusterTimeStandsStill() {
+  void serverStoppedWhileAhead_losesItsLead_alsoWhileClusterTimeStalls() {
     store.level(8);
     kea.grant(1, HOUR);
     nodeClock -= 2 * HOUR;

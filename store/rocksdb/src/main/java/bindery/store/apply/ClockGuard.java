@@ -113,8 +113,8 @@ public final class ClockGuard {
   }
 
   /**
-   * Cluster time stands still while the members' clocks are behind it, so a reader cannot see that
-   * a report has become old. Returns true if a source has changed.
+   * Cluster time stalls while the members' clocks are behind it, so a reader cannot see that a
+   * report has become old. Returns true if a source has changed.
    */
   private static boolean markOverdueLeads(RowReader reader, RowBatch batch, long stamp) {
     boolean hasChanged = false;

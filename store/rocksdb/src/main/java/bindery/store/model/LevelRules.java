@@ -183,7 +183,7 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
-  /** While cluster time stands still, the members' clocks decide when a server's lead ends. */
+  /** While cluster time stalls, the members' clocks decide when a server's lead ends. */
   public boolean timesLeadsByMembersClocks() {
     return level >= LEVEL_OF_DOUBT;
   }
