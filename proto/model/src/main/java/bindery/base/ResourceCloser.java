@@ -11,7 +11,11 @@ public final class ResourceCloser {
   private final BiConsumer<AutoCloseable, Exception> onFailure;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>(); // guarded by this
 
-  /** A resource that fails to close goes to {@code onFailure}; the others are still closed. */
+  /**
+   * Creates a closer without resources.
+   *
+   * @param onFailure called for each resource that fails to close; the others are still closed
+   */
   public ResourceCloser(BiConsumer<AutoCloseable, Exception> onFailure) {
     this.onFailure = onFailure;
   }

@@ -41,7 +41,12 @@ public final class AdminClient {
   private final ServerList servers;
   private final Duration deadline;
 
-  /** The deadline is per call and server, even for calls that read the whole store. */
+  /**
+   * Creates a client.
+   *
+   * @param deadline per call and server; {@link #verify} and {@link #hash} must read the whole
+   *     store within it
+   */
   public AdminClient(ServerList servers, Duration deadline) {
     this.servers = servers;
     this.deadline = deadline;
@@ -98,14 +103,22 @@ public final class AdminClient {
     return call(Effect.READ, stub -> stub.hash(request));
   }
 
-  /** Raises the level by one, or fails with REFUSED and names the members that lack it. */
+  /**
+   * Raises the cluster level by one.
+   *
+   * @throws ApiException {@code REFUSED}, naming the members that do not support the level
+   */
   public FinalizeUpgradeResponse finalizeUpgrade() throws ApiException, InterruptedException {
     return call(
         Effect.NON_IDEMPOTENT_WRITE,
         stub -> stub.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance()));
   }
 
-  /** Fails with {@code REFUSED} if a setting is out of range. */
+  /**
+   * Changes the given settings.
+   *
+   * @throws ApiException {@code REFUSED} if one is out of range
+   */
   public SetSettingsResponse setSettings(SetSettingsRequest request)
       throws ApiException, InterruptedException {
     return call(Effect.IDEMPOTENT_WRITE, stub -> stub.setSettings(request));

@@ -12,7 +12,10 @@ public final class ApiException extends Exception {
     NOT_FOUND,
     /** Another session of this feeder has taken over, or the epoch is outdated. */
     FENCED,
-    /** The cluster was restored or rebuilt and may lack updates. Feed all in a new epoch. */
+    /**
+     * The cluster was restored or rebuilt, so acknowledged updates may be lost. Feed everything
+     * again with a new epoch.
+     */
     RESTORED,
     /** The request may or may not have been applied. */
     UNKNOWN_OUTCOME,

@@ -7,7 +7,10 @@ import java.util.Collections;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 
-/** Holds the API's TLS context; a renewed certificate ends cached sessions. Not thread-safe. */
+/**
+ * Holds the TLS context for API connections, and invalidates cached sessions when the client
+ * certificate is renewed. Not thread-safe.
+ */
 final class ClientTls {
   private final ReloadingTls tls;
   private final SslContext context;
@@ -23,7 +26,11 @@ final class ClientTls {
     return context;
   }
 
-  /** Switches new connections to the certificate on disk; returns true if it has changed. */
+  /**
+   * Switches new connections to the certificate that is now on disk.
+   *
+   * @return true if it differs from the one that open connections presented
+   */
   boolean refreshCertificate() {
     tls.reloadIfDue();
     if (tls.certificate().equals(presented)) {

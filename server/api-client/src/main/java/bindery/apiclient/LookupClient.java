@@ -164,7 +164,11 @@ public final class LookupClient {
     return servers.call(Effect.READ, timeout, rpc);
   }
 
-  /** Reads a whole stream and returns its last response, for which the reader must be true. */
+  /**
+   * Reads a stream to its end, and returns its last response.
+   *
+   * @param reader returns true for the response that must be the last
+   */
   private <Q, R> R stream(
       Channel channel, MethodDescriptor<Q, R> method, Q request, Predicate<R> reader) {
     BlockingClientCall<Q, R> call =

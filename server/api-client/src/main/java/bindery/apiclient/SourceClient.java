@@ -55,7 +55,11 @@ public final class SourceClient {
             Effect.NON_IDEMPOTENT_WRITE, deadline, channel -> stub(channel).removeFeeder(request));
   }
 
-  /** Replaces a feeder's findings; fails with {@code NOT_FOUND} before its first session. */
+  /**
+   * Replaces a feeder's findings about its DHCPv6 server.
+   *
+   * @throws ApiException {@code NOT_FOUND} if the feeder has not opened a session
+   */
   public void reportFindings(String source, String feeder, List<Finding> findings)
       throws ApiException, InterruptedException {
     ReportFindingsRequest request =

@@ -6,7 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Groups the {@code bindery bench} subcommands. */
+/**
+ * Groups the {@code bindery bench} subcommands, which measure a cluster and print each result as a
+ * JSON object.
+ */
 @Command(
     name = "bench",
     description = "Runs benchmarks and prints each result as a JSON object.",

@@ -3,7 +3,11 @@ package bindery.bench;
 import java.util.List;
 import java.util.Locale;
 
-/** Computes statistics over one or more runs of a benchmark, given in order. */
+/**
+ * Computes the median, minimum and maximum over the runs of a benchmark.
+ *
+ * @param values one per run, in order; not empty
+ */
 record BenchSamples(List<Double> values) {
   /** Enough runs that most use JIT-compiled code, in both the node and the benchmark. */
   static final String DEFAULT_RUNS = "101";

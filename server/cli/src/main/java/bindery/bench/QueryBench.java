@@ -144,7 +144,10 @@ final class QueryBench implements Callable<Integer> {
     return isComplete;
   }
 
-  /** Measures the total rate of concurrent queries, and the ratio of fastest to slowest. */
+  /**
+   * Measures the total rate of concurrent relay queries, and the ratio of the fastest to the
+   * slowest.
+   */
   private boolean measureConcurrent(HostPort address, BenchData data)
       throws InterruptedException, ExecutionException {
     List<Double> rates = new ArrayList<>();

@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code bindery bench scan}, which times reading a query's rows from a store. */
+/**
+ * Implements {@code bindery bench scan}, which times reading a query's rows directly from a stopped
+ * node's store.
+ */
 @Command(
     name = "scan",
     description = "Measures how fast a query's rows are read directly from a stopped node's store.",

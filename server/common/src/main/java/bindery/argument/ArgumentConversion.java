@@ -7,7 +7,12 @@ import picocli.CommandLine.TypeConversionException;
 public final class ArgumentConversion {
   private ArgumentConversion() {}
 
-  /** The parser's {@link IllegalArgumentException} must name the text and what was expected. */
+  /**
+   * Parses the text.
+   *
+   * @param parse throws an {@link IllegalArgumentException} that names the text and what was
+   *     expected
+   */
   public static <T> T convert(String text, Function<String, T> parse) {
     try {
       return parse.apply(text);

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Maps option codes to and from IANA names, such as {@code client-fqdn} (RFC 8415 24). */
+/**
+ * Maps DHCPv6 option codes to and from their IANA names, written in lower case with hyphens, such
+ * as {@code client-fqdn} (RFC 8415 24).
+ */
 public final class OptionNames {
   private static final String REGISTRY =
       """

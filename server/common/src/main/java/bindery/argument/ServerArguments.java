@@ -130,7 +130,10 @@ public final class ServerArguments {
         .toList();
   }
 
-  /** Returns a hint if only the default server was tried. */
+  /**
+   * Returns a hint for when no server was reachable; empty unless only the default server was
+   * tried.
+   */
   public Optional<String> unreachableHint() {
     return servers.equals(List.of(new HostPort(DEFAULT_HOST, LeasequeryClient.PORT)))
         ? Optional.of(
@@ -143,7 +146,11 @@ public final class ServerArguments {
     return slack == null ? SLACK_DEFAULT : slack;
   }
 
-  /** Throws {@link IllegalArgumentException} if modes conflict or do not fit the servers. */
+  /**
+   * Returns the selected mode.
+   *
+   * @throws IllegalArgumentException if several are given, or the servers do not fit the mode
+   */
   public Mode mode() {
     if (servers.size() > Requestor.SERVERS_MAX) {
       throw new IllegalArgumentException(

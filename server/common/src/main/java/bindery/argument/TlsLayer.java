@@ -73,7 +73,10 @@ public final class TlsLayer implements SocketLayer {
     return root instanceof EOFException || root instanceof SocketException;
   }
 
-  /** Thrown when the node closes without giving a reason, as it also does if it has no TLS. */
+  /**
+   * Thrown when the node closes the connection before the handshake, giving no reason, as it also
+   * does without TLS.
+   */
   private static final class ClosedBeforeHandshakeException extends IOException {
     ClosedBeforeHandshakeException() {
       super(LeasequeryClient.CLOSED_AT_ONCE);

@@ -12,7 +12,12 @@ import java.util.function.Consumer;
 public final class CommandSuggester {
   private CommandSuggester() {}
 
-  /** Suggests a command line for a command group and the arguments that it did not match. */
+  /**
+   * Returns a suggested command line, if any.
+   *
+   * @param group the command as typed, without options
+   * @param unmatched the arguments that picocli could not match
+   */
   static Optional<String> suggest(String group, List<String> unmatched) {
     if (unmatched.isEmpty()) {
       return Optional.empty();

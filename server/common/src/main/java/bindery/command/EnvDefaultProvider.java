@@ -35,7 +35,10 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
     this.environment = environment;
   }
 
-  /** Applies to all options below {@code root}, and adds the variable names to their help. */
+  /**
+   * Installs this provider for all options below {@code root} and adds the variable names to their
+   * help.
+   */
   public void install(CommandLine root) {
     root.setDefaultValueProvider(this);
     addVariablesToHelp(root.getCommandSpec());
@@ -82,7 +85,11 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
     return value == null || value.isEmpty() ? null : value;
   }
 
-  /** Warns of {@code BINDERY_*} variables that are read neither here nor elsewhere: typos. */
+  /**
+   * Returns a warning for each unknown {@code BINDERY_*} variable, to catch typos.
+   *
+   * @param otherVariables variables that are read elsewhere
+   */
   public List<String> unknownVariableWarnings(CommandLine root, Set<String> otherVariables) {
     Set<String> known = new TreeSet<>(SCRIPT_VARIABLES);
     known.addAll(otherVariables);

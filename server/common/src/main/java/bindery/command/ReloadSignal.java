@@ -24,7 +24,11 @@ public final class ReloadSignal implements AutoCloseable {
   private final Runnable action;
   private @Nullable Object previousHandler;
 
-  /** Once started, each signal runs the action on a new thread. It must not block. */
+  /**
+   * Creates an inactive handler.
+   *
+   * @param action runs on a new thread for each signal; must be thread-safe and must not block
+   */
   public ReloadSignal(Runnable action) {
     this.action = action;
   }

@@ -10,7 +10,10 @@ import java.nio.channels.Pipe;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Records the first write error, which a {@code PrintWriter} would swallow. Not thread-safe. */
+/**
+ * Wraps standard output and records the first write error, whose cause a {@code PrintWriter} would
+ * swallow. Not thread-safe.
+ */
 public final class StandardOutput extends FilterOutputStream {
   private @Nullable IOException failure;
 

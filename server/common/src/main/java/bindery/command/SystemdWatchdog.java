@@ -34,7 +34,11 @@ public final class SystemdWatchdog implements AutoCloseable {
   private final BooleanSupplier isHealthy;
   private final List<String> notifyCommand;
 
-  /** Once started, runs the check on its own thread. A check that blocks counts as failed. */
+  /**
+   * Creates a watchdog without starting it.
+   *
+   * @param isHealthy called on the watchdog's own thread; may block, which counts as a failure
+   */
   public SystemdWatchdog(BooleanSupplier isHealthy) {
     this(isHealthy, NOTIFY);
   }

@@ -5,6 +5,10 @@ import java.io.IOException;
 /** Produces the HTTP response for a request. Called on any thread; may block. */
 @FunctionalInterface
 public interface PageProvider {
-  /** Returns the page or {@link PageResponse#NOT_FOUND}. A failure refers the client to the log. */
+  /**
+   * Returns the requested page, or {@link PageResponse#NOT_FOUND}.
+   *
+   * @throws IOException on failure; the client is referred to the log
+   */
   Page page(PageRequest request) throws IOException;
 }

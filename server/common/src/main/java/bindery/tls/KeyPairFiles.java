@@ -13,7 +13,12 @@ public record KeyPairFiles(Path certificate, Path key) {
   /** The contents of both files. The chain starts with the leaf. */
   public record Loaded(List<X509Certificate> chain, PrivateKey key) {}
 
-  /** Throws, naming the file, if one is unreadable or invalid, or the key does not match. */
+  /**
+   * Reads both files.
+   *
+   * @throws IOException if a file is unreadable or invalid, or the key does not match; the message
+   *     names the file
+   */
   public Loaded read() throws IOException {
     List<X509Certificate> chain = PemFile.read(certificate).certificates();
     PrivateKey privateKey = PemFile.read(key).key();

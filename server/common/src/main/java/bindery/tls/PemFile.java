@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads certificates, CRLs or a private key from the blocks of a PEM file. */
+/**
+ * Reads certificates, CRLs or a private key from a PEM file. Text outside the blocks is ignored.
+ */
 public final class PemFile {
   private static final int BYTES_MAX = 16 << 20; // a CRL of 300,000 certificates
   private static final Pattern BLOCK =
@@ -113,7 +115,11 @@ public final class PemFile {
     return BLOCK.matcher(text).results().anyMatch(block -> block.group(1).endsWith("CERTIFICATE"));
   }
 
-  /** Throws if there is no usable private key. The message never quotes the file's content. */
+  /**
+   * Returns the private key.
+   *
+   * @throws IOException if there is no usable one; the message never quotes the file's content
+   */
   public PrivateKey key() throws IOException {
     Matcher block = BLOCK.matcher(text);
     while (block.find()) {

@@ -30,7 +30,12 @@ final class ReloadingCrls {
 
   @GuardedBy("this") private boolean isOverdueLogged;
 
-  /** Reads the CRLs of these issuers. Without a file, nothing is revoked. */
+  /**
+   * Reads the file.
+   *
+   * @param file empty if nothing is revoked
+   * @param issuers the CAs whose CRLs are accepted
+   */
   ReloadingCrls(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
     this.file = file;
     this.issuers = issuers;

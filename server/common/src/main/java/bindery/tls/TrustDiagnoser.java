@@ -9,7 +9,10 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** Explains the common reasons why the JDK does not trust a certificate, with a remedy. */
+/**
+ * Explains the common reasons why a certificate is not trusted, with a remedy. The JDK makes the
+ * actual trust decision.
+ */
 final class TrustDiagnoser {
   private TrustDiagnoser() {}
 

@@ -47,7 +47,11 @@ final class DeclarationConverter {
     this.name = name;
   }
 
-  /** Throws if the file is not plain text. Call it for each new {@link DhcpdTokenizer}. */
+  /**
+   * Examines the start of the file; call it for each new {@link DhcpdTokenizer}.
+   *
+   * @throws IOException if the file is not plain text
+   */
   void begin(DhcpdTokenizer tokenizer) throws IOException {
     Optional<String> problem = tokenizer.signatureProblem();
     if (problem.isPresent()) {
@@ -68,7 +72,12 @@ final class DeclarationConverter {
         name, "it contains no declarations (expected a file such as dhcpd6.leases)");
   }
 
-  /** Returns null for a valid declaration without leases; throws for the wrong kind of file. */
+  /**
+   * Converts a declaration.
+   *
+   * @return null if it is valid and not about leases
+   * @throws IOException if the file is not a DHCPv6 lease file
+   */
   @Nullable FeedEntry convert(Declaration declaration) throws IOException {
     LineRange lines = lines(declaration.firstLine(), declaration.lastLine());
     String kind = declaration.name();

@@ -26,7 +26,12 @@ public final class DhcpdLeaseFileReader implements FeedInput {
     converter = new DeclarationConverter(path.toString());
   }
 
-  /** Reads up to the first lease, so that a wrong file is refused before anything is fed. */
+  /**
+   * Opens the file and reads up to its first lease, so that a wrong file is refused before anything
+   * is fed.
+   *
+   * @throws IOException if the file is missing, unreadable, or not a DHCPv6 lease file of dhcpd
+   */
   public static DhcpdLeaseFileReader open(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       throw new IOException(

@@ -164,7 +164,11 @@ final class DhcpdTokenizer implements Closeable {
     return line;
   }
 
-  /** Returns the next token, or null at the end of the file. */
+  /**
+   * Returns the next token, or null at the end of the file.
+   *
+   * @throws UnterminatedStringException if the file ends inside a string
+   */
   @Nullable Token next() throws IOException, UnterminatedStringException {
     skipWhitespace();
     if (lookahead == END) {

@@ -37,7 +37,11 @@ final class IaDeclarationParser {
     kind = tokens.get(0).isWord("ia-pd") ? LeaseKind.PREFIX : LeaseKind.ADDRESS;
   }
 
-  /** Parses in the byte order of the file's author. The DUID size is not validated. */
+  /**
+   * Parses the declaration. The DUID size is not validated.
+   *
+   * @param order the byte order of the machine that wrote the file
+   */
   static Exchange parse(Declaration declaration, ByteOrder order)
       throws MalformedDeclarationException {
     return new IaDeclarationParser(declaration).parse(order);

@@ -68,7 +68,12 @@ final class FailedRowTracker {
     isAfterCleanup = isCleanedUp;
   }
 
-  /** Ends a resync, complete if all rows were fed. Returns whether a new lease failed. */
+  /**
+   * Records the end of a resync.
+   *
+   * @param isComplete whether every row could be fed
+   * @return whether a lease failed that had not failed before
+   */
   synchronized boolean endResync(boolean isComplete) {
     isResyncing = false;
     if (isComplete) {

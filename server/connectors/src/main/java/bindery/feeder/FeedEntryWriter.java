@@ -15,7 +15,10 @@ import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and tracks entries and resync boundaries on a {@link FeedStream}. Not thread-safe. */
+/**
+ * Writes feed entries and resync boundaries to a {@link FeedStream}, and registers each with a
+ * {@link FeedTracker}. Not thread-safe.
+ */
 public final class FeedEntryWriter {
   private final FeedStream stream;
   private final FeedTracker tracker;
@@ -26,7 +29,12 @@ public final class FeedEntryWriter {
     this.tracker = tracker;
   }
 
-  /** Blocks like {@link FeedStream#put}. Returns an error for a malformed or oversized entry. */
+  /**
+   * Writes an entry, blocking while the stream's window is full.
+   *
+   * @return the error if the entry is malformed or too large, otherwise null
+   * @throws ApiException see {@link FeedStream#put}
+   */
   public @Nullable Malformed put(FeedEntry entry, EntryLocation location)
       throws ApiException, InterruptedException {
     var unusedSent = sendFollowUps();

@@ -35,7 +35,11 @@ final class FeedRetryPolicy {
     consecutiveFailures = 0;
   }
 
-  /** Returns a message if the session's opening or its next response is overdue, else null. */
+  /**
+   * Returns a timeout message if the awaited response is overdue, otherwise null.
+   *
+   * @param isOpened whether the server has opened the session
+   */
   @Nullable String timeoutMessage(boolean isOpened, long nowNanos) {
     Duration timeout = isOpened ? options.ackTimeout() : options.openTimeout();
     long share = options.giveUpAfter().toNanos() / serverCount;
@@ -66,7 +70,10 @@ final class FeedRetryPolicy {
     return !isPastDeadline(nowNanos);
   }
 
-  /** A single failure is normal, because nodes close connections after an hour. */
+  /**
+   * Returns whether several attempts in a row failed. One failure is normal, because nodes close
+   * connections after an hour.
+   */
   boolean hasFailedRepeatedly() {
     return consecutiveFailures > 1;
   }

@@ -59,7 +59,10 @@ public final class LeaseFileTailer {
 
   /** A periodic task that runs alongside the tailer on its own thread. */
   public interface BackgroundTask {
-    /** Returns the delay until the next run. An exception is logged and the task runs again. */
+    /**
+     * Runs the task once and returns the delay until the next run. An exception is logged and the
+     * task runs again.
+     */
     Duration runOnce() throws Exception;
 
     /** Returns whether this task allows feeding to start; polled until true. */

@@ -15,7 +15,11 @@ public interface LeaseJournal {
   /** Starts at the beginning; throws {@link NoSuchFileException} if there is no file yet. */
   Tail open() throws IOException;
 
-  /** Resumes after an entry that any process read earlier; it is a gap if that entry is gone. */
+  /**
+   * Resumes after an entry that was read earlier, possibly by another process.
+   *
+   * @throws GapException if that entry no longer exists
+   */
   Tail resume(FilePosition position) throws IOException, GapException;
 
   /**

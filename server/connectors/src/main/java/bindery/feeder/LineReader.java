@@ -12,7 +12,10 @@ import java.util.zip.CRC32;
  * reading again after end of stream. Closing it closes the stream. Not thread-safe.
  */
 public final class LineReader implements Closeable {
-  /** Longer lines are discarded. The largest relay data, 64 KiB in hex, needs a fifth of this. */
+  /**
+   * Longer lines are discarded. A row with the largest DHCPv6 relay data, 64 KiB in hexadecimal,
+   * needs a fifth of this.
+   */
   public static final int LINE_BYTES_MAX = 1 << 20;
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -41,7 +44,12 @@ public final class LineReader implements Closeable {
     this.lineNumber = lineNumber;
   }
 
-  /** Blocks for the next line; returns false at the end. The last may lack its line feed. */
+  /**
+   * Advances to the next line, which at the end of the stream may lack its line feed. Blocks until
+   * it is available.
+   *
+   * @return false at the end of the stream
+   */
   public boolean next() throws IOException {
     if (nextComplete()) {
       return true;

@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** Tracks for which time a tailer has read every row, to date new rows. Not thread-safe. */
+/**
+ * Tracks for which time a tailer has read every row, and so knows when a row was written. Not
+ * thread-safe.
+ */
 final class TailerCoverage {
   static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -19,7 +22,11 @@ final class TailerCoverage {
   private Instant lastEndOfFile = Instant.EPOCH;
   private Instant reported = Instant.EPOCH;
 
-  /** Serves one session. The rows of a new file can go unnoticed for one poll interval. */
+  /**
+   * Creates the tracker for one session.
+   *
+   * @param pollInterval for this long, the rows of a new file can go unnoticed
+   */
   TailerCoverage(CoverageSupport support, InstantSource clock, Duration pollInterval) {
     this.support = support;
     this.clock = clock;

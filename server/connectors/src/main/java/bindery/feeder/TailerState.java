@@ -85,7 +85,12 @@ final class TailerState {
     return gaps.get();
   }
 
-  /** The size of the files, and the lines that the tailer had read, when a full resync began. */
+  /**
+   * The start of a full resync.
+   *
+   * @param bytes the size of the files
+   * @param linesBefore the number of lines that the tailer had read before
+   */
   record ResyncStart(long bytes, long linesBefore) {}
 
   void beginResync(long bytes, long linesBefore) {

@@ -140,7 +140,12 @@ final class IncludeExpander {
     return 1 + (int) text.chars().limit(offset).filter(c -> c == '\n').count();
   }
 
-  /** Maps a line of the expanded top-level file, from 1, to its original file and line. */
+  /**
+   * Maps a line of the expanded text to its original file and line.
+   *
+   * @param file the top-level file
+   * @param line starting at 1
+   */
   static String locate(String text, String file, int line) {
     List<String> lines = text.lines().limit(line).toList();
     for (int i = lines.size() - 1; i >= 0; i--) {

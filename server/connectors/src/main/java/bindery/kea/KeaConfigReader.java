@@ -46,7 +46,12 @@ public final class KeaConfigReader {
     this.source = source;
   }
 
-  /** Reads the kea-dhcp6 configuration file of the server with this source name. */
+  /**
+   * Reads a configuration file.
+   *
+   * @param source the source name of this Kea server
+   * @throws KeaFormatException if the file is not a kea-dhcp6 configuration
+   */
   public static KeaConfigLinks read(Path file, String source)
       throws IOException, KeaFormatException {
     return read(new FileConfigProvider(file).read(), file.toString(), source);

@@ -38,7 +38,12 @@ public final class KeaLeaseFileReader implements FeedInput {
     this.bytesTotal = bytesTotal;
   }
 
-  /** Opens a lease file and its cleanup files, at least one, and checks their headers. */
+  /**
+   * Opens a lease file and its cleanup files, and reads their headers.
+   *
+   * @throws IOException if none exists or one cannot be read
+   * @throws KeaFormatException if one is not a DHCPv6 lease file
+   */
   public static KeaLeaseFileReader open(Path base) throws IOException, KeaFormatException {
     List<KeaLeaseFile> set = LeaseFileSet.open(base);
     try {

@@ -87,7 +87,11 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     }
   }
 
-  /** Resumes after an unchanged row in the lease file or in {@code .1}, or reports a gap. */
+  /**
+   * Resumes after a row that was read earlier, in the lease file or in {@code .1}.
+   *
+   * @throws GapException if neither is the file that was read, or the row has changed
+   */
   static KeaLeaseTail resume(
       Path base, FilePosition position, Duration interval, LongSupplier nanoClock)
       throws IOException, GapException {

@@ -50,7 +50,11 @@ public final class KeaLinkSync {
   private volatile List<String> keptLinks = List.of();
   private volatile boolean isReimportRequested;
 
-  /** Does not poll yet. The reporter receives a summary line for each import. */
+  /**
+   * Creates the sync without polling.
+   *
+   * @param reporter receives a summary line for each import
+   */
   public KeaLinkSync(
       KeaConfigProvider provider,
       String source,
@@ -86,7 +90,12 @@ public final class KeaLinkSync {
     return keptLinks;
   }
 
-  /** Imports a changed configuration. False means retry soon: the cluster or Kea is down. */
+  /**
+   * Imports the configuration if it has changed.
+   *
+   * @return false if the cluster is unreachable or Kea is not running, so the caller should retry
+   *     soon
+   */
   public boolean poll() throws InterruptedException {
     boolean isRetryDue =
         !(lastError.isEmpty() && refusedLinks.isEmpty() && keptLinks.isEmpty())

@@ -31,7 +31,11 @@ public final class KeaSettingsReader {
   private String serverVersion = "";
   private long fetchedNanos;
 
-  /** The fallback supplies the configuration while no control socket responds. */
+  /**
+   * Creates a reader.
+   *
+   * @param fallback supplies the configuration while no control socket responds
+   */
   public KeaSettingsReader(
       Optional<Path> controlSocket,
       Optional<KeaConfigProvider> fallback,

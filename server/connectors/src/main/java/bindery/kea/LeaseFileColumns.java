@@ -67,7 +67,12 @@ final class LeaseFileColumns {
     requiredCount = REQUIRED_COLUMNS.stream().mapToInt(this::indexOf).max().orElseThrow() + 1;
   }
 
-  /** Throws, naming the location, if a required column is missing or one appears twice. */
+  /**
+   * Parses a header line.
+   *
+   * @param location the location to report in errors
+   * @throws KeaFormatException if a required column is missing or a column appears twice
+   */
   static LeaseFileColumns parseHeader(String location, String header) throws KeaFormatException {
     List<String> names = List.of(header.split(",", -1));
     List<String> missing = new ArrayList<>(REQUIRED_COLUMNS);
@@ -137,7 +142,11 @@ final class LeaseFileColumns {
     return new LeaseRowCells(this, row, starts, cells);
   }
 
-  /** Splits only the columns that every version has, which precede the long ones. */
+  /**
+   * Splits a row only as far as the columns that every version has, which precede the long ones.
+   *
+   * @throws MalformedLeaseException if the row ends before
+   */
   LeaseRowCells splitRequired(byte[] row) throws MalformedLeaseException {
     int[] starts = new int[requiredCount + 1];
     int cells = findCells(row, starts, requiredCount);

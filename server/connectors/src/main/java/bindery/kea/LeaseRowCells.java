@@ -18,7 +18,11 @@ final class LeaseRowCells {
   private final int[] starts;
   private final int count;
 
-  /** Does not copy the row. {@code starts} has the index of each cell, and of one more. */
+  /**
+   * Wraps a row without copying it.
+   *
+   * @param starts the index at which each cell starts, and at which one more would start
+   */
   LeaseRowCells(LeaseFileColumns columns, byte[] row, int[] starts, int count) {
     this.columns = columns;
     this.row = row;

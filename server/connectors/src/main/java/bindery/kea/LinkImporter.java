@@ -115,7 +115,10 @@ public final class LinkImporter {
     }
   }
 
-  /** Matches the links to a configuration. An incomplete configuration only adds and moves. */
+  /**
+   * Updates the cluster's links to match a configuration. One with skipped or missing parts only
+   * adds and moves.
+   */
   public Result apply(KeaConfigLinks config, String source)
       throws ApiException, InterruptedException {
     return apply(config.links(), config.problems().isEmpty() && !config.hasConfigBackend(), source);

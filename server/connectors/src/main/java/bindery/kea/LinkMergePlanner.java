@@ -80,7 +80,12 @@ public final class LinkMergePlanner {
   /** A put or deletion of one link, based on a stored version, which is 0 for a new link. */
   public record Change(Link link, long storedVersion, boolean isDeletion) {}
 
-  /** Unless the links are all that the server has, nothing is removed for being absent. */
+  /**
+   * Plans the changes.
+   *
+   * @param isComplete false if the server may have more than {@code links}, so that nothing is
+   *     removed for being absent
+   */
   public static Plan plan(
       List<KeaLink> links, boolean isComplete, String source, List<Link> stored) {
     return plan(links, isComplete, source, stored, Set.of());

@@ -32,7 +32,12 @@ final class RelayInfoParser {
 
   private RelayInfoParser() {}
 
-  /** Returns the relays, if any, of an unescaped JSON user context, outermost first. */
+  /**
+   * Returns the relays, outermost first; empty if the context is absent or has none.
+   *
+   * @param json the unescaped JSON text
+   * @throws MalformedLeaseException if the text is not a JSON object or the relays are invalid
+   */
   static List<RelayHop> relays(byte[] json) throws MalformedLeaseException {
     if (json.length == 0) {
       return List.of();

@@ -46,7 +46,12 @@ public final class ServerConfigProvider implements KeaConfigProvider {
     JsonNode fetch() throws IOException, InterruptedException;
   }
 
-  /** Messages call Kea by {@code name}, and add the advice to a refusal in parentheses. */
+  /**
+   * Creates a provider.
+   *
+   * @param name Kea's address, for messages
+   * @param advice the remedy to append to a refusal, in parentheses
+   */
   public ServerConfigProvider(String name, Fetcher fetcher, String advice, LongSupplier nanoClock) {
     this.name = name;
     this.fetcher = fetcher;

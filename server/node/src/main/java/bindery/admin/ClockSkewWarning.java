@@ -8,7 +8,11 @@ import java.util.Optional;
 final class ClockSkewWarning {
   private ClockSkewWarning() {}
 
-  /** Returns a warning if the node's clock minus the members' median is not acceptable. */
+  /**
+   * Returns the warning, or empty if the offset is acceptable.
+   *
+   * @param offsetMillis the node's clock minus the median of the members' clocks
+   */
   static Optional<String> forOffset(long offsetMillis) {
     return ReplicaStatus.isClockSkewed(offsetMillis)
         ? Optional.of(

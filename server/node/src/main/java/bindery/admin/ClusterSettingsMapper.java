@@ -56,7 +56,11 @@ final class ClusterSettingsMapper {
     return warnings;
   }
 
-  /** Throws {@link IllegalArgumentException} for an empty request or a value out of range. */
+  /**
+   * Validates and converts a request.
+   *
+   * @throws IllegalArgumentException if it is empty or a value is out of range
+   */
   static Settings fromRequest(SetSettingsRequest request) {
     Settings.Builder settings = Settings.newBuilder();
     if (request.hasRetainEndedSeconds()) {

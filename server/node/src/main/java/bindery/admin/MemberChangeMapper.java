@@ -14,7 +14,11 @@ import io.grpc.Status;
 final class MemberChangeMapper {
   private MemberChangeMapper() {}
 
-  /** Throws an {@link IllegalArgumentException} that names a missing or malformed field. */
+  /**
+   * Validates and converts the request.
+   *
+   * @throws IllegalArgumentException naming the missing or malformed field and what was expected
+   */
   static MemberChange fromRequest(ChangeMembersRequest request) {
     return switch (request.getChangeCase()) {
       case ADD ->
@@ -51,7 +55,9 @@ final class MemberChangeMapper {
     return HostPort.parse(member.getRaftAddress()).toString();
   }
 
-  /** Having no leader gets its own status code, because nothing was changed. */
+  /**
+   * Maps a failure to a status. Having no leader gets its own code, because nothing was changed.
+   */
   static Status toStatus(Throwable failure) {
     return FutureFailure.cause(failure) instanceof ProposalException refused
             && refused.kind() == ProposalException.Kind.NO_LEADER

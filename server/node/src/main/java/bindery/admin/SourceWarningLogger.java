@@ -67,7 +67,11 @@ public final class SourceWarningLogger implements AutoCloseable {
     }
   }
 
-  /** Logs what has changed, at this time of the monotonic clock. */
+  /**
+   * Logs what has changed.
+   *
+   * @param nanos the current monotonic time
+   */
   void update(List<SourceWarning> warnings, long nanos) {
     Set<WarningKey> active = new HashSet<>();
     for (SourceWarning warning : warnings) {

@@ -48,7 +48,11 @@ public final class ConsoleAccess {
 
   private final Optional<CertificateAuthenticator> authenticator;
 
-  /** The authenticator is empty if the cluster does not use TLS. */
+  /**
+   * Creates the rules of one node.
+   *
+   * @param authenticator empty if the cluster does not use TLS
+   */
   public ConsoleAccess(Optional<CertificateAuthenticator> authenticator) {
     this.authenticator = authenticator;
   }

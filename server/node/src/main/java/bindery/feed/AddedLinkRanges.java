@@ -24,7 +24,12 @@ import java.util.TreeSet;
 final class AddedLinkRanges {
   private final PrefixCover added;
 
-  /** Compares two versions of one of the links. A new link's existing version has no ranges. */
+  /**
+   * Compares two versions of a link.
+   *
+   * @param existing the current version; without ranges if the link is new
+   * @param links all existing links
+   */
   AddedLinkRanges(Link existing, Link updated, List<Link> links) {
     Set<Prefix> pools = new HashSet<>(updated.getPoolsList());
     existing.getPoolsList().forEach(pools::remove);

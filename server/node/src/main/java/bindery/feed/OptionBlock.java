@@ -59,7 +59,12 @@ record OptionBlock(List<Option> options, Optional<String> error) {
     }
   }
 
-  /** Reads all options; throws with that reason and field name if one is truncated. */
+  /**
+   * Reads options up to the last octet.
+   *
+   * @param field the field name for the message
+   * @throws InvalidItemException with {@code reason} if an option is truncated
+   */
   static OptionBlock parse(ByteString octets, RejectReason reason, String field)
       throws InvalidItemException {
     OptionBlock block = read(octets);

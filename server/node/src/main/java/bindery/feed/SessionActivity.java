@@ -22,7 +22,12 @@ final class SessionActivity {
   // A feeder that has had nothing to send for this long has caught up.
   private static final Duration LAG_LIFETIME = Duration.ofSeconds(5);
 
-  /** A batch, with the feeder's reported lag and the value of {@code receivedLeases} after it. */
+  /**
+   * A batch that this node has received.
+   *
+   * @param leasesAfter the value of {@code receivedLeases} after it
+   * @param lagMillis the lag that the feeder reported with it
+   */
   private record Received(long leasesAfter, long lagMillis, long receivedNanos) {
     long lagMillisAt(long nowNanos) {
       return lagMillis + TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - receivedNanos));

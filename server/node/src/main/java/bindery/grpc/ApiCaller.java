@@ -39,7 +39,12 @@ public record ApiCaller(Optional<CertificatePrincipal> principal, Consumer<Strin
         .map(CertificatePrincipal::sources);
   }
 
-  /** Logs and returns a denial: the caller "is not allowed to" do the action. */
+  /**
+   * Logs a denial and returns its status.
+   *
+   * @param action the action, to follow "is not allowed to"
+   * @param expected what would be allowed
+   */
   public Status deny(String action, String expected) {
     String reason =
         principal.map(CertificatePrincipal::toString).orElse("an anonymous client")

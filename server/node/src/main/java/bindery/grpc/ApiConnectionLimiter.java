@@ -43,7 +43,10 @@ final class ApiConnectionLimiter {
     this.limit = limit;
   }
 
-  /** Each feeder may use a second connection for other calls, and commands need some too. */
+  /**
+   * Returns the limit for a number of feed streams: each feeder may use a second connection for
+   * other calls, and commands need some.
+   */
   static int limitFor(int streams) {
     return 2 * streams + COMMANDS_MAX;
   }

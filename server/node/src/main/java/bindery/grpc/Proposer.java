@@ -12,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
  */
 @FunctionalInterface
 public interface Proposer {
-  /** Does not block. Completes with the applied result, or a {@code ProposalException}. */
+  /**
+   * Proposes a command without blocking. The future holds the result of applying it, or fails with
+   * a {@code ProposalException}.
+   */
   CompletableFuture<Result> propose(Command command);
 }

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class UnaryProposal {
   private UnaryProposal() {}
 
-  /** Proposes without blocking, and completes the call with the refusal or the response. */
+  /**
+   * Proposes the command and completes the call. Does not block.
+   *
+   * @param toResponse builds the response from a result that is not a refusal
+   */
   public static <T> void propose(
       Proposer proposer,
       Command.Builder command,

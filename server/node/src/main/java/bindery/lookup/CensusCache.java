@@ -22,7 +22,11 @@ final class CensusCache {
   private final ReentrantLock refreshLock = new ReentrantLock();
   private volatile @Nullable Entry last;
 
-  /** A snapshot's census and summary. The scan time excludes the wait for other scans. */
+  /**
+   * A census, with the description of the snapshot that was counted.
+   *
+   * @param scanNanos the duration of the scan, without the wait for other scans
+   */
   record Count(BindingCensus census, LookupSummary summary, long scanNanos) {}
 
   private record Entry(Count count, long validUntilNanos) {

@@ -25,7 +25,12 @@ final class ClientIdentifiers {
   private final Optional<Bytes> modem;
   private final List<RelayHop> hops;
 
-  /** Takes the server's hardware address and OPTION_LQ_RELAY_DATA's data; both may be empty. */
+  /**
+   * Parses the relay data.
+   *
+   * @param hardwareAddress as reported by the server; may be empty
+   * @param relayData the data of OPTION_LQ_RELAY_DATA; may be empty
+   */
   ClientIdentifiers(Duid client, Bytes hardwareAddress, Bytes relayData) {
     this.client = client;
     this.hardwareAddress = hardwareAddress;

@@ -105,7 +105,11 @@ final class HistoryReport {
     return List.copyOf(ended.values());
   }
 
-  /** Fills all fields but the subject's; throws {@link LookupException} for an invalid request. */
+  /**
+   * Answers the request, except for the fields that name its subject.
+   *
+   * @throws LookupException if it is invalid
+   */
   LeaseHistoryResponse.Builder build(LeaseHistoryRequest request, TimelineSource source) {
     Range range = parseRange(request);
     LeaseTimeline timeline = source.read(range.from(), range.to());

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds current and past leases for one lookup, and records which interpretations matched. */
+/**
+ * Finds the current and past leases for all interpretations of one value, and remembers which of
+ * them matched. Serves one lookup.
+ */
 final class LeaseSearch {
   private final List<SearchKey> keys;
   private final Set<SearchKey> matched = new HashSet<>();

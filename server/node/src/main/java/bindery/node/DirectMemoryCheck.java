@@ -26,7 +26,11 @@ public final class DirectMemoryCheck {
     return configured == 0 ? Runtime.getRuntime().maxMemory() : configured;
   }
 
-  /** Returns an error message if the answers alone may exceed the direct memory limit. */
+  /**
+   * Returns an error message if the answers alone may exceed the direct memory.
+   *
+   * @param directBytes the direct memory limit in bytes
+   */
   public static Optional<String> findError(long directBytes, LeasequeryLimits limits) {
     return limits.maxPageMemoryBytes() > directBytes
         ? Optional.of(shortageMessage(directBytes, limits))

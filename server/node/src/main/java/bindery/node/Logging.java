@@ -28,7 +28,10 @@ public final class Logging {
     SLF4JBridgeHandler.install();
   }
 
-  /** Logs INFO events and uncaught exceptions, limits repeats, and buffers recent events. */
+  /**
+   * Enables a node's logging: INFO level, rate-limited repeats, a buffer of recent events, and
+   * logging of uncaught exceptions.
+   */
   public static void enableNodeLogging(LogFormat format) {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) ->

@@ -49,7 +49,12 @@ final class OutOfMemoryDetector extends TurboFilter implements AutoCloseable {
     this.onShortage = onShortage;
   }
 
-  /** Starts probing. The callback gets cause and remedy, maybe repeatedly, and should exit. */
+  /**
+   * Starts probing.
+   *
+   * @param onShortage receives the cause and the remedy, possibly more than once; it should exit
+   *     the process
+   */
   static OutOfMemoryDetector start(Consumer<String> onShortage) {
     OutOfMemoryDetector detector = new OutOfMemoryDetector(onShortage);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {

@@ -328,7 +328,9 @@ public final class ActiveAnswer implements AutoCloseable {
     return true;
   }
 
-  /** Writes the status once all bindings found are sent; returns false if the page is full. */
+  /**
+   * Writes the catch-up status once all bindings found are sent; returns false if the page is full.
+   */
   private boolean writeCatchUpStatus(byte[] page) {
     Status catchUpStatus = isReporting() ? null : catchUp.statusToSend();
     if (catchUpStatus == null) {

@@ -313,7 +313,10 @@ public final class Answer implements AutoCloseable {
     return bindings;
   }
 
-  /** Returns the selector of a full answer; empty for a refusal or a time window. */
+  /**
+   * Returns the selector if the answer covers all its live bindings; empty for a refusal or a time
+   * window.
+   */
   public Optional<BindingSelector> fullScanSelector() {
     return plan instanceof AnswerPlan.Scan scan && window.isUnbounded()
         ? Optional.of(scan.selector())

@@ -31,7 +31,11 @@ final class BaseTimeTracker {
     millis = Math.max(millis, reachedMillis);
   }
 
-  /** Returns where to rescan from, if no change before {@code overrunMillis} was dropped. */
+  /**
+   * Returns the time from which to scan after an overrun.
+   *
+   * @param overrunMillis no change before this time was dropped
+   */
   long rescanStart(long overrunMillis) {
     return isAllSent ? overrunMillis : Math.min(millis, overrunMillis);
   }

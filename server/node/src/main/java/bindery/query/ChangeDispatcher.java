@@ -62,7 +62,11 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
     reachedMillis = Math.max(reachedMillis, timeMillis);
   }
 
-  /** Subscribes an answer to the changes after the returned cluster time, in Unix milliseconds. */
+  /**
+   * Subscribes an answer.
+   *
+   * @return the cluster time after which it receives changes, in milliseconds since 1970
+   */
   long add(ActiveAnswer answer, BindingSelector selector) {
     synchronized (dispatchLock) {
       index.add(answer, selector);

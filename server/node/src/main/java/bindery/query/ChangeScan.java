@@ -44,7 +44,12 @@ final class ChangeScan implements AutoCloseable {
   private @Nullable HistoryCursor history;
   private @Nullable String missingReason;
 
-  /** Takes ownership of the view. {@code since} is in seconds since 2000, inclusive. */
+  /**
+   * Starts a scan.
+   *
+   * @param view closed by this scan
+   * @param since seconds since 2000, inclusive
+   */
   ChangeScan(StoreView view, Subscription subscription, long since) {
     this.view = view;
     this.subscription = subscription;

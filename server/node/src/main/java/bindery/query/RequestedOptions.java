@@ -57,7 +57,12 @@ final class RequestedOptions {
     this.wantsRelayData = wantsRelayData;
   }
 
-  /** Selects the ORO's codes, which may be unordered and repeated, except sensitive ones. */
+  /**
+   * Creates the selection.
+   *
+   * @param requested the codes of the ORO, in any order, repeats allowed
+   * @param sensitive codes that are never returned
+   */
   static RequestedOptions of(Collection<Integer> requested, Set<Integer> sensitive) {
     BitSet codes = new BitSet();
     boolean wantsRelayData = false;
@@ -82,7 +87,11 @@ final class RequestedOptions {
     return !codes.isEmpty();
   }
 
-  /** Removes unselected encoded options from the array's start; returns the bytes that remain. */
+  /**
+   * Removes the unselected options in place and returns the remaining size in bytes.
+   *
+   * @param options consecutive encoded options, from the start of the array
+   */
   int filterInPlace(byte[] options, int size) {
     int kept = 0;
     int at = 0;

@@ -11,7 +11,10 @@ record TimeWindow(long first, long last) {
     return new TimeWindow(start.orElse(Long.MIN_VALUE), end.orElse(Long.MAX_VALUE));
   }
 
-  /** A start time implies that the requestor knows the earlier state. */
+  /**
+   * Returns true if there is a start time, which implies that the requestor knows the earlier
+   * state.
+   */
   boolean hasStart() {
     return first != Long.MIN_VALUE;
   }

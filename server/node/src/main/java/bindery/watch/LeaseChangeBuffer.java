@@ -42,7 +42,11 @@ final class LeaseChangeBuffer implements ChangeListener {
     }
   }
 
-  /** One entry's effect on a lease, with the previous revision's cluster time in Unix ms. */
+  /**
+   * The effect of one log entry on one lease.
+   *
+   * @param beforeMillis the cluster time of the previous revision, in Unix milliseconds
+   */
   record Change(
       long revision,
       long beforeMillis,
@@ -184,7 +188,11 @@ final class LeaseChangeBuffer implements ChangeListener {
     return effective;
   }
 
-  /** Returns the position of the first change after a revision, if all are still buffered. */
+  /**
+   * Returns the position of the first change after a revision.
+   *
+   * @throws CompactedException if some of those changes are no longer buffered
+   */
   synchronized long positionAfter(long requested) throws CompactedException {
     if (requested < compactedTo) {
       throw new CompactedException(requested, compactedTo);

@@ -26,7 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one Watch call on its own thread: current leases if requested, then each change. */
+/**
+ * Serves one gRPC Watch call: sends the current leases if requested, then each change, with flow
+ * control. Runs on its own thread.
+ */
 final class WatchStream {
   private static final int CHANGES_PER_RESPONSE = 200;
   // Limits how long the pinned snapshot can block cleanup.

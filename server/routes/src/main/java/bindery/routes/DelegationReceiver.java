@@ -38,7 +38,11 @@ interface DelegationReceiver {
   /** Receives a change from the subscription of one subject. */
   void onChange(QuerySubject subject, ClientData data);
 
-  /** Receives a change from the subscription to all bindings, with its subject if it shows one. */
+  /**
+   * Receives a change from the subscription to all bindings.
+   *
+   * @param subject empty if the binding belongs to no subject, as far as its data shows
+   */
   void onSharedChange(Optional<QuerySubject> subject, ClientData data);
 
   /** Returns and clears the subjects whose changes were contradictory and need a bulk query. */

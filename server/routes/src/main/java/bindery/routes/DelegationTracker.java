@@ -38,7 +38,12 @@ final class DelegationTracker implements DelegationReceiver {
 
   @GuardedBy("this") private long recomputedNanos;
 
-  /** Runs the callback whenever the plan may have changed. The clock must be monotonic. */
+  /**
+   * Creates a tracker that has received nothing yet.
+   *
+   * @param onPlanChanged runs when the plan may have changed
+   * @param nanos a monotonic clock
+   */
   DelegationTracker(
       RoutePlan plan, DelegationTable table, Runnable onPlanChanged, LongSupplier nanos) {
     this.plan = plan;

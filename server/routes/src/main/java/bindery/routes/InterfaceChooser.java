@@ -44,7 +44,11 @@ final class InterfaceChooser {
 
   record None(String reason) implements Choice {}
 
-  /** Takes the hop that this host added, or else the one on the client's link. */
+  /**
+   * Creates the chooser for one client.
+   *
+   * @param isOwnHop true if this host added the hop; otherwise it is the one on the client's link
+   */
   InterfaceChooser(InterfaceSnapshot host, Hop hop, boolean isOwnHop) {
     this.host = host;
     this.hop = hop;

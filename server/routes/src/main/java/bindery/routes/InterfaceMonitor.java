@@ -41,7 +41,12 @@ final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
   private long confirmedNanos;
   private long listDurationNanos;
 
-  /** Starts empty. The fingerprint cheaply reveals most changes; the clock is monotonic. */
+  /**
+   * Creates an empty snapshot.
+   *
+   * @param fingerprint returns another number after most changes, cheaply
+   * @param nanos a monotonic clock
+   */
   InterfaceMonitor(
       Reader<List<HostInterface>> devices, Reader<Integer> fingerprint, LongSupplier nanos) {
     this.devices = devices;

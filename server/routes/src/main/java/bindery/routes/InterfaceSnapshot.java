@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Holds this host's network interfaces, by name, index and link-address. Immutable. */
+/**
+ * Holds an immutable snapshot of this host's network interfaces, and finds the interface for a
+ * name, an index or a link-address.
+ */
 final class InterfaceSnapshot {
   private final List<HostInterface> devices;
   private final Map<String, HostInterface> byName = new HashMap<>();
@@ -45,7 +48,11 @@ final class InterfaceSnapshot {
     }
   }
 
-  /** Follows a snapshot that was last known to be current in that second. */
+  /**
+   * Creates the snapshot that follows another.
+   *
+   * @param second when the previous snapshot was last known to be current
+   */
   InterfaceSnapshot(List<HostInterface> devices, InterfaceSnapshot previous, long second) {
     this(devices);
     previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
@@ -126,11 +133,15 @@ final class InterfaceSnapshot {
         : findByNameId(interfaceId).or(() -> findByIndexId(interfaceId));
   }
 
+  /** Returns the interface whose name is this Interface-ID. */
   Optional<HostInterface> findByNameId(Bytes interfaceId) {
     return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
   }
 
-  /** Reads the Interface-ID as an interface index in host byte order, as dhcrelay sends it. */
+  /**
+   * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
+   * it.
+   */
   private Optional<HostInterface> findByIndexId(Bytes interfaceId) {
     if (interfaceId.size() != Integer.BYTES) {
       return Optional.empty();
@@ -139,7 +150,11 @@ final class InterfaceSnapshot {
     return Optional.ofNullable(byIndex.get(index));
   }
 
-  /** Returns an address by which to query each network of one interface, or of all. */
+  /**
+   * Returns one address of each connected network, by which its link can be queried.
+   *
+   * @param only restricts the result to this interface; empty for all interfaces
+   */
   List<Ipv6Address> links(Optional<String> only) {
     Set<Ipv6Prefix> seen = new HashSet<>();
     return devices.stream()

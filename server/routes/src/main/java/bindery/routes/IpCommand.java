@@ -85,7 +85,11 @@ record IpCommand(List<String> commandPrefix) {
     }
   }
 
-  /** Runs a listing command and parses its output. Errors use the description of its objects. */
+  /**
+   * Runs a listing command and parses its output.
+   *
+   * @param description names the listed objects in an error message
+   */
   void list(String description, Parser parser, String... arguments) throws IOException {
     Process process = start(arguments);
     CompletableFuture<IpBatchErrors> errors = readErrors(process);

@@ -45,7 +45,12 @@ final class KernelRouteSync {
     warningLimit = new LineLimit(5, Duration.ofMinutes(10), nanos);
   }
 
-  /** Submits all pending changes to the kernel. If it returns false, a later call retries. */
+  /**
+   * Submits all pending changes to the kernel.
+   *
+   * @return false if that failed; a later call retries
+   * @throws RoutesForbiddenException if this process may not change routes
+   */
   boolean sync() throws RoutesForbiddenException {
     if (hasFailed && nanos.getAsLong() - readNanos < RETRY_NANOS) {
       return false;

@@ -4,7 +4,11 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.wire.QueryKey;
 
-/** Identifies the link or relay-ID that a query searches for. A relay-ID has link {@code ::}. */
+/**
+ * Identifies the link or relay-ID that one of a relay's queries searches for.
+ *
+ * @param link {@code ::} for a relay-ID
+ */
 record QuerySubject(QueryKey key, Ipv6Address link) {
   static QuerySubject ofLink(Ipv6Address link) {
     return new QuerySubject(new QueryKey.ByLink(), link);

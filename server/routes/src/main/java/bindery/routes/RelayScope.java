@@ -27,7 +27,11 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
     links = List.copyOf(links);
   }
 
-  /** Returns the subjects to query, in order. The device is given if all clients share one. */
+  /**
+   * Returns the subjects to query, in order.
+   *
+   * @param device the interface of all clients; empty if there are several
+   */
   Set<QuerySubject> subjects(InterfaceSnapshot host, Optional<String> device) {
     Set<QuerySubject> subjects = new LinkedHashSet<>();
     relays.forEach(relay -> subjects.add(QuerySubject.ofRelay(relay)));

@@ -62,7 +62,11 @@ final class RelaySubscriptions implements AutoCloseable {
 
   @GuardedBy("this") private boolean isClosed;
 
-  /** Takes at least one server, in order of preference. Does not subscribe yet. */
+  /**
+   * Creates an instance without subscriptions.
+   *
+   * @param servers at least one, in order of preference
+   */
   RelaySubscriptions(
       List<HostPort> servers,
       ClientOptions options,
@@ -125,7 +129,11 @@ final class RelaySubscriptions implements AutoCloseable {
     return found;
   }
 
-  /** Starts the missing subscriptions of subjects just queried, from their answers' base-time. */
+  /**
+   * Starts the missing subscriptions of subjects that were just queried.
+   *
+   * @param since the base-time of their answers
+   */
   synchronized void start(Set<QuerySubject> queried, long since) {
     if (isShared && !queried.containsAll(subjects)) {
       return;

@@ -32,7 +32,11 @@ public final class RouteCalculator {
   private final @Nullable NamedLinks queriedLinks;
 
   public interface Receiver {
-    /** The lifetime is in remaining seconds, 1..4294967295; the maximum means infinite. */
+    /**
+     * Receives a route.
+     *
+     * @param validLifetime remaining seconds, 1..4294967295; the maximum means infinite
+     */
     void route(Route route, long validLifetime);
 
     void skipped(LeaseKey prefix, String reason);
@@ -42,7 +46,11 @@ public final class RouteCalculator {
 
   record Routed(Route route, long expiry) implements Result {}
 
-  /** No route. An unlocated binding has no usable client location. */
+  /**
+   * No route.
+   *
+   * @param isUnlocated whether the binding has no usable client location
+   */
   record Skipped(String reason, boolean isUnlocated) implements Result {
     Skipped(String reason) {
       this(reason, false);

@@ -49,7 +49,12 @@ public record RouteOptions(
   private static final Duration POLL_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL_MAX = Duration.ofDays(1);
 
-  /** Throws an {@link IllegalArgumentException} that names an option that is out of range. */
+  /**
+   * Copies the list and checks the ranges.
+   *
+   * @throws IllegalArgumentException if a value is out of range; the message names the command-line
+   *     option
+   */
   public RouteOptions {
     servers = List.copyOf(servers);
     check("--proto", protocol, PROTOCOL_MIN, PROTOCOL_MAX);

@@ -35,7 +35,9 @@ final class RoutePlan {
   /** The expiry of a permanent route. */
   private static final int NEVER = Integer.MAX_VALUE;
 
-  /** Expiries this close are equal: servers report whole seconds from the time of the answer. */
+  /**
+   * Expiries this close count as equal: servers report whole seconds from the time of the answer.
+   */
   private static final int SLACK_SECONDS = 3;
 
   // Linux caps the expiry that it reports at 2^31 hundredths of a second.
@@ -215,7 +217,9 @@ final class RoutePlan {
     return row >= 0;
   }
 
-  /** Notes that a complete answer lacks a prefix, for {@link #removeMissing}. */
+  /**
+   * Notes that a complete answer lacks a prefix; {@link #removeMissing} decides about its route.
+   */
   synchronized void markMissing(Ipv6Prefix prefix) {
     int row = table.find(prefix);
     if (row >= 0) {
@@ -329,7 +333,11 @@ final class RoutePlan {
         > SLACK_SECONDS;
   }
 
-  /** Takes up to {@code count} changes, which count as applied until {@link #markRefused}. */
+  /**
+   * Takes pending changes. They count as applied unless {@link #markRefused} is called.
+   *
+   * @return at most {@code count} changes; empty if none is left
+   */
   synchronized List<RouteChange> takeChanges(int count) {
     int now = seconds.getAsInt();
     List<RouteChange> changes = new ArrayList<>();

@@ -30,7 +30,10 @@ public record LevelUpgrade(
     obstacles = List.copyOf(obstacles);
   }
 
-  /** Reads the local store, so the caller must have passed a read barrier. */
+  /**
+   * Attempts the upgrade. The caller must have passed a read barrier, since the local store is
+   * read.
+   */
   static CompletableFuture<LevelUpgrade> attempt(ReplicaAssembly parts) {
     int supported = parts.store.levelSupported();
     int current;

@@ -4,7 +4,10 @@ import bindery.log.v1.Source;
 import bindery.model.DhcpTime;
 import java.util.List;
 
-/** Describes unexpired leases that are newer in the cluster than in a feeder's last resync. */
+/**
+ * Describes unexpired leases of which the cluster kept a newer version than a feeder's last resync
+ * had.
+ */
 public record DifferingLeases(String feeder, long count, String example) {
   public static List<DifferingLeases> findAll(StoreView view, Source source) {
     long now = view.clusterTime().second();

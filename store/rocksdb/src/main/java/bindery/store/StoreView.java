@@ -328,7 +328,10 @@ public final class StoreView implements AutoCloseable {
     return checkOpen().get(MetaKey.CARRIED_REMOTE_ID) != null;
   }
 
-  /** Returns this node's diagnostics, from the live store but with this snapshot's links. */
+  /**
+   * Returns this node's diagnostics for a source. They reflect the live store, but use this
+   * snapshot's links.
+   */
   public synchronized SourceObservation observation(Source source) {
     LinkResolver links = new LinkResolver(checkOpen().topology(), List::of, rules());
     links.registerSource(source.getId(), source.getName());

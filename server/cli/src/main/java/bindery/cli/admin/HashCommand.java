@@ -23,7 +23,9 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code bindery hash}, which checks that the nodes hold identical data. */
+/**
+ * Implements {@code bindery hash}, which checks that the nodes hold identical data at one revision.
+ */
 @Command(
     name = "hash",
     description = {

@@ -21,7 +21,10 @@ import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code bindery health}, which checks that each node can write and read. */
+/**
+ * Implements {@code bindery health}, which checks that each node can commit a log entry and read
+ * from its store.
+ */
 @Command(
     name = "health",
     description = {

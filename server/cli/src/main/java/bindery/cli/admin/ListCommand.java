@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 
-/** Makes one API call for a {@code list} command, and prints a table or JSON lines. */
+/**
+ * Base class of the {@code list} commands, which make one API call and print the response as a
+ * table or JSON lines.
+ *
+ * @param <T> the response type
+ */
 abstract class ListCommand<T> extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();

@@ -18,7 +18,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements the {@code bindery source} subcommands that change a source. */
+/**
+ * Implements the commands of {@code bindery source} that approve a held sweep, or remove a source
+ * or a feeder.
+ */
 public abstract sealed class SourceCommands extends BaseCommand {
 
   @Mixin private ApiArguments api = new ApiArguments();

@@ -12,7 +12,10 @@ import bindery.v1.FinalizeUpgradeResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code bindery upgrade finalize}, which raises the cluster level. */
+/**
+ * Implements {@code bindery upgrade finalize}, which raises the cluster level after all nodes have
+ * been upgraded.
+ */
 @Command(
     name = "finalize",
     description = {

@@ -12,7 +12,11 @@ public final class ApiErrors {
     return of(e, "");
   }
 
-  /** Converts a failed change; {@code checkCommand} shows the user whether it was applied. */
+  /**
+   * Converts a failed API call that changes state.
+   *
+   * @param checkCommand the command that shows whether the change was applied
+   */
   public static CommandException ofChange(ApiException e, String checkCommand) {
     return of(
         e, e.kind() == ApiException.Kind.UNKNOWN_OUTCOME ? " (see: " + checkCommand + ")" : "");

@@ -144,7 +144,13 @@ final class CertificateAuthority {
     }
   }
 
-  /** Signs a CRL (RFC 5280 5) with the previous entries and the serials not yet listed. */
+  /**
+   * Signs a CRL (RFC 5280 5).
+   *
+   * @param previous the previous CRL, whose entries are kept; empty for the first
+   * @param serials the serial numbers to add; those already listed are ignored
+   * @param nextUpdate the CRL's nextUpdate time
+   */
   X509CRL signCrl(
       Optional<X509CRL> previous, Collection<BigInteger> serials, Instant now, Instant nextUpdate)
       throws IOException {

@@ -138,7 +138,12 @@ public final class FeedKeaCsvCommand extends BaseCommand {
     return !givenFile.toString().isEmpty();
   }
 
-  /** Finds the file. If the checks will report a wrong one, a guess is better than an exit. */
+  /**
+   * Returns the file to feed.
+   *
+   * @param isChecked whether the checks will report a wrong file, so that a guess is better than an
+   *     exit
+   */
   private Path leaseFile(KeaSettingsReader reader, boolean isChecked)
       throws CommandException, InterruptedException {
     try {

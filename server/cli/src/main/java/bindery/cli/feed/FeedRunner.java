@@ -48,7 +48,11 @@ final class FeedRunner {
     INCOMPLETE
   }
 
-  /** With {@code isSync}, the source's leases that are missing from the input are removed. */
+  /**
+   * Creates a runner.
+   *
+   * @param isSync whether to remove the source's leases that are missing from the input
+   */
   FeedRunner(
       FeedInput input,
       FeederId feeder,

@@ -35,7 +35,12 @@ final class FollowArguments {
               + " ${DEFAULT-VALUE}.")
   private Duration interval = Duration.ofMillis(200);
 
-  /** Returns whether {@code --follow} was given, and rejects its dependent options if not. */
+  /**
+   * Returns whether {@code --follow} was given.
+   *
+   * @param dependentOptions the command's own options that require it
+   * @throws ParameterException if such an option was given without it
+   */
   boolean isFollowing(CommandLine command, String... dependentOptions) {
     if (isFollowing) {
       return true;
@@ -45,7 +50,10 @@ final class FollowArguments {
     return false;
   }
 
-  /** A one-time feed has its own name, so that it does not fence a tailer of the same file. */
+  /**
+   * Returns the default feeder name. A one-time feed has its own, so that it does not fence a
+   * feeder that tails the same file.
+   */
   static String defaultFeederName(String command, boolean isFollowing) {
     return isFollowing ? command : command + "-once";
   }

@@ -88,7 +88,11 @@ record JsonUpdate(
     relays = List.copyOf(relays);
   }
 
-  /** Parses a UTF-8 line, or throws an {@link IllegalArgumentException} for the user. */
+  /**
+   * Parses a UTF-8 line.
+   *
+   * @throws IllegalArgumentException if it is invalid; the message says what was found and expected
+   */
   static JsonUpdate parse(byte[] bytes) {
     JsonFields fields = new JsonFields(parseObject(bytes), "", KEYS);
     Operation operation = fields.get("op", OPERATIONS, JsonUpdate::operation);

@@ -43,7 +43,12 @@ final class JsonUpdateReader implements FeedInput {
   private final Queue<FeedEntry> ready = new ArrayDeque<>();
   private @Nullable PendingExchange pending;
 
-  /** Takes ownership of the line reader. {@code bytesTotal} is 0 if the size is unknown. */
+  /**
+   * Takes ownership of the line reader.
+   *
+   * @param name the input's name in error messages
+   * @param bytesTotal the input size; 0 if unknown
+   */
   JsonUpdateReader(String name, LineReader lines, long bytesTotal) {
     this.name = name;
     this.lines = lines;

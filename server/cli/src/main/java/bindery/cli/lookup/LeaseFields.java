@@ -64,7 +64,12 @@ final class LeaseFields {
     values.forEach(object.putArray(key)::add);
   }
 
-  /** Writes a line each for the lease (starting with {@code about}), client and relays. */
+  /**
+   * Writes the known details below the last row: one line each about the lease, the client and the
+   * relays.
+   *
+   * @param about the start of the line about the lease
+   */
   static void printDetails(
       TableWriter table, List<String> about, LeaseHolder holder, List<String> sources) {
     List<String> lease = new ArrayList<>(about);

@@ -64,7 +64,11 @@ abstract class LookupCommand extends BaseCommand {
     return new TableWriter(out(), List.of(headings), invocation.columns(), -1);
   }
 
-  /** Makes the call. One that writes to the terminal meanwhile must not show progress. */
+  /**
+   * Makes the call.
+   *
+   * @param showsProgress false if the call writes to the terminal meanwhile
+   */
   final <T> T request(boolean showsProgress, Call<T> call)
       throws CommandException, InterruptedException {
     AtomicReference<String> status = new AtomicReference<>("");

@@ -45,7 +45,11 @@ final class BackupDirectory implements AutoCloseable {
     unfinished = directory.resolve(".bindery-unfinished");
   }
 
-  /** Locks a directory, creating it with mode 0700; throws if another run holds the lock. */
+  /**
+   * Locks a directory, and creates it with mode 0700 if it is missing.
+   *
+   * @throws IOException if it is not a writable directory, or another run holds the lock
+   */
   static BackupDirectory open(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       DurableFiles.createDirectories(directory);

@@ -17,7 +17,11 @@ final class LogTail {
 
   private LogTail() {}
 
-  /** Returns the last error line after a byte offset, if the last 64 KiB have a readable one. */
+  /**
+   * Returns the last error line; empty if the last 64 KiB contain none or cannot be read.
+   *
+   * @param from the byte offset to start at, such as the log's size when the node was started
+   */
   static Optional<String> lastError(Path log, long from) {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
       long start = Math.max(Math.min(from, file.length()), file.length() - BYTES_MAX);

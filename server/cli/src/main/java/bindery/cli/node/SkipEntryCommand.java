@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code bindery skip-entry}, which skips a log entry that no member can apply. */
+/**
+ * Implements {@code bindery skip-entry}, which makes a stopped node skip a log entry that no member
+ * can apply.
+ */
 @Command(
     name = "skip-entry",
     description = {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code bindery snapshot restore}, which creates a new cluster's first node. */
+/**
+ * Implements {@code bindery snapshot restore}, which creates the data directory of a new cluster's
+ * first node from a snapshot.
+ */
 @Command(
     name = "restore",
     description = {

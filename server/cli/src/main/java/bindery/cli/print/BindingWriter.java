@@ -52,7 +52,10 @@ public abstract class BindingWriter implements AutoCloseable {
 
   abstract void write(Origin origin, ClientData data);
 
-  /** Returns true if an interrupted answer may be written again from the start. */
+  /**
+   * Returns true if an interrupted answer may be written again from the start; see {@code
+   * AnswerReceiver.restarts}.
+   */
   public boolean allowsRestart() {
     return false;
   }

@@ -39,7 +39,12 @@ public final class DifferenceWriter implements AutoCloseable {
       new EnumMap<>(LeaseDifference.Kind.class);
   private long compared;
 
-  /** Writes a table, JSON or CSV, or only the totals. Leaves the target open. */
+  /**
+   * Creates a writer that leaves the target open.
+   *
+   * @param format table, json or csv
+   * @param countOnly whether to write only the totals
+   */
   public DifferenceWriter(
       PrintWriter target,
       QueryFormat format,

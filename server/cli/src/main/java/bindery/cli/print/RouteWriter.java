@@ -25,7 +25,11 @@ public final class RouteWriter extends BindingWriter {
   private final RouteCalculator routeBuilder;
   private final QueryTotals totals;
 
-  /** The totals track the skipped prefixes, and forget them when an answer is retried. */
+  /**
+   * Creates a writer.
+   *
+   * @param totals tracks the skipped prefixes, and forgets them when an answer is retried
+   */
   public RouteWriter(PrintWriter out, String interfaceName, RouteRules rules, QueryTotals totals) {
     super(out);
     routeBuilder = RouteCalculator.forInterface(interfaceName, rules);

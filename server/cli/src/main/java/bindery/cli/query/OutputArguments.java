@@ -61,7 +61,12 @@ final class OutputArguments {
     return format == QueryFormat.routes ? Set.of(OptionCode.LQ_RELAY_DATA) : Set.of();
   }
 
-  /** Throws an {@link IllegalArgumentException} with an example for an invalid combination. */
+  /**
+   * Rejects invalid combinations of options.
+   *
+   * @param isTerminal whether standard output is a terminal
+   * @throws IllegalArgumentException with an example of valid use
+   */
   void validate(ServerArguments.Mode mode, boolean isTerminal) {
     var unused = routeRules();
     if (shortest != null && format != QueryFormat.routes) {

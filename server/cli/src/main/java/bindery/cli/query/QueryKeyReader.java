@@ -26,7 +26,11 @@ final class QueryKeyReader implements Iterator<LeaseQuery> {
 
   @FunctionalInterface
   interface QueryFactory {
-    /** Throws {@link IllegalArgumentException} if the key is invalid. */
+    /**
+     * Builds the query for a key.
+     *
+     * @throws IllegalArgumentException if the key is invalid
+     */
     LeaseQuery create(int transactionId, String key);
   }
 

@@ -87,7 +87,11 @@ record QueryPlan(
         : Optional.empty();
   }
 
-  /** Returns true if there is a terminal and progress would not interleave with data on it. */
+  /**
+   * Returns true if there is a terminal and progress would not interleave with data on it.
+   *
+   * @param isOutputDeferred whether data is written only at the end
+   */
   boolean drawsProgress(boolean isOutputDeferred) {
     return invocation.terminal()
         && (isOutputDeferred || output.count() || invocation.columns().isEmpty());

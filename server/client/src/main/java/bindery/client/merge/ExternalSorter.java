@@ -42,7 +42,12 @@ final class ExternalSorter implements Closeable {
   // The size of the rows in memory.
   private long bytes;
 
-  /** Keeps {@code bytesMax} of rows in memory, and the rest in an existing directory. */
+  /**
+   * Creates an empty sorter.
+   *
+   * @param directory the directory for temporary files; it must exist before rows are added
+   * @param bytesMax the bytes of rows to keep in memory
+   */
   ExternalSorter(Path directory, long bytesMax) {
     this.directory = directory;
     this.bytesMax = bytesMax;
@@ -119,7 +124,12 @@ final class ExternalSorter implements Closeable {
     return opened;
   }
 
-  /** Call once, after the last {@link #put}. The cursor is valid until {@link #close}. */
+  /**
+   * Returns all rows in order. Call it once, after the last {@link #put}.
+   *
+   * @return a cursor that is valid until {@link #close}
+   * @throws IOException if a file cannot be read
+   */
   Cursor sorted() throws IOException {
     rows.sort(ExternalSorter::compareKeys);
     List<Cursor> all = open(files);

@@ -67,7 +67,11 @@ public final class AccessList {
     }
   }
 
-  /** Throws {@link IllegalArgumentException} unless this is an IPv4 or IPv6 prefix or address. */
+  /**
+   * Validates a prefix such as {@code 2001:db8::/32} or {@code 192.0.2.0/24}, or a single address.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
   static void validatePrefix(String prefix) {
     var unused = filter(prefix);
   }

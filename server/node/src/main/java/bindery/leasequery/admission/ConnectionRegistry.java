@@ -125,7 +125,12 @@ public final class ConnectionRegistry {
     return limits.maxOpen() - open - pending.size();
   }
 
-  /** Registers a new or pending connection, if the limits of its rule and the queue allow it. */
+  /**
+   * Registers a new or pending connection, if the limits allow it.
+   *
+   * @param rule the entry that matches the requestor
+   * @param reservedFor for whom the end of the wait queue is reserved
+   */
   public synchronized Admission add(
       Connection connection, RequestorRule rule, ReservedFor reservedFor) {
     TrackedConnection tracked = new TrackedConnection(connection, AccessList.network(rule.from()));

@@ -69,7 +69,11 @@ public final class SlotQueue {
     this.stats = stats;
   }
 
-  /** Takes a slot and returns true, or queues the request by the arrival of its oldest query. */
+  /**
+   * Takes a slot and returns true, or queues the request and returns false.
+   *
+   * @param arrivalNanos when the oldest query that needs the slot arrived
+   */
   public synchronized boolean request(Ticket ticket, long arrivalNanos) {
     // No queued request can use a slot that is free now, so this overtakes none.
     if (holders.size() < slots && mayTake(ticket.entry) && mayTake(ticket)) {

@@ -56,7 +56,11 @@ public final class QueryAudit {
     this.summary = summary;
   }
 
-  /** Takes a valid or refused query; any other message is an {@link IllegalArgumentException}. */
+  /**
+   * Creates the audit record of a valid or refused query.
+   *
+   * @throws IllegalArgumentException for any other message
+   */
   public static QueryAudit of(Transport transport, InetSocketAddress from, Incoming incoming) {
     if (incoming instanceof Incoming.Query request) {
       return of(transport, from, request.query());

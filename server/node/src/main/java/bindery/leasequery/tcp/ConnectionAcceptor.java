@@ -33,7 +33,12 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
   private final Supplier<ProxyList> proxies;
   private final TlsMode tlsMode;
 
-  /** A listener's TLS, if offered. It starts with the connection if implicit, else on STARTTLS. */
+  /**
+   * Holds the TLS settings of one listener.
+   *
+   * @param tls empty if TLS is not offered
+   * @param isImplicit true if TLS starts with the connection, false if it starts on STARTTLS
+   */
   public record TlsMode(Optional<LeasequeryTls> tls, boolean isImplicit) {}
 
   public ConnectionAcceptor(

@@ -80,7 +80,11 @@ final class ConnectionSlot {
     advance();
   }
 
-  /** Reserves the slot for a large message until {@link #endReservation}; false if it must wait. */
+  /**
+   * Requests the slot for reading a large message, and keeps it until {@link #endReservation}.
+   *
+   * @return whether the connection has it now
+   */
   boolean reserve() {
     isReservationWanted = !isReserved;
     advance();

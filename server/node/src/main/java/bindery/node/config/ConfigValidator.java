@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the constraints between those node options that could be parsed. */
+/**
+ * Validates constraints between node options. A constraint is skipped if one of its options could
+ * not be parsed.
+ */
 final class ConfigValidator {
   private static final String SINGLE_NODE_RAFT_LISTEN = "127.0.0.1:5471";
 

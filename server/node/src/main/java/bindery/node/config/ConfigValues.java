@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Holds each node option's value: from its flag, else the environment, file or default. */
+/**
+ * Holds the parsed value of every node option. A flag takes precedence over the environment, then
+ * the file, then the default.
+ */
 final class ConfigValues {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> origins = new HashMap<>();

@@ -113,7 +113,12 @@ public record KeaHaConfig(
     return warnings;
   }
 
-  /** Builds the connector's options, and adds the problems of its credential files. */
+  /**
+   * Reads the credential files and builds the connector's options.
+   *
+   * @param data the node's data directory
+   * @param problems receives every problem with the files
+   */
   public HaOptions options(String node, Path data, List<String> problems) {
     return new HaOptions(
         source,

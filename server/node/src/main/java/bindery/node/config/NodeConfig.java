@@ -32,7 +32,12 @@ public final class NodeConfig {
     identity = readIdentity(values, environment);
   }
 
-  /** The cluster-wide settings: all initial values, and those that are configured explicitly. */
+  /**
+   * Holds the cluster-wide settings that affect stored data.
+   *
+   * @param initial the values for cluster bootstrap; all fields are set
+   * @param explicit only the fields that were configured explicitly
+   */
   public record Feed(bindery.log.v1.Settings initial, bindery.log.v1.Settings explicit) {
     private static Feed of(ConfigValues values) {
       var initial =

@@ -35,7 +35,11 @@ final class CheckpointDownload {
   private final BooleanSupplier cancelled;
 
   interface ChunkSource {
-    /** Fails with a {@link StatusRuntimeException}, of which {@code NOT_FOUND} is permanent. */
+    /**
+     * Returns the bytes of a checkpoint file from an offset.
+     *
+     * @throws StatusRuntimeException on failure; {@code NOT_FOUND} is permanent
+     */
     Chunk fetch(FetchChunk request);
   }
 

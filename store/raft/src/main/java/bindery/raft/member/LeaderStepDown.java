@@ -24,7 +24,11 @@ public final class LeaderStepDown {
     this.ratis = ratis;
   }
 
-  /** Transfers leadership at most once a minute, if {@code fitMin} other voters can lead. */
+  /**
+   * Transfers leadership because of a disk problem, at most once a minute.
+   *
+   * @param fitMin how many other voters must be fit to lead
+   */
   public void forDisk(int fitMin, String problem) {
     long now = System.nanoTime();
     Long last = lastDiskAttemptNanos;

@@ -9,7 +9,11 @@ import java.util.Arrays;
 final class LowerMedian {
   private LowerMedian() {}
 
-  /** Returns the lower median of one or more values: {@code of(5, 1) == 1}. */
+  /**
+   * Returns the lower median: {@code of(5, 1, 9) == 5}, {@code of(5, 1) == 1}.
+   *
+   * @throws IllegalArgumentException if there are no values
+   */
   static long of(long... values) {
     if (values.length == 0) {
       throw new IllegalArgumentException(

@@ -114,7 +114,11 @@ public final class MemberAdmission implements ServerInterceptor {
     joiningNames.add(name);
   }
 
-  /** Ends {@link #beginJoin}, successful or not, and keeps only the current members' ids. */
+  /**
+   * Ends {@link #beginJoin}, whether or not the node was added.
+   *
+   * @param members the current members; the ids of all others are forgotten
+   */
   public void endJoin(String name, Set<String> members) throws IOException {
     joiningNames.remove(name);
     knownMembers.retain(members);

@@ -102,7 +102,11 @@ public final class PeerHeartbeats {
     this.fatal = fatal;
   }
 
-  /** Sends each member a heartbeat and waits up to 2 s. Throws if one rejects this directory. */
+  /**
+   * Sends one heartbeat to every member during startup, and waits at most 2 s.
+   *
+   * @throws IOException if a member rejects this data directory
+   */
   public void sendAtStartup() throws IOException {
     admission.admitIfSoleVoter(peers.majority());
     List<CompletableFuture<String>> errors = new ArrayList<>();
@@ -117,7 +121,11 @@ public final class PeerHeartbeats {
     }
   }
 
-  /** Skips members that have a heartbeat in flight or replied within {@code replyAgeMax}. */
+  /**
+   * Sends a heartbeat to every member that has none in flight.
+   *
+   * @param replyAgeMax members that replied within this time are skipped
+   */
   public void sendToAll(Duration replyAgeMax) {
     long since = System.nanoTime() - replyAgeMax.toNanos();
     for (String member : peers.others()) {

@@ -16,7 +16,10 @@ final class FollowerQuota {
    */
   static final Duration STALL_MAX = Duration.ofMillis(500);
 
-  /** The leader admits one byte for this many that a follower applies while it catches up. */
+  /**
+   * While a follower catches up, the leader admits one byte for this many bytes that the follower
+   * applies.
+   */
   private static final int CATCH_UP_RATIO = 2;
 
   /** A follower is too slow if the cluster without it could go this many times as fast. */
@@ -44,7 +47,11 @@ final class FollowerQuota {
     this.positions = positions;
   }
 
-  /** Records the applied index. Catch-up credit cannot lift the limit above {@code ceiling}. */
+  /**
+   * Records the follower's applied index.
+   *
+   * @param ceiling the highest limit that catching up can earn, so that credit does not pile up
+   */
   void report(long index, long roundTrip, long ceiling, long now) {
     long position = positions.positionOf(index);
     if (isAvailable) {

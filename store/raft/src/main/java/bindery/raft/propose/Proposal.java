@@ -78,7 +78,11 @@ final class Proposal {
     }
   }
 
-  /** Call before sending or appending the command. Returns false if it has been withdrawn. */
+  /**
+   * Records that the command is about to be sent or appended.
+   *
+   * @return false if it has been withdrawn, and so must not be
+   */
   synchronized boolean tryStartAttempt() {
     isAttemptRunning = !isWithdrawn;
     return isAttemptRunning;

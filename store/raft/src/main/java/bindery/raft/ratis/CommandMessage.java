@@ -59,7 +59,10 @@ public final class CommandMessage implements Message {
     logged = true;
   }
 
-  /** Returns whether the command may be in the log, with an unknown outcome until applied. */
+  /**
+   * Returns whether the command may be in the log; if so, its outcome is unknown until it is
+   * applied.
+   */
   public boolean mayBeLogged() {
     return logged;
   }

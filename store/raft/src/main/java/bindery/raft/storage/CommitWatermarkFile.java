@@ -38,7 +38,11 @@ public final class CommitWatermarkFile implements AutoCloseable {
   private final ScheduledExecutorService worker;
   private long writtenIndex; // worker thread only
 
-  /** Creates an unstarted writer. The supplier gives the last committed entry on disk, or -1. */
+  /**
+   * Creates the writer without starting it.
+   *
+   * @param committed supplies the last committed entry on this node's disk, or -1
+   */
   public CommitWatermarkFile(Path dataDirectory, String node, LongSupplier committed) {
     file = dataDirectory.resolve(FILE);
     this.committed = committed;

@@ -49,7 +49,10 @@ public final class KnownMembers {
     return new KnownMembers(file, directoryIds);
   }
 
-  /** Returns whether the id is the first one seen for this name, which is recorded durably. */
+  /**
+   * Returns whether the id matches the member's recorded one. The first id seen for a name is
+   * recorded durably.
+   */
   public synchronized boolean recognize(String name, Bytes directoryId) throws IOException {
     Bytes recorded = directoryIds.get(name);
     if (recorded != null) {

@@ -74,7 +74,11 @@ public final class RaftLogFiles {
     }
   }
 
-  /** Makes {@link #last} ignore a torn tail of the open segment. Throws on other damage. */
+  /**
+   * Looks for a torn write at the end of the open segment, which {@link #last} then ignores.
+   *
+   * @throws IOException if the segment has other damage
+   */
   public void inspectTail() throws IOException {
     for (Segment segment : segments) {
       TornTailRepair.Tear found =

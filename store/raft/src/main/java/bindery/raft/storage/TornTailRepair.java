@@ -62,7 +62,11 @@ final class TornTailRepair {
     }
   }
 
-  /** Reads the whole segment into memory to find a torn tail. Throws on any other damage. */
+  /**
+   * Finds a torn tail, and changes nothing. Reads the whole segment into memory.
+   *
+   * @throws IOException if the segment has other damage, or I/O fails
+   */
   static Optional<Tear> find(Path segment, int entryBytesMax) throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
     TornTailRepair tail = new TornTailRepair(bytes, entryBytesMax);

@@ -5,7 +5,10 @@ import bindery.raft.peer.MemberClocks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs once per change whether this clock deviates from the members' median. Not thread-safe. */
+/**
+ * Logs when this node's clock deviates from the median of the members' clocks, once per change. Not
+ * thread-safe.
+ */
 public final class ClockSkewMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ClockSkewMonitor.class);
   // Below the skew limit, so that a clock near the limit is not logged every second.

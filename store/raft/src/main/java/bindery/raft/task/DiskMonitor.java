@@ -70,7 +70,11 @@ public final class DiskMonitor implements AutoCloseable {
     LOW
   }
 
-  /** The text states what was measured, what was expected and what to do. */
+  /**
+   * A disk problem.
+   *
+   * @param text states what was measured, what was expected and what to do
+   */
   public record Problem(Kind kind, String text) {}
 
   private record SlowProbe(long endedNanos, long durationNanos) {}

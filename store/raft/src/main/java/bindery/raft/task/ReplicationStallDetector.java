@@ -49,8 +49,10 @@ public final class ReplicationStallDetector {
   }
 
   /**
-   * Checks the followers once against the commit index; call on the leader. If it returns any,
-   * leadership should move to another voter.
+   * Checks the followers once. Call on the leader.
+   *
+   * @param committed the leader's commit index
+   * @return the stalled followers; if there are any, leadership should move to another voter
    */
   public Set<String> findStalled(Iterable<String> others, long committed, long nowNanos) {
     Set<String> stalled = new TreeSet<>();

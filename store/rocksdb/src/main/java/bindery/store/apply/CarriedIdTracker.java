@@ -56,7 +56,11 @@ final class CarriedIdTracker {
     remote.isCarried |= !binding.remoteIds().isEmpty();
   }
 
-  /** Resets each kind of ID that no stored binding carries, apart from those being deleted. */
+  /**
+   * Resets each kind of ID that no stored binding carries.
+   *
+   * @param isDeleted tests whether the current batch deletes a stored binding
+   */
   void resetUnused(Predicate<BindingKey> isDeleted) {
     relay.isCarried =
         isIndexed(ColumnFamily.RELAY, key -> Keys.parseRelay(key).binding(), isDeleted);

@@ -40,7 +40,11 @@ final class ExchangePrefetcher {
     this.links = links;
   }
 
-  /** Returns an item's exchange, if valid, and prefetches its predicted rows into the overlay. */
+  /**
+   * Returns the exchange of an item, with its predicted rows prefetched into the overlay.
+   *
+   * @throws RejectedItemException if the exchange is invalid
+   */
   DecodedExchange get(int item, Overlay overlay) throws RejectedItemException {
     if (item < windowStart || item >= windowStart + window.size()) {
       fillWindow(item, overlay);

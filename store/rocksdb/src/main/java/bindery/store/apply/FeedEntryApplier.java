@@ -365,7 +365,10 @@ final class FeedEntryApplier {
     source.setFed(true).setPartlyFed(false);
   }
 
-  /** After a complete sync, starts a sweep of the leases not marked since that sync began. */
+  /**
+   * Starts a sweep of the leases that were not marked since this feeder's sync began, unless the
+   * sync was incomplete.
+   */
   private ItemResult.@Nullable Builder endSync(
       Source.Builder source, Feeder.Builder feeder, boolean isIncomplete) {
     if (!feeder.getSyncOpen()) {

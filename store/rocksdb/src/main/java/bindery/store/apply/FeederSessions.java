@@ -78,7 +78,10 @@ public final class FeederSessions {
     return sources;
   }
 
-  /** The stored epoch resumes, a higher one restarts the sequence, and a lower one is fenced. */
+  /**
+   * Opens a session. The stored epoch resumes, a higher one restarts the sequence, and a lower one
+   * is fenced.
+   */
   OpenResult open(OpenSession request, long index, RowBatch batch) throws RefusedException {
     Source.Builder source = findSource(request.getSource());
     Feeder.Builder feeder = source == null ? null : findFeeder(source, request.getFeeder());

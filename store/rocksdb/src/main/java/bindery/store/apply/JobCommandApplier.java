@@ -30,7 +30,12 @@ final class JobCommandApplier {
   private final JobStepRunner stepRunner;
   private long startedJobId;
 
-  /** Applies one entry, given the links after it and the time at which it was proposed. */
+  /**
+   * Creates the applier for one entry.
+   *
+   * @param topology the links after this entry
+   * @param time when the entry was proposed
+   */
   JobCommandApplier(
       RowReader reader,
       Topology topology,

@@ -32,8 +32,11 @@ final class LeaseRehomer {
   private final Set<Duid> processedClients = new HashSet<>();
 
   /**
-   * Creates the rehomer for the job's changed links in one entry at cluster time {@code now}, in
-   * seconds since 2000. {@code links} has this entry's topology and knows every source.
+   * Creates the rehomer for one entry.
+   *
+   * @param links resolves links with this entry's topology and knows every source
+   * @param job lists the changed links
+   * @param now cluster time, in seconds since 2000
    */
   LeaseRehomer(RowReader reader, Overlay overlay, LinkResolver links, Rehome job, long now) {
     this.reader = reader;

@@ -38,7 +38,12 @@ final class LinkChangeApplier {
     this.rules = rules;
   }
 
-  /** Holds a put or deleted link, the new topology, and any links that may lose or gain leases. */
+  /**
+   * Holds the link that was put or deleted.
+   *
+   * @param after the new topology
+   * @param affected links that leases may leave or move to; may be empty
+   */
   record Change(Link link, Topology after, Set<Integer> affected) {}
 
   Change put(PutLink request, RowBatch batch) throws RefusedException {

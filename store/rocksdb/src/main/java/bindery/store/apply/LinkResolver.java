@@ -55,8 +55,11 @@ public final class LinkResolver {
   private Optional<Link> lastSubnet = Optional.empty();
 
   /**
-   * The level's {@code rules} select the order of resolution. The supplier of all sources is called
-   * at most once, and only for a source that was not registered.
+   * Creates a resolver.
+   *
+   * @param sources supplies all sources; called at most once, and only for a source that was not
+   *     registered
+   * @param rules select the order of the rules
    */
   public LinkResolver(Topology topology, Supplier<List<Source>> sources, LevelRules rules) {
     this.topology = topology;
@@ -236,7 +239,10 @@ public final class LinkResolver {
     return lastSubnet;
   }
 
-  /** Returns the later hint, unless it is empty or only the earlier one matches a link. */
+  /**
+   * Chooses which hint to store: the later one, unless it is empty or only the earlier one matches
+   * a link.
+   */
   LinkHint chooseHint(LinkHint earlier, LinkHint later) {
     if (later.equals(earlier)) {
       return later;

@@ -58,7 +58,12 @@ public final class LogEntryApplier {
   private final EntryLimits entryLimits;
   private final ClockGuard clock;
 
-  /** The limits bound one job step and, from the cluster level that enforces it, one entry. */
+  /**
+   * Creates an applier.
+   *
+   * @param jobLimits bounds one job step
+   * @param entryLimits bounds one entry, from the cluster level that enforces these limits
+   */
   public LogEntryApplier(JobLimits jobLimits, EntryLimits entryLimits) {
     this(jobLimits, entryLimits, new ClockGuard(ClockGuard.JUMP_MIN));
   }

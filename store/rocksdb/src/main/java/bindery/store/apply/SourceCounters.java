@@ -79,7 +79,11 @@ final class SourceCounters {
     return Arrays.stream(skewsMillis).limit(skewSamples).max();
   }
 
-  /** Omits hints that now match a link, and heartbeats before {@code heartbeatsSince}. */
+  /**
+   * Builds the result of {@link SourceObserver#observation}, omitting hints that now match a link.
+   *
+   * @param heartbeatsSince heartbeats before this time are ignored
+   */
   SourceObservation observation(LinkResolver links, long now, long heartbeatsSince) {
     List<Alive> feeders =
         heartbeats.values().stream()

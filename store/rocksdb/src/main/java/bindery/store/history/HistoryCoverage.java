@@ -41,7 +41,9 @@ public final class HistoryCoverage {
     batch.put(MetaKey.TIMELINE_FROM, firstWholeSecond(reader, entry));
   }
 
-  /** Returns when a {@link LeaseTimeline} is incomplete, whatever the sources sent. */
+  /**
+   * Returns the times for which a {@link LeaseTimeline} is incomplete whatever the sources sent.
+   */
   static List<Unknown> unknownTimes(RowReader reader, long now) {
     long start =
         !MetaRowCodec.readRules(reader).provesHistory()

@@ -134,7 +134,10 @@ public final class Topology {
         || ranges().pools.longestMatch(address).length() >= 0;
   }
 
-  /** Returns the link with the longest matching on-link prefix or alias, unless several tie. */
+  /**
+   * Returns the link with the longest on-link prefix or alias that matches; empty if none does or
+   * several tie.
+   */
   public Optional<Link> byLinkAddress(Ipv6Address linkAddress) {
     return unique(ranges().prefixes.longestMatch(linkAddress).values());
   }

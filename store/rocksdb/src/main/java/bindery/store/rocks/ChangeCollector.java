@@ -28,9 +28,11 @@ public final class ChangeCollector {
   }
 
   /**
-   * Returns and clears the changes at the entry's cluster time, in seconds since 2000. Omits a
-   * binding whose last change is older and that lost no lease, because only its holders or
-   * scheduled expiry changed.
+   * Returns and clears the collected changes.
+   *
+   * @param now the entry's cluster time, in seconds since 2000; a binding whose last change is
+   *     older and that lost no lease is omitted, because only its holders or scheduled expiry
+   *     changed
    */
   public List<BindingChange> drain(long now) {
     if (changes.isEmpty()) {

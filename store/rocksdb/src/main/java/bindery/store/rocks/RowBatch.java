@@ -42,7 +42,12 @@ public final class RowBatch {
   private final Set<ColumnFamily> touched = EnumSet.noneOf(ColumnFamily.class);
   private int count;
 
-  /** Takes RocksDB's id of each column family, and notifies {@code bounds} of every put. */
+  /**
+   * Creates an empty batch.
+   *
+   * @param familyIds RocksDB's id of each column family
+   * @param bounds notified of every put
+   */
   public RowBatch(Map<ColumnFamily, Integer> familyIds, RowBounds bounds) {
     this.bounds = bounds;
     this.familyIds = new EnumMap<>(familyIds);

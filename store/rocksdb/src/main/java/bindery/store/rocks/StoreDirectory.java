@@ -61,7 +61,11 @@ public final class StoreDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Creates the directory if necessary and locks it. Throws if any process has it open. */
+  /**
+   * Creates the directory if necessary and locks it.
+   *
+   * @throws StoreException if this or another process already has it open
+   */
   public static StoreDirectory open(Path directory) {
     try {
       Files.createDirectories(directory, OWNER_ONLY);
@@ -131,7 +135,11 @@ public final class StoreDirectory implements AutoCloseable {
     return String.format("rows-%010d", number);
   }
 
-  /** Creates a directory that only its owner can access. Throws if it already exists. */
+  /**
+   * Creates a directory that only its owner can access.
+   *
+   * @throws StoreException if it exists or cannot be created
+   */
   public static void createPrivate(Path directory) {
     try {
       Files.createDirectory(directory, OWNER_ONLY);

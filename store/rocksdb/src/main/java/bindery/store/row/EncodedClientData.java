@@ -194,7 +194,11 @@ public final class EncodedClientData {
     return BigEndian.getLong(buffer, offset + EARLIEST_END);
   }
 
-  /** Moves the server's times in place; false if the row must be re-encoded with wide ends. */
+  /**
+   * Moves the server's times in the buffer.
+   *
+   * @return false if a time needs wide ends, in which case the row must be encoded again
+   */
   boolean shiftBy(long seconds) {
     for (int lease = leasesFrom; !wide && lease < leasesEnd; ) {
       int slots = lease + lifetimesOffset(lease);

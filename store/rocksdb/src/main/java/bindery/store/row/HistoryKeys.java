@@ -19,7 +19,11 @@ public final class HistoryKeys {
 
   private HistoryKeys() {}
 
-  /** Returns the key of a change at a cluster time in seconds since 2000, or at 0 if negative. */
+  /**
+   * Returns the key of a record.
+   *
+   * @param time cluster time of the change, seconds since 2000; a negative one counts as 0
+   */
   public static byte[] record(long time, long serial) {
     return new RowEncoder(RECORD_SIZE).u8(RECORD).u64(Math.max(0, time)).u64(serial).toArray();
   }

@@ -107,7 +107,11 @@ public final class Keys {
     return lease[SPACE_SIZE] == LeaseKey.Kind.PREFIX.code() ? lease[SPACE_SIZE + 1] & 0xff : 0;
   }
 
-  /** Builds a binding's expiry key. The time is in seconds since 2000; pass 0 if earlier. */
+  /**
+   * Builds the expiry key of a binding.
+   *
+   * @param time seconds since 2000, not negative; an earlier expiry is scheduled at 0
+   */
   public static byte[] expiry(long time, BindingKey binding) {
     byte[] key = new byte[EXPIRY_HEADER_SIZE + binding.encodedSize()];
     binding.copyTo(key, writeExpiryHeader(key, time, EXPIRY_TYPE_BINDING));

@@ -69,7 +69,10 @@ public record LeaseRecord(
     }
   }
 
-  /** Prefer this to the constructor, whose four consecutive times are easy to swap. */
+  /**
+   * Creates a lease with named times. Prefer this to the constructor, whose four consecutive times
+   * are easy to swap.
+   */
   static LeaseRecord of(
       LeaseKey key,
       int iaid,

@@ -61,7 +61,12 @@ public final class RowDecoder {
     }
   }
 
-  /** Reads a format byte, and throws {@link StoreException} unless it is 1..{@code known}. */
+  /**
+   * Reads the format byte of a row that has several formats.
+   *
+   * @return 1..{@code known}
+   * @throws StoreException if the format is too new or invalid
+   */
   int formatUpTo(int known) {
     int format = u8();
     if (format > known) {

@@ -52,7 +52,11 @@ public final class SourceClocks {
     }
   }
 
-  /** Derives the clocks for a reader that is {@code unloggedMillis} ahead of the last entry. */
+  /**
+   * Derives the clocks from the stored state.
+   *
+   * @param unloggedMillis how far the reader's time is ahead of the last log entry
+   */
   public SourceClocks(List<Source> sources, ClockJump jump, long unloggedMillis) {
     unloggedStep = unloggedMillis > ClusterTime.STEP_MILLIS ? unloggedMillis : 0;
     long jumpMillis = jump.getHoldMillis() > 0 ? jump.getAheadMillis() : 0;

@@ -49,7 +49,11 @@ public final class BindingSearch {
     boolean visit(BindingDetails binding, LeaseDetails lease);
   }
 
-  /** Searches the caller's snapshot. {@code onRow} may pause the search, or throw to abort it. */
+  /**
+   * Searches a snapshot that the caller holds.
+   *
+   * @param onRow called for each row that is read; may pause the search, or throw to abort it
+   */
   public BindingSearch(PinnedSnapshot pinned, AnswerClocks clocks, Runnable onRow) {
     this.clocks = clocks;
     this.pinned = pinned;

@@ -16,7 +16,11 @@ public sealed interface BindingSelector {
   /** Returns the links to search, ascending and distinct; empty for any link. */
   List<Integer> links();
 
-  /** Holds the fields that selectors match against, with all of a binding's leases or one. */
+  /**
+   * Holds the fields of a binding that selectors match against.
+   *
+   * @param leases the leases to match by address: all of the binding's, or one
+   */
   record MatchFields(
       BindingKey key,
       Collection<Duid> relayIds,
@@ -89,7 +93,10 @@ public sealed interface BindingSelector {
     }
   }
 
-  /** Selects the holder of the address, or else of the longest delegated prefix around it. */
+  /**
+   * Selects the binding that holds the address, as an address lease or else in the longest
+   * delegated prefix that contains it.
+   */
   record ByAddress(Ipv6Address address, List<Integer> links) implements BindingSelector {
     public ByAddress {
       links = List.copyOf(links);

@@ -67,7 +67,11 @@ public final class StoreVerifier {
     }
   }
 
-  /** Scans the store in constant memory. Reports corrupt rows, but throws if RocksDB fails. */
+  /**
+   * Scans the whole store in constant memory. A corrupt row is an error in the report.
+   *
+   * @throws StoreException if RocksDB fails
+   */
   public static Report verify(StoreView view) {
     PinnedSnapshot pinned = view.pin();
     try {
