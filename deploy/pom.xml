@@ -43,7 +43,7 @@
           <licenseMerges>
             <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
             <licenseMerge>GPL-2.0-only|GNU General Public License, version 2</licenseMerge>
-            <licenseMerge>MIT|MIT license</licenseMerge>
+            <licenseMerge>MIT|MIT license|MIT License</licenseMerge>
           </licenseMerges>
           <!-- Any other licence fails the build. -->
           <includedLicenses>Apache-2.0|BSD-3-Clause|MIT|EPL-2.0|Bouncy Castle Licence</includedLicenses>
