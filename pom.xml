@@ -62,14 +62,14 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The generator lags behind its runtime on Central; its output compiles with and runs on it. -->
     <grpc.generator.version>1.81.0</grpc.generator.version>
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.26.0</jazzer.version>
     <junit.version>5.13.4</junit.version>
     <kubernetes.model.version>7.5.2</kubernetes.model.version>
     <logback.version>1.6.8</logback.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.1</prometheus.version>
