@@ -7,7 +7,10 @@ import bindery.store.apply.SourceLiveness;
 import bindery.store.model.ClusterTime;
 import java.util.List;
 
-/** Indicates whether the sources have finished their first sync, so an empty answer is reliable. */
+/**
+ * Indicates whether the sources have completed their first sync, and therefore whether an empty
+ * answer can be trusted.
+ */
 public enum SyncState {
   /** Nothing was ever committed. Every query is terminated. */
   NEVER_FED,

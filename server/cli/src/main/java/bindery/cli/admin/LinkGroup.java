@@ -10,5 +10,6 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")
 public final class LinkGroup {
-  static final String UNKNOWN_OUTCOME_HELP = "Exits with 6 on a timeout; check bindery link list.";
+  static final String UNKNOWN_OUTCOME_HELP =
+      "Exits with 6 on a timeout; check with bindery link list whether the change was applied.";
 }

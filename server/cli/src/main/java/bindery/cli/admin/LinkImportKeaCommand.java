@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
       "A subnet joins the link that already has its prefix, so the servers of an HA pair share"
           + " links. A subnet or relay that the file now puts on another link is moved.",
       "A link loses the prefixes, pools, aliases and subnets that the file no longer has, unless you named the link or another source shares it. A link that is not in the file is kept.",
-      "Includes are relative to the including file.",
-      "Invalid parts are reported and skipped (exit code 1). If the cluster refuses a"
+      "Included files are looked up next to the file that includes them.",
+      "Invalid parts of the file are reported and skipped (exit code 1). If the cluster refuses a"
           + " link, no link is changed (exit code 5); with a feeder certificate or older nodes, the"
           + " other links are still imported.",
       LinkGroup.UNKNOWN_OUTCOME_HELP

@@ -61,7 +61,8 @@ public abstract sealed class MemberCommands extends BaseCommand {
       description = {
         "Adds a node to the cluster as a learner (a non-voting member). The node must already be"
             + " running, with a new name, an empty data directory and join: true.",
-        "It first downloads a checkpoint, even if this command" + " times out."
+        "The node first downloads a checkpoint of the store. The download continues if this command"
+            + " times out."
       },
       footer = {"", "Example: bindery member add n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)
@@ -137,7 +138,7 @@ public abstract sealed class MemberCommands extends BaseCommand {
         "Replaces a running or failed member with a new node. Adds the node, waits until it has"
             + " caught up, then promotes it and removes the old member.",
         "The new node must already be running, with a new name, an empty data directory and join:"
-            + " true. If interrupted, repeat the command."
+            + " true. To resume after an interruption, run the command again."
       },
       footer = {"", "Example: bindery member replace n3 n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)

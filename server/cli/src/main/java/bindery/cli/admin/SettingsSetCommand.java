@@ -48,7 +48,8 @@ public final class SettingsSetCommand extends BaseCommand {
   @Option(
       names = "--source-silent-after",
       paramLabel = "DURATION",
-      description = "Time without an update or heartbeat until a source is silent, such as 15m.")
+      description =
+          "Time without an update or heartbeat after which a source is marked silent, such as 15m.")
   private @Nullable Duration sourceSilentAfter;
 
   @Option(

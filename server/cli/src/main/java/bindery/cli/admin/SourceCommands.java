@@ -55,7 +55,9 @@ public abstract sealed class SourceCommands extends BaseCommand {
   @Command(
       name = "accept-sweep",
       description = {
-        "Lets a source's resync remove more leases than sweep-limit allows. Check the count with bindery source list first: if"
+        "Removes the leases missing from a source's resync, which is on hold because they exceed"
+            + " sweep-limit or half of the source's leases."
+            + " Check the count with bindery source list first: if"
             + " the DHCPv6 server restarted with an empty lease file, all its leases would be"
             + " removed."
       },
@@ -105,7 +107,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
   @Command(
       name = "remove-feeder",
       description = {
-        "Removes a feeder that will not return, such as one that was renamed. Until then, its source's history since it stopped is unknown. No lease is removed."
+        "Removes a feeder that will not return, such as one that was renamed. Until then, the lease"
+            + " history of its source is unknown from the time at which it stopped. No lease is removed."
       },
       footer = {"", "Example: bindery source remove-feeder kea1 kea-csv"},
       mixinStandardHelpOptions = true)

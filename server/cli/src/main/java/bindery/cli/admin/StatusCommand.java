@@ -21,7 +21,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description = {
-      "Shows whether the cluster is healthy, degraded or unavailable, then one column per node.",
+      "Shows whether the cluster is healthy, degraded or unavailable, then the status of each node,"
+          + " one column per node.",
       "Exits with 3 if a node or member is unreachable or there is no leader, 7 if no node is"
           + " reachable."
     },

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
       "Makes an upgrade permanent by raising the cluster level (the version of its data"
           + " format and rules) by one. Run it after upgrading every node. Until then you can"
           + " roll back; afterwards, older versions refuse to run.",
-      "If members lack that level, lists them and exits with 5. Exits with 0"
+      "Exits with 5 and lists the members that do not support the new level, if any. Exits with 0"
           + " if there is no higher level."
     },
     footer = {"", "Example: bindery upgrade finalize --server n1"},

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "show",
     description = {
       "Shows the contents of certificates and CRLs.",
-      "Exits with 3 if one is not valid now, or expires soon (--within)."
+      "Exits with 3 if one is not valid now, or expires within the days given by --within."
     },
     footer = {"", "Example: bindery cert show /etc/bindery/tls/n1.crt --within 30"},
     mixinStandardHelpOptions = true)
@@ -39,7 +39,7 @@ final class CertShowCommand extends BaseCommand {
       names = "--within",
       paramLabel = "DAYS",
       defaultValue = "0",
-      description = "Days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
+      description = "Number of days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
   private int withinDays;
 
   @Override

@@ -15,7 +15,7 @@ final class FeedArguments {
       names = "--source",
       paramLabel = "NAME",
       description =
-          "Name of the DHCPv6 server or HA pair. Default: kea for kea-csv"
+          "Name of the DHCPv6 server or HA pair that the leases come from. Default: kea for kea-csv"
               + " and kea-ha, otherwise the command name.")
   private @Nullable Name source;
 
@@ -23,7 +23,7 @@ final class FeedArguments {
       names = "--feeder",
       paramLabel = "NAME",
       description =
-          "Name of this feeder within its source. A second feeder of that name stops"
+          "Name of this feeder within its source. Starting a second feeder with the same name stops"
               + " the first. Default: the command name, plus -once for a lease file without"
               + " --follow.")
   private @Nullable Name feeder;

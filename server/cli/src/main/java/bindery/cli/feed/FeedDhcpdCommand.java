@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Replaces a source's leases with those in ISC dhcpd's DHCPv6 lease file, then exits"
           + " unless --follow is given.",
-      "It is safe to repeat. Nothing is removed if a lease was rejected or sweep-limit would be exceeded (see"
+      "This is a full resync and is safe to repeat. The source's leases that are not in the file"
+          + " are removed, unless a lease was rejected or sweep-limit would be exceeded (see"
           + " bindery source list).",
       "dhcpd stores no relay data, so relays must query by link, not by relay-ID or remote-ID."
           + " Create the links first, with --pool for each prefix6 range, or queries by link find"

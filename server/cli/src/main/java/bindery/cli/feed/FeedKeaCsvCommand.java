@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
       "Replaces a source's leases with those in Kea's memfile lease file, then exits unless"
           + " --follow is given. Also reads the files left by lease file cleanup (FILE.completed,"
           + " or else FILE.2 and FILE.1).",
-      "It is safe to repeat. Nothing is removed if a row was rejected or sweep-limit would be exceeded (see bindery"
+      "This is a full resync and is safe to repeat. The source's leases that are not in the files"
+          + " are removed, unless a row was rejected or sweep-limit would be exceeded (see bindery"
           + " source list). Run bindery link import-kea first."
     },
     footer = {

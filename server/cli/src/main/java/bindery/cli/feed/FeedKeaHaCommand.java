@@ -49,9 +49,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kea-ha",
     description = {
-      "Feeds Kea's lease updates continuously, as its HA backup server. Run it on Kea's host, and add it to Kea's configuration as a peer with"
+      "Runs as a Kea HA backup server, and continuously feeds Kea's lease updates into the"
+          + " cluster. Run it on Kea's host, and add it to Kea's configuration as a peer with"
           + " role backup (see docs/kea.md). Needs --kea, and runs until stopped.",
-      "Updates are acknowledged once queued or committed (see"
+      "Each update is acknowledged to Kea once it is queued, or once it is committed (see"
           + " --wait-for-commit). Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
           + " listener shows the last result."

@@ -15,7 +15,9 @@ import picocli.CommandLine.ParameterException;
 final class FollowArguments {
   @Option(
       names = "--follow",
-      description = "Keeps feeding what the server appends, until SIGTERM or" + " Ctrl-C.")
+      description =
+          "Keeps running and feeds what the DHCPv6 server appends to the file, until SIGTERM or"
+              + " Ctrl-C.")
   private boolean isFollowing;
 
   @Option(

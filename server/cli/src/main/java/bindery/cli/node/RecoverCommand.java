@@ -25,7 +25,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description = {
-      "Creates a new cluster from a surviving member, after a majority is permanently lost. The stopped member's store and Raft log become the first node's data. The DUID is kept, and every feeder must resync. Updates that"
+      "Creates a new cluster from a surviving member, after a majority is permanently lost. Copies"
+          + " the stopped member's store and Raft log entries into the data directory of the new"
+          + " cluster's first node. The DUID is kept, and every feeder must resync. Updates that"
           + " only lost members had are missing.",
       "Fails if a node is using DATA, another member responds on its Raft address, or the cluster"
           + " can still elect a leader (use bindery member replace instead). DATA is not modified."
@@ -50,7 +52,7 @@ public final class RecoverCommand extends BaseCommand {
       names = "--into",
       required = true,
       paramLabel = "DIR",
-      description = "New or empty data directory for the new node.")
+      description = "Data directory to create for the new node. Must be empty if it exists.")
   private Path into = Path.of("");
 
   @Option(

@@ -41,7 +41,8 @@ public final class SkipEntryCommand extends BaseCommand {
       arity = "0..1",
       paramLabel = "ENTRY",
       description =
-          "Log index of the entry. If this member's log lacks it, give the full name that another member printed.")
+          "Log index of the entry. If this member's log does not have the entry yet, give the full"
+              + " entry name that another member printed.")
   private @Nullable String entry;
 
   @Override

@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "save",
     description = {
-      "Saves a consistent backup of the running cluster to a local file. From any node, it includes every acknowledged update.",
+      "Saves a consistent backup of the running cluster to a local file. Any node can serve"
+          + " it; the node first checks with a quorum that it has every acknowledged update.",
       "Only the owner can read the file, because bindings are personal data."
     },
     footer = {
@@ -79,7 +80,8 @@ public final class SnapshotSaveCommand extends BaseCommand {
       names = "--metrics-file",
       paramLabel = "FILE",
       description =
-          "With --keep, writes the result to this file, also after a failure. Prometheus's node exporter reads it.")
+          "With --keep, writes the result to this file, also after a failure. The textfile"
+              + " collector of Prometheus's node exporter reads it.")
   private @Nullable Path metricsFile;
 
   private final Invocation invocation;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Checks the integrity of a snapshot or of a stopped node's store. Verifies the snapshot's"
           + " file hashes, every row, and the indexes. Does not check the Raft log.",
-      "Uses a temporary copy next to the original."
+      "Works on a temporary copy next to the original, which is not modified."
     },
     footer = {
       "",

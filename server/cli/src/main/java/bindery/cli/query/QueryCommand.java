@@ -230,7 +230,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "Relay-ID in hexadecimal, or - for lines from standard input.")
+        description = "Relay-ID in hexadecimal, or - to read one per line from standard input.")
     private String key = "";
 
     ByRelay(Invocation invocation) {
@@ -256,7 +256,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "Address on the link, or - for lines from standard input.")
+        description = "Address on the link, or - to read one per line from standard input.")
     private String key = "";
 
     ByLink(Invocation invocation) {
@@ -283,7 +283,8 @@ public abstract sealed class QueryCommand extends BaseCommand {
         index = "0",
         paramLabel = "ENT:HEX|-",
         description =
-            "Decimal enterprise number and hexadecimal remote-ID, or - for lines from standard input.")
+            "Decimal enterprise number and hexadecimal remote-ID, or - to read one per line from"
+                + " standard input.")
     private String key = "";
 
     ByRemote(Invocation invocation) {
@@ -309,7 +310,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
     @Parameters(
         index = "0",
         paramLabel = "DUID|-",
-        description = "Client DUID in hexadecimal, or - for lines from standard input.")
+        description = "Client DUID in hexadecimal, or - to read one per line from standard input.")
     private String key = "";
 
     ByClient(Invocation invocation) {
@@ -337,7 +338,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
     @Parameters(
         index = "0",
         paramLabel = "ADDR|-",
-        description = "IPv6 address, or - for lines from standard input.")
+        description = "IPv6 address, or - to read one per line from standard input.")
     private String key = "";
 
     ByAddress(Invocation invocation) {

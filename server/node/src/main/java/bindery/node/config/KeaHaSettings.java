@@ -38,7 +38,8 @@ final class KeaHaSettings {
           key(KeaHaOption.LISTEN),
           SettingType.LISTEN_ADDRESS,
           KeaHaOption.LISTEN.defaultValue().orElseThrow(),
-          "Address for Kea's HA lease updates. Not for production: while the node is frozen or unreachable, Kea"
+          "Address on which this node receives lease updates as a Kea HA backup server, like"
+              + " bindery feed kea-ha. Not for production: while the node is frozen or unreachable, Kea"
               + " queues its updates in memory without limit. Disabled if unset.");
 
   static final Setting<List<URI>> KEA_URLS =
@@ -53,7 +54,8 @@ final class KeaHaSettings {
           "kea-ha.source",
           SettingType.NAME,
           "kea",
-          "Source name of this Kea server or pair. The feeder has the node's name.");
+          "Source name for the leases of this Kea server or HA pair. The node's name is used as the"
+              + " feeder name.");
 
   static final Setting<Path> CONFIG =
       setting(KeaHaOption.CONFIGURATION, FILE, "/etc/kea/kea-dhcp6.conf");

@@ -4,6 +4,8 @@ import bindery.leasequery.PlannedStop;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.admission.WaitLimits;
+import bindery.wire.QueryType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -29,17 +31,18 @@ public final class LeasequerySettings {
           "leasequery.tls-listen",
           SettingType.LISTEN_ADDRESS,
           "[::]:5473",
-          "Additional address for leasequery over TLS (without STARTTLS). Requires the tls "
-              + "section. Requestors must be listed, and present a relay, viewer, operator or "
-              + "node certificate.");
+          "Additional address for leasequery over TLS (without STARTTLS). A requestor must be"
+              + " listed in leasequery.requestors and present a relay, viewer, operator or node"
+              + " certificate signed by tls.ca. Requires the tls section. Disabled if unset.");
 
   public static final Setting<InetSocketAddress> UDP_LISTEN =
       GROUP.withoutDefault(
           "leasequery.udp-listen",
           SettingType.SPECIFIC_LISTEN_ADDRESS,
           "[2001:db8::547]:547",
-          "Address for leasequery over UDP (RFC 5007). It cannot be [::], because replies "
-              + "are sent from it. Disabled if unset.");
+          "Address for leasequery over UDP (RFC 5007: by address or client ID). Must be a specific"
+              + " address of this host, not [::], because replies are sent from it. Disabled if"
+              + " unset.");
 
   public static final Setting<Boolean> UDP_RELAYED =
       GROUP.of(
@@ -54,7 +57,7 @@ public final class LeasequerySettings {
           "leasequery.udp-max-queries",
           SettingType.LIMIT,
           "256",
-          "Limit of concurrent UDP queries. Further queries are dropped, and the"
+          "Maximum number of concurrent UDP queries. Further queries are dropped, and the"
               + " requestors retransmit them.");
 
   public static final Setting<Integer> UDP_MAX_QUERIES_PER_REQUESTOR =
@@ -62,7 +65,7 @@ public final class LeasequerySettings {
           "leasequery.udp-max-queries-per-requestor",
           SettingType.LIMIT,
           "64",
-          "Limit of concurrent UDP queries from one address, unless its requestor entry"
+          "Maximum number of concurrent UDP queries from one address, unless its requestor entry"
               + " sets max-queries. Further queries are dropped.");
 
   public static final Setting<Integer> UDP_MAX_RATE =
@@ -78,8 +81,9 @@ public final class LeasequerySettings {
           "leasequery.reads",
           SettingType.choice(ReadConsistency.class),
           "linearizable",
-          "With linearizable, an answer includes every acknowledged update, or is refused. "
-              + "With bounded, a node without a quorum answers from data up to max-staleness old.");
+          "Read consistency. linearizable: an answer includes every update acknowledged before the"
+              + " query, or the query is refused. bounded: without a quorum, the node answers from"
+              + " local data up to max-staleness old, and logs this.");
 
   public static final Setting<Duration> MAX_STALENESS =
       GROUP.of(
@@ -102,9 +106,9 @@ public final class LeasequerySettings {
           "leasequery.data-timeout",
           SettingType.TIMEOUT,
           "30s",
-          "Time for a started query to arrive, and for the requestor to read "
-              + "least-progress, before a disconnect (BULK_LQ_DATA_TIMEOUT, 300s in RFC 5460). "
-              + "Use at least 30s.");
+          "BULK_LQ_DATA_TIMEOUT. The connection is closed if a query takes longer to arrive after"
+              + " its first octet, or if the requestor reads less than least-progress in this time."
+              + " RFC 5460 5.6 specifies 300s; less than 30s is not recommended.");
 
   public static final Setting<Duration> IDLE_TIMEOUT =
       GROUP.of(
@@ -126,7 +130,7 @@ public final class LeasequerySettings {
           "leasequery.least-progress",
           SettingType.size("1B", "1GiB"),
           "64KiB",
-          "Data that a requestor must read per connection in each data-timeout. A"
+          "Minimum amount of data that a requestor must read per connection in each data-timeout. A"
               + " larger value disconnects slow requestors sooner.");
 
   public static final Setting<Long> OUTPUT_MEMORY =
@@ -143,24 +147,30 @@ public final class LeasequerySettings {
           "leasequery.max-connections",
           SettingType.LIMIT,
           "10",
-          "Number of connections that are answered at the same time (BULK_LQ_MAX_CONNS). "
-              + "Others wait for a slot. Raise it if relays read slowly.");
+          "BULK_LQ_MAX_CONNS: the number of connections that are answered at the same time. Others"
+              + " wait for a slot (see max-waiting). A connection holds a slot only while an answer"
+              + " is sent. Raise the number if relays read slowly.");
 
   public static final Setting<Integer> MAX_CONNECTIONS_PER_REQUESTOR =
       GROUP.of(
           "leasequery.max-connections-per-requestor",
           SettingType.LIMIT,
           "10",
-          "Number of connections from one address that are answered at the same time; "
-              + "others wait. Also limits its subscriptions.");
+          "Number of connections from one address that are answered at the same time; others wait."
+              + " Also limits the address's active leasequery subscriptions. All requestor limits"
+              + " apply per address, even within a listed prefix.");
 
   public static final Setting<Integer> MAX_WAITING =
       GROUP.of(
           "leasequery.max-waiting",
           SettingType.count(0, LeasequeryLimits.COUNT_MAX),
           "2000",
-          "Number of connections that may be open beyond max-connections; further ones are "
-              + "closed. Set it above all relays' connections together. 0 disables waiting.");
+          "Number of connections that may be open beyond max-connections; further ones are closed"
+              + " immediately. One address may use a quarter of them. While more than"
+              + " max-connections are open, the longest-idle ones are closed after "
+              + WaitLimits.IDLE_GRACE.toSeconds()
+              + "s without a query. Set it above the total number of connections from all relays. 0"
+              + " disables waiting.");
 
   public static final Setting<Duration> MAX_WAIT =
       GROUP.of(
@@ -175,7 +185,7 @@ public final class LeasequerySettings {
           "leasequery.max-queries-per-connection",
           SettingType.count(1, LeasequeryLimits.QUERIES_PER_CONNECTION_MAX),
           "4",
-          "Limit of concurrent queries on one connection; further queries wait in the"
+          "Maximum number of concurrent queries on one connection; further queries wait in the"
               + " socket. Each query buffers up to three pages of its answer, within"
               + " output-memory.");
 
@@ -184,7 +194,7 @@ public final class LeasequerySettings {
           "leasequery.max-queries-per-requestor",
           SettingType.LIMIT,
           "16",
-          "Limit of concurrent queries from one address, across all its connections."
+          "Maximum number of concurrent queries from one address, across all its connections."
               + " Further queries wait.");
 
   public static final Setting<Integer> MAX_EMPTY_REPLIES =
@@ -201,8 +211,9 @@ public final class LeasequerySettings {
           "leasequery.active",
           SettingType.choice(ActiveQueryOptions.Offer.class),
           "none",
-          "Which allowed requestors may use active leasequery (RFC 7653): none, those with "
-              + "tls, or any. Subscriptions count against max-active, not max-connections.");
+          "Who may use active leasequery (RFC 7653) to stay connected and receive each change."
+              + " none: disabled. tls: requestors that use TLS. any: all allowed requestors."
+              + " Subscriptions count against max-active, not max-connections.");
 
   public static final Setting<Integer> MAX_ACTIVE =
       GROUP.of(
@@ -225,35 +236,48 @@ public final class LeasequerySettings {
           "leasequery.requestors",
           SettingType.REQUESTORS,
           "[ \"::1\", \"127.0.0.1\", { from: \"2001:db8:ff::1\", query-types: [ 3 ] } ]",
-          "Hosts that may query; see docs/configure.md for an entry's keys. If unset, only "
-              + "this host may; otherwise it must be listed too. Changes apply within seconds.");
+          "Addresses or prefixes that may send queries; the longest matching prefix applies. If"
+              + " unset, only this host may query; if set, this host must be listed too. Besides"
+              + " from, an entry may set query-types (1.."
+              + QueryType.Assigned.CODE_MAX
+              + "), links (names), relay-ids (allows only queries for these), hidden-options"
+              + " (option codes to omit), always-send (option codes to send even if not"
+              + " requested), server-ids (DUIDs of other servers that queries may name),"
+              + " max-connections, max-queries, data-timeout and active"
+              + " (false denies active leasequery). Changes to this list in the file apply within"
+              + " seconds, without a restart.");
 
   public static final Setting<List<String>> PROXIES =
       GROUP.withoutDefault(
           "leasequery.proxies",
           SettingType.PROXIES,
           "[ \"2001:db8:ff::1\" ]",
-          "Trusted TCP proxies, such as HAProxy, which must send the requestor's address in"
-              + " a PROXY protocol header. Other hosts must not. Changes apply within seconds.");
+          "Addresses or prefixes of TCP proxies such as HAProxy. They must send a PROXY protocol"
+              + " header (version 1 or 2), and other hosts must not. leasequery.requestors, the"
+              + " limits and the logs then use the address in the header, so list only hosts that"
+              + " you trust. Changes to this list in the file apply within seconds, without a"
+              + " restart.");
 
   public static final Setting<Duration> STOP_DELAY =
       GROUP.withoutDefault(
           "leasequery.stop-delay",
           SettingType.delay(PlannedStop.DELAY_MAX.toSeconds() + "s"),
           "5s",
-          "How long a stopping node keeps serving, so that load balancers can notice. If "
-              + "unset, "
+          "How long a stopping node keeps serving after /readyz starts to fail, so that load"
+              + " balancers can notice. Running answers then get up to "
+              + PlannedStop.FINISH_TIMEOUT.toSeconds()
+              + "s to finish. With 0s, they get QueryTerminated at once. If unset, "
               + PlannedStop.PROXY_DELAY.toSeconds()
-              + "s with leasequery.proxies, and "
-              + "otherwise 0s, which also ends running answers at once.");
+              + "s if leasequery.proxies is set, and otherwise 0s.");
 
   public static final Setting<List<Integer>> SENSITIVE_OPTIONS =
       GROUP.withoutDefault(
           "leasequery.sensitive-options",
           SettingType.HIDDEN_OPTIONS,
           "[ 39 ]",
-          "Client options that are never returned, even if requested (RFC 5007 5). 47 hides"
-              + " all relay data; single relay options cannot be hidden.");
+          "Codes of client options that are never returned, even if requested (RFC 5007 5). 47"
+              + " hides all relay data; single relay options cannot be hidden. If unset, any stored"
+              + " option is returned on request.");
 
   private LeasequerySettings() {}
 

@@ -27,7 +27,7 @@ public final class NodeSettings {
           "cluster",
           SettingType.NAME,
           "bindery",
-          "Name of the cluster, equal on all members. A data directory of another"
+          "Name of the cluster. Must be the same on all members. A data directory of another"
               + " cluster is refused.");
 
   public static final Setting<String> NODE =
@@ -38,32 +38,36 @@ public final class NodeSettings {
           "data",
           SettingType.DIRECTORY,
           "/var/lib/bindery",
-          "Directory for the Raft log and the store, readable only by its owner. If unset, "
-              + "bindery/NODE in the user's state directory.");
+          "Data directory for the Raft log and the store, readable only by its owner. If unset,"
+              + " bindery/NODE in the user's state directory. An existing member cannot start with"
+              + " an empty directory, because a voter that lost its disk must not vote again.");
 
   public static final Setting<Map<String, String>> MEMBERS =
       GROUP.withoutDefault(
           "members",
           SettingType.MEMBERS,
           "{ n1: \"10.0.0.1:5471\", n2: \"10.0.0.2:5471\", n3: \"10.0.0.3:5471\" }",
-          "Names and Raft addresses of the voters, used only at the first start. Host names"
-              + " are resolved on each connection. If unset, this node is the only member.");
+          "Names and Raft addresses of the voting members. Used only at the first start; afterwards"
+              + " the member list stored in the cluster applies. Host names are resolved on each"
+              + " connection. If unset, this node is the only member.");
 
   public static final Setting<Boolean> JOIN =
       GROUP.of(
           "join",
           SettingType.BOOLEAN,
           "false",
-          "With an empty data directory, waits for bindery member add or replace instead of"
-              + " bootstrapping. members must list the running members and this node.");
+          "With an empty data directory, waits to be added to a running cluster (bindery member add"
+              + " or replace) instead of bootstrapping a new one. members must list that cluster's"
+              + " members and this node.");
 
   public static final Setting<Boolean> INSECURE =
       GROUP.of(
           "insecure",
           SettingType.BOOLEAN,
           "false",
-          "Allows api, raft and kea-ha to listen beyond loopback without TLS. Anyone who "
-              + "reaches these ports can then change the cluster's data.");
+          "Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who"
+              + " can reach these ports can change the cluster's data, so use it only on a closed"
+              + " network. Not needed with the tls section.");
 
   public static final Setting<InetSocketAddress> RAFT_LISTEN =
       GROUP.withoutDefault(
@@ -103,15 +107,18 @@ public final class NodeSettings {
           "raft.kept-entries",
           SettingType.COUNT,
           "2000",
-          "Recent Raft log entries to keep, so that a member can catch up without a checkpoint. Their average size is limited to 128KiB (8KiB at startup).");
+          "Number of recent entries that the Raft log keeps, so that a member that was down briefly"
+              + " can catch up without a checkpoint. Their total size is limited to this number"
+              + " times 128KiB (times 8KiB at startup).");
 
   public static final Setting<Long> RAFT_FREE_SPACE_MIN =
       GROUP.of(
           "raft.free-space-min",
           SettingType.size("0B", "1024GiB"),
           "256MiB",
-          "Free disk space below which the node warns, and leads only if no other member "
-              + "can. Set at least raft.snapshot-log-bytes, or 0B to disable it.");
+          "Minimum free disk space for the data directory. Below it, the node warns and leads only"
+              + " if no other member can. It exits when the disk is full. 0B disables the minimum."
+              + " Set it to at least raft.snapshot-log-bytes, because the log grows by that much.");
 
   public static final Setting<InetSocketAddress> API_LISTEN =
       GROUP.of(
@@ -133,7 +140,8 @@ public final class NodeSettings {
           "log.format",
           SettingType.choice(LogFormat.class),
           "text",
-          "Format of log lines. Use json for log collectors.");
+          "Log format. text: one readable line per event. json: one JSON object per line, for log"
+              + " collectors.");
 
   public static final Setting<Duration> FEED_RETAIN_ENDED =
       GROUP.of(
@@ -141,14 +149,16 @@ public final class NodeSettings {
           SettingType.SECONDS,
           "24h",
           "How long the cluster keeps ended and moved leases, for active leasequery and so that a"
-              + " late update cannot restore a lease. After bootstrap, use `bindery settings set`.");
+              + " late update cannot restore a lease. Used only at cluster bootstrap; change it"
+              + " later with `bindery settings set`.");
 
   public static final Setting<Duration> FEED_SOURCE_SILENT_AFTER =
       GROUP.of(
           "feed.source-silent-after",
           SettingType.SECONDS,
           "15m",
-          "How long a source may send nothing before it is considered silent. After bootstrap, use `bindery settings set`.");
+          "How long a source may send nothing before it is considered silent. Used only at cluster"
+              + " bootstrap; change it later with `bindery settings set`.");
 
   public static final Setting<Integer> FEED_SWEEP_LIMIT =
       GROUP.of(
@@ -156,7 +166,7 @@ public final class NodeSettings {
           SettingType.PERMILLE,
           "10%",
           "Share of a source's live leases that a full resync may remove without an operator's"
-              + " approval. After bootstrap, use `bindery settings"
+              + " approval. Used only at cluster bootstrap; change it later with `bindery settings"
               + " set`.");
 
   public static final Setting<Long> STORE_CACHE =
@@ -164,7 +174,7 @@ public final class NodeSettings {
           "store.cache",
           SettingType.size("8MiB", "1024GiB"),
           "384MiB",
-          "RocksDB's cache for data blocks, filters and indexes. Updates become many"
+          "Size of the RocksDB cache for data blocks, filters and indexes. Updates become many"
               + " times slower if the filters and indexes do not fit.");
 
   public static final Setting<Long> STORE_MEMTABLES =

@@ -11,8 +11,10 @@ final class TlsSettings {
           "tls.ca",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crt",
-          "CA certificates of the cluster (PEM), from bindery cert ca. Together with cert "
-              + "and key, enables mutual TLS. Changed TLS files are reloaded.");
+          "CA certificate of the cluster (PEM); may contain several during a CA rotation. With ca,"
+              + " cert and key set, api, raft and leasequery.tls-listen use TLS and require a"
+              + " client certificate from this CA. bindery cert creates the files. All files in"
+              + " this section are reloaded when they change.");
 
   static final Setting<Path> CERT =
       GROUP.withoutDefault(
@@ -34,8 +36,9 @@ final class TlsSettings {
           "tls.crl",
           SettingType.FILE,
           "/etc/bindery/tls/ca.crl",
-          "Certificate revocation lists (PEM), from bindery cert ca or revoke. If unset, "
-              + "revocation is not checked.");
+          "Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery"
+              + " cert revoke. For several CAs, concatenate their CRLs. Revoked certificates are"
+              + " refused, even on open connections. If unset, revocation is not checked.");
 
   private TlsSettings() {}
 }

@@ -44,7 +44,8 @@ import picocli.CommandLine.Option;
       "Maintains the kernel routes to delegated prefixes on a Linux DHCPv6 relay. Queries a bulk"
           + " leasequery server, installs the routes, and updates them as leases change. Runs until"
           + " stopped; the routes then stay in place.",
-      "Requires iproute2 and permission to change routes (root or CAP_NET_ADMIN). Never changes manual or other programs' routes."
+      "Requires iproute2 and permission to change routes (root or CAP_NET_ADMIN). Never changes"
+          + " routes that were added manually or by other programs."
     },
     footer = {
       "",
@@ -85,7 +86,7 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "ADDR",
       split = ",",
       description =
-          "Queries the clients on the link that contains this address. Repeatable. Default,"
+          "Queries the clients on the link that contains this address. May be repeated. Default,"
               + " without --relay: every link on which this host has an address.")
   private List<Ipv6Address> links = new ArrayList<>();
 
@@ -93,7 +94,9 @@ public final class RoutesCommand extends BaseCommand {
       names = "--relay",
       paramLabel = "DUID",
       split = ",",
-      description = "Queries by this relay-ID, which the relay must send. Repeatable.")
+      description =
+          "Queries the clients behind the relay with this relay-ID. Works only if the relay sends a"
+              + " relay-ID. May be repeated.")
   private List<Duid> relays = new ArrayList<>();
 
   @Option(
@@ -117,7 +120,8 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "DURATION",
       defaultValue = "10s",
       description =
-          "Polling interval if active leasequery is unavailable. Default: ${DEFAULT-VALUE}.")
+          "Interval for polling the server for changes when no active leasequery subscription is"
+              + " available. Default: ${DEFAULT-VALUE}.")
   private Duration pollInterval = Duration.ofSeconds(10);
 
   @Option(
@@ -125,7 +129,8 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "PERCENT",
       defaultValue = "10%",
       description =
-          "Largest share of routes that one answer may remove. Above it, all stay until their leases expire. Up to 20 routes can"
+          "Maximum share of all routes that one answer may remove. If more routes are missing from"
+              + " an answer, they are all kept until their leases expire. Up to 20 routes can"
               + " always be removed. Default: ${DEFAULT-VALUE}.")
   private String removeLimit = "10%";
 
@@ -134,7 +139,8 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "NUMBER",
       defaultValue = "" + RouteOptions.PROTOCOL_DEFAULT,
       description =
-          "Protocol number of this program's kernel routes, 5..255. No other program may use it. Default: ${DEFAULT-VALUE}.")
+          "Routing protocol number that marks the routes of this program in the kernel, 5..255. No"
+              + " other program on this host may use it. Default: ${DEFAULT-VALUE}.")
   private int protocol = RouteOptions.PROTOCOL_DEFAULT;
 
   @Option(
@@ -151,7 +157,8 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "Maximum number of routes, 1..1000000. For each 100,000 above the default, add 100 MiB to -Xmx in BINDERY_JAVA_OPTS. Default:"
+          "Maximum number of routes, 1..1000000. The default Java heap is enough for 100,000; add"
+              + " 100 MiB for each additional 100,000 with -Xmx in BINDERY_JAVA_OPTS. Default:"
               + " ${DEFAULT-VALUE}.")
   private int maxRoutes = 100_000;
 
@@ -174,14 +181,17 @@ public final class RoutesCommand extends BaseCommand {
       names = "--timeout",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "Timeout for each message. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Maximum time to wait for each message of an answer. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(30);
 
   @Option(
       names = "--connect-timeout",
       paramLabel = "DURATION",
       defaultValue = "3s",
-      description = "Timeout for connecting to each server. Default:" + " ${DEFAULT-VALUE}.")
+      description =
+          "Maximum time to wait for a connection before trying the next server. Default:"
+              + " ${DEFAULT-VALUE}.")
   private Duration connectTimeout = Duration.ofSeconds(3);
 
   @Option(
