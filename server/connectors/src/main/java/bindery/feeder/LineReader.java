@@ -64,6 +64,15 @@ public final class LineReader implements Closeable {
 
   /** Advances to the next line if it is complete. A partial line is kept for the next call. */
   public boolean nextComplete() throws IOException {
+    return advance(/* mayBlock= */ true);
+  }
+
+  /** Like {@link #nextComplete}, but returns false instead of waiting for input. */
+  public boolean nextAvailable() throws IOException {
+    return advance(/* mayBlock= */ false);
+  }
+
+  private boolean advance(boolean mayBlock) throws IOException {
     if (!hasPartialLine) {
       line.reset();
       crc.reset();
@@ -72,7 +81,7 @@ public final class LineReader implements Closeable {
     }
     boolean complete = false;
     while (!complete) {
-      if (position == limit && !fill()) {
+      if (position == limit && !fill(mayBlock)) {
         return false;
       }
       hasPartialLine = true;
@@ -92,9 +101,9 @@ public final class LineReader implements Closeable {
     return true;
   }
 
-  private boolean fill() throws IOException {
+  private boolean fill(boolean mayBlock) throws IOException {
     position = 0;
-    limit = Math.max(0, in.read(buffer));
+    limit = mayBlock || in.available() > 0 ? Math.max(0, in.read(buffer)) : 0;
     bytesRead.addAndGet(limit);
     return limit > 0;
   }

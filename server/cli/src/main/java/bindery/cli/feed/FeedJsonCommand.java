@@ -5,6 +5,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.feeder.LineReader;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Feeds lease updates from JSON lines until the input ends. Other leases are kept, unless --sync is given.",
       "Consecutive lines with the same client and cltt form one exchange, which is sent when a"
-          + " different line or the end of input follows. An invalid line is reported and skipped."
+          + " different line follows or the input pauses. An invalid line is reported and skipped."
     },
     footer = {
       "",
@@ -96,10 +97,12 @@ public final class FeedJsonCommand extends BaseCommand {
     if (Files.isDirectory(path)) {
       throw new IOException(file + ": is a directory (expected a file of JSON lines)");
     }
-    if (Files.isRegularFile(path)) { // a pipe cannot be read twice
-      try (InputStream in = Files.newInputStream(path)) {
-        JsonUpdateReader.checkHead(file, in.readNBytes(LineReader.LINE_BYTES_MAX));
-      }
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      // A pipe cannot be read twice, and only this stream can tell whether it has input.
+      return new JsonUpdateReader(file, new LineReader(new FileInputStream(file)), 0);
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      JsonUpdateReader.checkHead(file, in.readNBytes(LineReader.LINE_BYTES_MAX));
     }
     return new JsonUpdateReader(file, new LineReader(Files.newInputStream(path)), Files.size(path));
   }

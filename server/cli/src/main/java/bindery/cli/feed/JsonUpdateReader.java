@@ -14,6 +14,7 @@ import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -31,11 +32,17 @@ import org.jspecify.annotations.Nullable;
  * <p>The link, relays and options of any line apply to the whole exchange. A line that repeats a
  * lease or contradicts these values starts a new exchange. Blank lines are skipped. Buffers one
  * exchange of at most {@value UpdateLimits#LEASES_MAX} leases.
+ *
+ * <p>When a pipe pauses, the exchange is returned as it is. If a later line continues it, the whole
+ * exchange is returned again, so that the stored leases do not depend on the timing.
  */
 final class JsonUpdateReader implements FeedInput {
   private static final byte[] UTF8_BOM = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private static final Pattern UPDATE = Pattern.compile("(?m)^[ \\t]*\\{.*\"(op|client)\"");
+
+  private static final int PAUSE_MILLIS = 100;
+  private static final int POLL_MILLIS = 2;
 
   private final String name;
   private final LineReader lines;
@@ -79,13 +86,33 @@ final class JsonUpdateReader implements FeedInput {
 
   @Override
   public @Nullable FeedEntry next() throws IOException {
-    while (ready.isEmpty() && lines.next()) {
+    while (ready.isEmpty() && nextLine()) {
       processLine();
     }
     if (ready.isEmpty()) {
-      finishExchange();
+      flushExchange();
     }
     return ready.poll();
+  }
+
+  /** Returns false at the end of the input, or if a pipe pauses while lines are held back. */
+  private boolean nextLine() throws IOException {
+    if (bytesTotal > 0 || pending == null || pending.unsentLines == 0) {
+      return lines.next();
+    }
+    // Java cannot read from a pipe with a timeout.
+    for (int waited = 0; waited < PAUSE_MILLIS; waited += POLL_MILLIS) {
+      if (lines.nextAvailable()) {
+        return true;
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException(name + ": interrupted while waiting for input");
+      }
+    }
+    return false;
   }
 
   private void processLine() {
@@ -109,7 +136,7 @@ final class JsonUpdateReader implements FeedInput {
                 LineRange.of(name, lineNumber),
                 "client: " + Skipped.invalidDuid(update.client().size())));
       } else if (pending == null || !pending.canMerge(update)) {
-        finishExchange();
+        flushExchange();
         pending = new PendingExchange(update, lineNumber);
       } else {
         pending.add(update, lineNumber);
@@ -139,11 +166,9 @@ final class JsonUpdateReader implements FeedInput {
     ready.add(new Malformed(LineRange.of(name, lineNumber), reason));
   }
 
-  private void finishExchange() {
-    PendingExchange finished = pending;
-    pending = null;
-    if (finished != null) {
-      ready.add(finished.build(name));
+  private void flushExchange() {
+    if (pending != null && pending.unsentLines > 0) {
+      ready.add(pending.flush(name));
     }
   }
 
@@ -167,7 +192,7 @@ final class JsonUpdateReader implements FeedInput {
     private final Set<Key> leases = new HashSet<>();
     private final long firstLine;
     private long lastLine;
-    private int count;
+    private int unsentLines;
 
     private PendingExchange(JsonUpdate update, long lineNumber) {
       firstLine = lineNumber;
@@ -205,7 +230,7 @@ final class JsonUpdateReader implements FeedInput {
 
     private void add(JsonUpdate update, long lineNumber) {
       lastLine = lineNumber;
-      count++;
+      unsentLines++;
       update
           .lease()
           .ifPresent(
@@ -228,8 +253,10 @@ final class JsonUpdateReader implements FeedInput {
       }
     }
 
-    private Update build(String name) {
-      return new Update(new LineRange(name, firstLine, lastLine, count), exchange.build());
+    private Update flush(String name) {
+      LineRange range = new LineRange(name, firstLine, lastLine, unsentLines);
+      unsentLines = 0;
+      return new Update(range, exchange.build());
     }
   }
 }

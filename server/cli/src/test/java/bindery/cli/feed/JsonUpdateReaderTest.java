@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class JsonUpdateReaderTest {
   private static final String ONE =
@@ -143,6 +144,22 @@ final class JsonUpdateReaderTest {
       pipe.flush();
 
       assertThat(updates.next()).isInstanceOf(Update.class);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void next_inputPauses_returnsTheExchange_andAgainIfItContinues() throws Exception {
+    try (PipedOutputStream pipe = new PipedOutputStream();
+        JsonUpdateReader updates =
+            new JsonUpdateReader("-", new LineReader(new PipedInputStream(pipe, 4_096)), 0)) {
+      pipe.write((ONE + "\n" + TWO.substring(0, 9)).getBytes(StandardCharsets.UTF_8));
+      assertThat(updates.next()).isEqualTo(read(ONE).get(0));
+
+      pipe.write((TWO.substring(9) + "\n").getBytes(StandardCharsets.UTF_8));
+      assertThat(updates.next())
+          .isEqualTo(
+              new Update(new FeedEntry.LineRange("-", 1, 2, 1), exchange(read(ONE, TWO).get(0))));
     }
   }
 
