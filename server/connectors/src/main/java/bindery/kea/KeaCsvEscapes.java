@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
  * <pre>{@code {"hop": 0&#x2c "link": "::"}    is    {"hop": 0, "link": "::"} }</pre>
  */
 final class KeaCsvEscapes {
+  static final String COMMA = "&#x2c";
+
   private static final String ESCAPE = "&#x";
 
   private KeaCsvEscapes() {}

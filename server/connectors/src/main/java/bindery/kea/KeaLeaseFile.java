@@ -5,7 +5,6 @@ import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedEntry.Malformed;
-import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FileIdentity;
 import bindery.feeder.FilePosition;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -32,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeaLeaseFile implements Closeable {
   private static final int CHUNK_BYTES = 64 << 10;
-  private static final int ADDRESS_CHARS_MAX = 45; // characters of an IPv6 address
 
   private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
   private static final String HEADER_START = "address,duid,";
@@ -130,7 +127,7 @@ final class KeaLeaseFile implements Closeable {
   }
 
   private String header() {
-    String text = text(lines.bytes());
+    String text = LeaseFileColumns.text(lines.bytes());
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
   }
 
@@ -209,7 +206,7 @@ final class KeaLeaseFile implements Closeable {
     }
   }
 
-  private boolean isCurrent(LeaseRowCells row, long line) throws MalformedLeaseException {
+  private boolean isCurrent(LeaseRowCells row, long line) {
     if (line > indexedLines) {
       lastRows = null;
     }
@@ -280,11 +277,6 @@ final class KeaLeaseFile implements Closeable {
     return LeaseFileColumns.lengthWithoutReturn(line) == 0;
   }
 
-  private static String text(byte[] line) {
-    return new String(
-        line, 0, LeaseFileColumns.lengthWithoutReturn(line), StandardCharsets.ISO_8859_1);
-  }
-
   /**
    * Returns an entry for the text after the last line feed. Call it once the file has stopped
    * growing.
@@ -296,20 +288,8 @@ final class KeaLeaseFile implements Closeable {
   }
 
   private FeedEntry parseRow(byte[] row, LineRange line) {
-    try {
-      LeaseRowCells cells = requireColumns().split(row);
-      LeaseRowParser parser = LeaseRowParser.of(cells);
-      Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
-      return ignoreReason.isPresent()
-          ? new Ignored(line, ignoreReason.get().label())
-          : new Update(line, parser.toExchange(isCurrent(cells, line.first())));
-    } catch (InvalidClientException e) {
-      return new Skipped(line, String.valueOf(e.getMessage()));
-    } catch (MalformedLeaseException e) {
-      String text = text(row);
-      String lease = text.substring(0, Math.max(0, Math.min(text.indexOf(','), ADDRESS_CHARS_MAX)));
-      return new Malformed(line, lease, String.valueOf(e.getMessage()));
-    }
+    return LeaseRowParser.toEntry(
+        requireColumns(), row, line, cells -> isCurrent(cells, line.first()));
   }
 
   private LeaseFileColumns requireColumns() {
@@ -333,6 +313,12 @@ final class KeaLeaseFile implements Closeable {
     seek(from.offset(), from.line());
     position = from;
     return true;
+  }
+
+  /** Returns the raw lines from the start of the file. Call it only before {@link #readHeader}. */
+  LineReader rewind() throws IOException {
+    seek(0, 0);
+    return lines;
   }
 
   private void seek(long offset, long linesBefore) throws IOException {

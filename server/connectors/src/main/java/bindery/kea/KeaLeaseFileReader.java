@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * applies it even with an older CLT. Sending only the active leases, as copies, would require the
  * whole file in memory.
  *
+ * <p>If a file is not in this form, {@link #open} returns an {@link EditedLeaseFileReader}.
+ *
  * <pre>{@code
  * File   := Header LF (Row LF)*           text after the last LF is incomplete and ignored
  * Header := name ("," name)*              columns are found by name, since versions differ
@@ -44,9 +46,12 @@ public final class KeaLeaseFileReader implements FeedInput {
    * @throws IOException if none exists or one cannot be read
    * @throws KeaFormatException if one is not a DHCPv6 lease file
    */
-  public static KeaLeaseFileReader open(Path base) throws IOException, KeaFormatException {
+  public static FeedInput open(Path base) throws IOException, KeaFormatException {
     List<KeaLeaseFile> set = LeaseFileSet.open(base);
     try {
+      if (EditedLeaseFileReader.isAnyEdited(set)) {
+        return new EditedLeaseFileReader(set);
+      }
       boolean anyHeader = false;
       long bytesTotal = 0;
       for (KeaLeaseFile file : set) {

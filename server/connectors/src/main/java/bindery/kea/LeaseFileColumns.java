@@ -2,6 +2,7 @@ package bindery.kea;
 
 import bindery.base.Plural;
 import bindery.feeder.ByteSearch;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ final class LeaseFileColumns {
 
   private static final Pattern OTHER_SEPARATOR = Pattern.compile("\\W*address\"?([;\t| ])\\W*duid");
 
+  private static final String EDITED_FILE_HINT =
+      "; if a spreadsheet or an editor saved the file, import it as CSV without --follow";
+
   private final Map<String, Integer> indexes;
   private final int count;
   private final boolean hasKeaOrder;
@@ -84,12 +88,13 @@ final class LeaseFileColumns {
               + ": not the header of a Kea DHCPv6 lease file: missing "
               + (missing.size() == 1 ? "column " : "columns ")
               + String.join(", ", missing)
-              + " (expected address,duid,valid_lifetime,expire,..., as in kea-leases6.csv)");
+              + " (expected address,duid,valid_lifetime,expire,..., as in kea-leases6.csv)"
+              + (resemblesHeader(names) ? "" : EDITED_FILE_HINT));
     }
     Map<String, Integer> indexes = new HashMap<>();
     for (int i = 0; i < names.size(); i++) {
       // Interned, so that looking up a literal name compares only references.
-      if (indexes.put(names.get(i).intern(), i) != null) {
+      if (indexes.put(names.get(i).intern(), i) != null && !names.get(i).isEmpty()) {
         throw new KeaFormatException(
             location + ": column " + names.get(i) + " appears twice in the header (expected once)");
       }
@@ -100,6 +105,11 @@ final class LeaseFileColumns {
       indexes.put(KEA_COLUMNS.get(i), i);
     }
     return new LeaseFileColumns(indexes, names.size(), hasKeaOrder);
+  }
+
+  /** Returns whether the names are meant as a header, even if it lacks columns. */
+  static boolean resemblesHeader(List<String> names) {
+    return REQUIRED_COLUMNS.stream().filter(names::contains).count() > 1;
   }
 
   // A spreadsheet saves CSV with the separator of its locale.
@@ -118,7 +128,8 @@ final class LeaseFileColumns {
           location
               + ": the columns are separated by "
               + separator
-              + " (expected commas); use the file that Kea wrote, because a spreadsheet also changes values");
+              + " (expected commas)"
+              + EDITED_FILE_HINT);
     }
   }
 
@@ -173,6 +184,11 @@ final class LeaseFileColumns {
   /** Kea escapes carriage returns, so a trailing one comes from an editor. */
   static int lengthWithoutReturn(byte[] line) {
     return line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+  }
+
+  /** Returns a line with one char for each byte, without a trailing carriage return. */
+  static String text(byte[] line) {
+    return new String(line, 0, lengthWithoutReturn(line), StandardCharsets.ISO_8859_1);
   }
 
   private boolean matchesOtherVersion(int cells) {

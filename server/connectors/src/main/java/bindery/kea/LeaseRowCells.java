@@ -4,6 +4,7 @@ import bindery.v1.RelayHop;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Reads the cells of one row of a Kea lease file by column name, from the row's bytes. A column
@@ -12,6 +13,9 @@ import java.util.List;
 final class LeaseRowCells {
   /** A number of this many digits cannot overflow a long. */
   private static final int SAFE_DIGITS_MAX = 18;
+
+  private static final Pattern ROUNDED = Pattern.compile("-?\\d([.,]\\d+)?[Ee]\\+?\\d+");
+  private static final Pattern FORMATTED = Pattern.compile("-?\\d+(\\P{Alnum}{1,3}\\d+){1,4}");
 
   private final LeaseFileColumns columns;
   private final byte[] row;
@@ -45,6 +49,24 @@ final class LeaseRowCells {
         ? Arrays.equals(
             row, starts[index], end(index), other.row, other.starts[index], other.end(index))
         : count == other.count;
+  }
+
+  /** Returns whether a cell has a quote or spaces around it, which Kea never writes. */
+  boolean hasQuotedOrPaddedCell() {
+    int hostname = columns.indexOf("hostname"); // a client can choose any text
+    for (int index = 0; index < count; index++) {
+      if (index != hostname && starts[index] < end(index)) {
+        byte first = row[starts[index]];
+        if (first == '"' || isSpace(first) || isSpace(row[end(index) - 1])) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSpace(byte character) {
+    return character == ' ' || character == '\t';
   }
 
   private int end(int index) {
@@ -88,9 +110,24 @@ final class LeaseRowCells {
   }
 
   private String rangeError(String column, long min, long max) {
-    String text = text(column);
+    String text = new String(KeaCsvEscapes.unescape(text(column)), StandardCharsets.UTF_8);
     String abbreviated = text.length() <= 40 ? text : text.substring(0, 40) + "...";
-    return column + " is \"" + abbreviated + "\" (expected a number in " + min + ".." + max + ")";
+    return column
+        + " is \""
+        + abbreviated
+        + "\" (expected a number in "
+        + min
+        + ".."
+        + max
+        + ")"
+        + spreadsheetHint(abbreviated);
+  }
+
+  private static String spreadsheetHint(String number) {
+    if (ROUNDED.matcher(number).matches()) {
+      return "; a spreadsheet has rounded it, so open Kea's original file with all columns as text";
+    }
+    return FORMATTED.matcher(number).matches() ? "; save it without separators or decimals" : "";
   }
 
   /** Returns the relays in the user context, outermost first. */

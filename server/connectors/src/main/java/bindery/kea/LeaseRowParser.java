@@ -1,5 +1,11 @@
 package bindery.kea;
 
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Ignored;
+import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntry.Skipped;
+import bindery.feeder.FeedEntry.Update;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
@@ -7,6 +13,7 @@ import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the cells of one row of a Kea lease file to a feed exchange. */
@@ -14,6 +21,7 @@ final class LeaseRowParser {
   private static final int TYPE_ADDRESS = 0;
   private static final int TYPE_TEMPORARY = 1;
   private static final int TYPE_PREFIX = 2;
+  private static final int ADDRESS_CHARS_MAX = 45; // characters of an IPv6 address
 
   private final LeaseRowCells cells;
   private final int type;
@@ -32,6 +40,25 @@ final class LeaseRowParser {
 
   static LeaseRowParser of(LeaseRowCells cells) throws MalformedLeaseException {
     return new LeaseRowParser(cells);
+  }
+
+  /** Converts a row to an update, or to an entry that says why it cannot be fed. */
+  static FeedEntry toEntry(
+      LeaseFileColumns columns, byte[] row, LineRange line, Predicate<LeaseRowCells> isCurrent) {
+    try {
+      LeaseRowCells cells = columns.split(row);
+      LeaseRowParser parser = of(cells);
+      Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
+      return ignoreReason.isPresent()
+          ? new Ignored(line, ignoreReason.get().label())
+          : new Update(line, parser.toExchange(isCurrent.test(cells)));
+    } catch (InvalidClientException e) {
+      return new Skipped(line, String.valueOf(e.getMessage()));
+    } catch (MalformedLeaseException e) {
+      String text = LeaseFileColumns.text(row);
+      String lease = text.substring(0, Math.max(0, Math.min(text.indexOf(','), ADDRESS_CHARS_MAX)));
+      return new Malformed(line, lease, String.valueOf(e.getMessage()));
+    }
   }
 
   Optional<IgnoreReason> ignoreReason() {

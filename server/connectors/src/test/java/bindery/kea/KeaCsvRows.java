@@ -1,6 +1,7 @@
 package bindery.kea;
 
 import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +93,7 @@ final class KeaCsvRows {
   /** Reads all entries of a lease file and its cleanup files. */
   static List<FeedEntry> read(Path file) throws IOException, KeaFormatException {
     List<FeedEntry> rows = new ArrayList<>();
-    try (KeaLeaseFileReader reader = KeaLeaseFileReader.open(file)) {
+    try (FeedInput reader = KeaLeaseFileReader.open(file)) {
       FeedEntry row = reader.next();
       while (row != null) {
         rows.add(row);

@@ -14,6 +14,7 @@ import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
+import bindery.feeder.FeedInput;
 import bindery.feeder.LineReader;
 import bindery.model.Bytes;
 import bindery.v1.EndReason;
@@ -442,7 +443,7 @@ final class KeaLeaseFileReaderTest {
   void set_renamedWhileReading_isReadToTheEnd() throws Exception {
     Path base = KeaCsvRows.write(directory.resolve("l.csv"), address(), prefix());
 
-    try (KeaLeaseFileReader reader = KeaLeaseFileReader.open(base)) {
+    try (FeedInput reader = KeaLeaseFileReader.open(base)) {
       assertThat(reader.next()).isNotNull();
       Files.move(base, directory.resolve("l.csv.1"));
       assertThat(reader.next()).isNotNull();

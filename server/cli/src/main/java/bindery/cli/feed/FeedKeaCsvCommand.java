@@ -5,6 +5,7 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
+import bindery.feeder.FeedInput;
 import bindery.feeder.FeederId;
 import bindery.kea.FindingReporter;
 import bindery.kea.KeaChecker;
@@ -124,7 +125,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
           feeder,
           new KeaChecker(reader, new LeaseFileChecks(file, invocation.environment()), accepted));
     }
-    try (KeaLeaseFileReader rows = KeaLeaseFileReader.open(file)) {
+    try (FeedInput rows = KeaLeaseFileReader.open(file)) {
       return new FeedRunner(
               rows, feeder, arguments.api(), command.getErr(), invocation.terminal(), !isAdding)
           .run()
