@@ -181,7 +181,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  /** Returns the latest damaged file that any read has met since the last call. Thread-safe. */
+  /**
+   * Returns the latest damaged file that a read or a compaction has met since the last call.
+   * Thread-safe.
+   */
   public Optional<StoreDamagedException> pollDamage() {
     return current.pollDamage();
   }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Cache;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -172,6 +173,41 @@ class StoreDamageTest {
     flipBit(table, 3);
     assertScrubFinds("corrupt");
 
+    assertOnlyBindingsAreNotCompacted();
+  }
+
+  @Test
+  void compaction_corruptInput_isAbortedAndReported_soWritesContinue() throws IOException {
+    flipBit(table, 3);
+
+    assertOnlyBindingsAreNotCompacted();
+
+    assertThat(database.pollDamage().orElseThrow()).hasMessageContaining(table.toString());
+  }
+
+  @Test
+  void compaction_corruptInputAtOpen_isAborted_andResumesAfterACleanScrub(@TempDir Path other)
+      throws IOException, RocksDBException {
+    flipBit(table, 3);
+    assertScrubFinds("corrupt");
+    for (int i = 0; i < 4; i++) {
+      writeTable(ColumnFamily.BINDING);
+    }
+    Path copy = other.resolve("copy");
+    try (Checkpoint checkpoint = Checkpoint.create(database.db())) {
+      checkpoint.createCheckpoint(copy.toString());
+    }
+
+    try (RocksDbFixture reopened = new RocksDbFixture(copy)) {
+      await().until(() -> reopened.database().pollDamage().isPresent());
+      flipBit(copy.resolve(table.getFileName()), 3);
+      StoreChecksums.verifyOpen(reopened.database(), () -> false);
+
+      await().until(() -> reopened.database().db().getLiveFilesMetaData().size() == 1);
+    }
+  }
+
+  private void assertOnlyBindingsAreNotCompacted() {
     for (int i = 0; i < 40; i++) { // beyond the number of files at which RocksDB stops writes
       writeTable(ColumnFamily.BINDING);
     }

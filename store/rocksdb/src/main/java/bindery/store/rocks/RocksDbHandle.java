@@ -86,6 +86,7 @@ public final class RocksDbHandle {
     for (ColumnFamily family : ColumnFamily.values()) {
       handles.put(family, opened.get(next++));
     }
+    this.options.compactionGuard().onOpened(this);
   }
 
   /**
@@ -295,11 +296,15 @@ public final class RocksDbHandle {
   StoreException readFailure(ColumnFamily family, RocksDBException e) {
     StoreException failure =
         toStoreException("cannot read from RocksDB column family " + family.label(), e);
-    StoreDamagedException.find(failure).ifPresent(damage::set);
+    StoreDamagedException.find(failure).ifPresent(this::recordDamage);
     return failure;
   }
 
-  /** Returns the latest damage that a read has met since the last call. */
+  void recordDamage(StoreDamagedException found) {
+    damage.set(found);
+  }
+
+  /** Returns the latest damage that a read or a compaction has met since the last call. */
   public Optional<StoreDamagedException> pollDamage() {
     return Optional.ofNullable(damage.getAndSet(null));
   }

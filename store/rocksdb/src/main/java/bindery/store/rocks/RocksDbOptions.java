@@ -43,6 +43,7 @@ public final class RocksDbOptions implements AutoCloseable {
 
   // Counters only: without histograms RocksDB does not read the clock for statistics.
   private final Statistics statistics = new Statistics(EnumSet.allOf(HistogramType.class));
+  private final CompactionGuard compactionGuard = new CompactionGuard();
   private final DBOptions dbOptions;
   private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
   private final List<ColumnFamilyOptions> familyOptions = new ArrayList<>();
@@ -60,6 +61,7 @@ public final class RocksDbOptions implements AutoCloseable {
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
             .setParanoidChecks(true)
+            .setListeners(List.of(compactionGuard))
             // Only explicit flushes decide what is on disk, after a crash and after a clean
             // shutdown.
             .setAvoidFlushDuringShutdown(true)
@@ -135,6 +137,10 @@ public final class RocksDbOptions implements AutoCloseable {
     return dbOptions;
   }
 
+  CompactionGuard compactionGuard() {
+    return compactionGuard;
+  }
+
   long tickerCount(TickerType ticker) {
     return statistics.getTickerCount(ticker);
   }
@@ -148,6 +154,7 @@ public final class RocksDbOptions implements AutoCloseable {
   public void close() {
     familyOptions.forEach(ColumnFamilyOptions::close);
     dbOptions.close();
+    compactionGuard.close();
     statistics.close();
     filter.close();
   }

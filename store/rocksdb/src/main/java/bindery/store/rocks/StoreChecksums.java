@@ -78,6 +78,13 @@ public final class StoreChecksums {
         .toList();
   }
 
+  /** Verifies a table file through the page cache, as a compaction will read it. */
+  static void verifyCached(Path file) {
+    if (Files.exists(file)) { // a compaction can still rewrite a deleted file, which is open
+      read(file, false);
+    }
+  }
+
   private static void verify(Path file) {
     try {
       read(file, true);

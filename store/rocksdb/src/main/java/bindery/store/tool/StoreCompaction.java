@@ -3,6 +3,7 @@ package bindery.store.tool;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
+import bindery.store.rocks.StoreChecksums;
 import bindery.store.rocks.StoreDirectory;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.ColumnFamily;
@@ -38,6 +39,8 @@ public final class StoreCompaction {
           database.db().compactRange(database.handle(family), null, null, fullCompaction);
         }
       } catch (RocksDBException e) {
+        // The error of an aborted compaction does not name the damaged file.
+        StoreChecksums.verifyOpen(database, () -> false);
         throw RocksDbHandle.toStoreException("cannot compact the store in " + directory, e);
       } finally {
         database.release();
