@@ -35,7 +35,7 @@ import java.util.function.Function;
  * Calls the admin gRPC service on the first reachable node of a server list. Each call blocks for
  * at most the deadline per server tried. Thread-safe.
  */
-public final class AdminClient {
+public final class AdminClient implements StatusReader {
   private static final long SNAPSHOT_HOURS_MAX = 12;
 
   private final ServerList servers;
@@ -63,6 +63,7 @@ public final class AdminClient {
                     .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
+  @Override
   public StatusResponse status() throws ApiException, InterruptedException {
     return call(Effect.READ, stub -> stub.status(StatusRequest.getDefaultInstance()));
   }

@@ -1,7 +1,7 @@
 package bindery.feeder;
 
-import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.apiclient.StatusReader;
 import bindery.v1.Coverage;
 import bindery.v1.Item;
 import java.time.Duration;
@@ -20,10 +20,10 @@ public final class CoverageSupport {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
-  private final AdminClient cluster;
+  private final StatusReader cluster;
   private volatile boolean isSupported;
 
-  public CoverageSupport(AdminClient cluster) {
+  public CoverageSupport(StatusReader cluster) {
     this.cluster = cluster;
   }
 

@@ -1,7 +1,7 @@
 package bindery.feeder;
 
-import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.apiclient.StatusReader;
 import bindery.model.Quantity;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -21,10 +21,10 @@ public final class HeartbeatInterval {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(300);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(15);
 
-  private final AdminClient cluster;
+  private final StatusReader cluster;
   private Duration silentAfter = DEFAULT_SILENT_AFTER;
 
-  public HeartbeatInterval(AdminClient cluster) {
+  public HeartbeatInterval(StatusReader cluster) {
     this.cluster = cluster;
   }
 

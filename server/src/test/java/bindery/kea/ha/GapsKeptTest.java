@@ -28,7 +28,8 @@ final class GapsKeptTest {
         .as("the epoch of a host whose clock was ahead")
         .isGreaterThan(System.currentTimeMillis());
 
-    GapTracker gaps = new GapTracker(directory, new HaMetrics(new PrometheusRegistry()));
+    GapTracker gaps =
+        new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM);
 
     GapTracker.Gap open = gaps.currentGap().orElseThrow();
     assertThat(open.since()).isAfter(Instant.EPOCH);

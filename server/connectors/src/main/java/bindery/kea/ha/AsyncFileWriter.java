@@ -1,8 +1,6 @@
 package bindery.kea.ha;
 
-import bindery.base.DaemonThreads;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +12,8 @@ final class AsyncFileWriter implements AutoCloseable {
 
   private final ExecutorService executor;
 
-  AsyncFileWriter(String threadName) {
-    executor = Executors.newSingleThreadExecutor(new DaemonThreads(threadName));
+  AsyncFileWriter(String threadName, Scheduler scheduler) {
+    executor = scheduler.newExecutor(threadName, 1);
   }
 
   /** Queues a write; does nothing after {@link #close}. */

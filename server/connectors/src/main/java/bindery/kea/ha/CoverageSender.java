@@ -15,7 +15,8 @@ final class CoverageSender {
   // Allows for an update that Kea has not sent yet.
   private static final Duration MARGIN = Duration.ofMillis(500);
 
-  private final HaFeed feed;
+  private final Scheduler scheduler;
+  private final ClusterFeed feed;
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
   private final ArrivalDelay arrivalDelay;
@@ -23,21 +24,24 @@ final class CoverageSender {
   private final InstantSource keaClock;
   private Instant since = Instant.EPOCH; // the epoch while updates may be missing
   private long causeCount;
-  private long refreshNanos = System.nanoTime();
+  private long refreshNanos;
 
   CoverageSender(
-      HaFeed feed,
+      ClusterFeed feed,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
       ArrivalDelay arrivalDelay,
       CoverageSupport support,
-      InstantSource keaClock) {
+      InstantSource keaClock,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.feed = feed;
     this.gaps = gaps;
     this.unreported = unreported;
     this.arrivalDelay = arrivalDelay;
     this.support = support;
     this.keaClock = keaClock;
+    refreshNanos = scheduler.nanoTime();
   }
 
   /** Returns Kea's time. Read it before a poll or a reconciliation. */
@@ -62,8 +66,8 @@ final class CoverageSender {
 
   /** Confirms the time before a poll that reached every server. May block to fetch the level. */
   void confirm(Instant pollTime) throws InterruptedException {
-    if (System.nanoTime() - refreshNanos >= 0) {
-      refreshNanos = System.nanoTime() + support.refresh().toNanos();
+    if (scheduler.nanoTime() - refreshNanos >= 0) {
+      refreshNanos = scheduler.nanoTime() + support.refresh().toNanos();
     }
     if (isUnbroken()) {
       if (pollTime.isBefore(since)) {

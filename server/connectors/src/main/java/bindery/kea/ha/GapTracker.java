@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
 final class GapTracker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GapTracker.class);
 
+  private final Scheduler scheduler;
   private final Path file;
   private final HaMetrics metrics;
-  private final AsyncFileWriter writer = new AsyncFileWriter("kea-gaps");
+  private final AsyncFileWriter writer;
 
   @GuardedBy("this") private @Nullable Gap current;
 
@@ -47,10 +48,12 @@ final class GapTracker implements AutoCloseable {
   }
 
   /** Loads the gap left by an earlier run, if any. */
-  GapTracker(Path directory, HaMetrics metrics) throws IOException {
+  GapTracker(Path directory, HaMetrics metrics, Scheduler scheduler) throws IOException {
+    this.scheduler = scheduler;
     Files.createDirectories(directory);
     this.file = directory.resolve("gap");
     this.metrics = metrics;
+    writer = new AsyncFileWriter("kea-gaps", scheduler);
     if (Files.exists(file)) {
       current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
       LOG.warn(
@@ -90,7 +93,7 @@ final class GapTracker implements AutoCloseable {
   }
 
   void open(String reason) {
-    open(reason, Instant.now());
+    open(reason, scheduler.instant());
   }
 
   /** Opens a gap that starts at an earlier time, unless one is open. */
@@ -158,7 +161,7 @@ final class GapTracker implements AutoCloseable {
           epochFile,
           e.toString());
     }
-    long next = Math.max(System.currentTimeMillis(), previous + 1);
+    long next = Math.max(scheduler.millis(), previous + 1);
     try {
       DurableFiles.write(epochFile, next + "\n");
     } catch (IOException e) {

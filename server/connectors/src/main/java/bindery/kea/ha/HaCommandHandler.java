@@ -55,7 +55,7 @@ final class HaCommandHandler {
   private static final int ERROR = 1;
   private static final int UNSUPPORTED = 2;
 
-  private final HaFeed feed;
+  private final ClusterFeed feed;
   private final CommitWaitPolicy commitWait;
   private final ArrivalDelay arrivalDelay;
   private final ReorderDetector reorderDetector;
@@ -70,7 +70,7 @@ final class HaCommandHandler {
   private final long startedMillis;
 
   HaCommandHandler(
-      HaFeed feed,
+      ClusterFeed feed,
       CommitWaitPolicy commitWait,
       ArrivalDelay arrivalDelay,
       LeaseTrackers trackers,

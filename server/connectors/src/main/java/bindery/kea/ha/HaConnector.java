@@ -4,10 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
-import bindery.feeder.ArrivalDelay;
-import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedOptions;
-import bindery.feeder.HeartbeatInterval;
 import bindery.feeder.SweepCount;
 import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
@@ -27,7 +24,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -117,71 +113,52 @@ public final class HaConnector implements AutoCloseable {
       Consumer<ApiException> onFatalError)
       throws IOException {
     PrometheusRegistry registry = new PrometheusRegistry();
-    HaMetrics metrics = new HaMetrics(registry);
-    GapTracker gaps = new GapTracker(options.stateDirectory(), metrics);
+    HaContext context = HaContext.open(options, registry, Scheduler.SYSTEM);
+    HaMetrics metrics = context.metrics();
+    GapTracker gaps = context.gaps();
     List<KeaHaClient> keaClients =
         options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
-    CommitWaitPolicy commitWait = new CommitWaitPolicy(options.commitWait());
+    CommitWaitPolicy commitWait = context.commitWait();
     KeaLinkSync links = createLinkSync(options, configProvider(options, keaClients), adminServers);
     links.onBackupAck(commitWait::update);
     LinkSyncThread linkSync = new LinkSyncThread(links);
-    KeaClock clock = new KeaClock(InstantSource.system());
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
             .asService()
-            .withSourceClock(clock::knownMillis)
+            .withSourceClock(context.keaClock()::knownMillis)
             .withWindow(limits.queued(), QUEUED_BYTES_MAX)
             .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
-    ArrivalDelay arrivalDelay = new ArrivalDelay(clock, System::nanoTime);
     HaFeed feed =
         new HaFeed(
             servers,
             options,
             feedOptions,
             gaps,
-            arrivalDelay,
+            context.arrivalDelay(),
             commitWait,
             linkSync::requestReimport,
             onFatalError);
     metrics.registerLag(feed::lagMillis);
-    LeaseTrackers trackers = LeaseTrackers.open(options, limits, gaps, metrics, System::nanoTime);
-    HaCommandHandler commands =
-        new HaCommandHandler(
-            feed,
-            commitWait,
-            arrivalDelay,
-            trackers,
-            gaps,
-            metrics,
-            options.feeder(),
-            InstantSource.system());
     AdminClient admin = new AdminClient(adminServers, CALL_TIMEOUT);
     ReconciliationReporter reporter =
         new ReconciliationReporter(
             metrics,
             () -> SweepCount.await(admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
-    KeaServerMonitor monitor =
-        new KeaServerMonitor(
-            new KeaServerPoller(keaClients, trackers.unsyncedServers()), gaps, metrics, clock);
-    HaMaintenanceLoop maintenanceLoop =
-        new HaMaintenanceLoop(
-            monitor,
-            new HeartbeatSender(feed, gaps, trackers.unreported(), new HeartbeatInterval(admin)),
-            new CoverageSender(
-                feed, gaps, trackers.unreported(), arrivalDelay, new CoverageSupport(admin), clock),
-            new LeaseRechecker(trackers, feed, gaps, metrics, clock),
-            new KeaReconciler(
-                feed, options.pageLeases(), limits.ended(), clock, monitor, reporter, trackers),
-            gaps,
-            feed,
-            options.reconcileEvery(),
-            linkSync::isDone);
+    HaEngine engine =
+        HaEngine.create(
+            options, limits, context, keaClients, feed, admin, reporter::report, linkSync::isDone);
+    HaMaintenanceLoop maintenanceLoop = engine.loop();
+    LeaseTrackers trackers = engine.trackers();
     feed.start();
     HaEndpoint endpoint;
     try {
       feed.awaitOpen();
       endpoint =
-          listen(options, commands, new HaPages(registry, maintenanceLoop, reporter, gaps), gaps);
+          listen(
+              options,
+              engine.commands(),
+              new HaPages(registry, maintenanceLoop, reporter, gaps),
+              gaps);
     } catch (IOException | RuntimeException e) {
       feed.close();
       trackers.close();

@@ -8,7 +8,6 @@ import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
-import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
@@ -37,13 +36,10 @@ import org.slf4j.LoggerFactory;
  * that they do not delay updates for long. Memory is bounded by the stream's window. Thread-safe.
  * Closing it leaves the server list open.
  */
-final class HaFeed implements AutoCloseable {
+final class HaFeed implements ClusterFeed, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HaFeed.class);
   private static final int SYNC_ITEMS_MAX = 1_000;
   private static final long POLL_MILLIS = 200;
-
-  static final Item BEGIN_SYNC =
-      Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
 
   static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
 
@@ -133,13 +129,13 @@ final class HaFeed implements AutoCloseable {
     }
   }
 
-  /** Queues an item without waiting; returns false if the window is full or no stream is open. */
-  synchronized boolean trySend(Item item) {
+  @Override
+  public synchronized boolean trySend(Item item) {
     return offer(List.of(item), false) != null;
   }
 
-  /** Queues items in order. Completes, without a timeout, once they are committed or fail. */
-  synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
+  @Override
+  public synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
     PendingItems entry = offer(items, false);
     if (entry == null) {
       markLagging(
@@ -149,11 +145,8 @@ final class HaFeed implements AutoCloseable {
     return entry.delivery;
   }
 
-  /**
-   * Returns the result of a submission, or {@code LATE} after {@code ackWithin}. While the cluster
-   * is known to be late, it does not wait at all.
-   */
-  synchronized CompletableFuture<DeliveryResult> limitWait(
+  @Override
+  public synchronized CompletableFuture<DeliveryResult> limitWait(
       CompletableFuture<DeliveryResult> delivery) {
     CompletableFuture<DeliveryResult> limited = delivery.copy();
     if (isLagging()) {
@@ -234,8 +227,8 @@ final class HaFeed implements AutoCloseable {
     return null;
   }
 
-  /** Returns whether callers currently get their result before the commit. */
-  synchronized boolean isLagging() {
+  @Override
+  public synchronized boolean isLagging() {
     return isLagging || stream == null;
   }
 
@@ -244,16 +237,16 @@ final class HaFeed implements AutoCloseable {
     return revision;
   }
 
-  /** Waits for an open stream without a backlog and returns its generation, for use in a resync. */
-  synchronized long awaitStream() throws InterruptedException {
+  @Override
+  public synchronized long awaitStream() throws InterruptedException {
     while (stream == null || isLagging) {
       wait(POLL_MILLIS);
     }
     return generation;
   }
 
-  /** Queues a resync item, blocking while too many are in flight. The callback must not block. */
-  void putSyncItem(long syncGeneration, Item item, Consumer<DeliveryResult> onResult)
+  @Override
+  public void putSyncItem(long syncGeneration, Item item, Consumer<DeliveryResult> onResult)
       throws SyncAbortedException, InterruptedException {
     PendingItems entry = null;
     synchronized (this) {
@@ -270,7 +263,8 @@ final class HaFeed implements AutoCloseable {
     var unused = entry.delivery.whenComplete((result, failure) -> onResult.accept(result));
   }
 
-  synchronized void awaitSyncItems(long syncGeneration)
+  @Override
+  public synchronized void awaitSyncItems(long syncGeneration)
       throws SyncAbortedException, InterruptedException {
     while (syncItemsInFlight > 0) {
       checkGeneration(syncGeneration);

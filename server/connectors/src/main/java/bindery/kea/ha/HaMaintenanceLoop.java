@@ -17,20 +17,21 @@ import org.slf4j.LoggerFactory;
  */
 final class HaMaintenanceLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HaMaintenanceLoop.class);
-  private static final long TICK_MILLIS = 500;
+  private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
   // Reconciliation runs for at most a fifth of the time.
   private static final int PAUSE_FACTOR = 4;
   private static final long NONE = -1;
 
+  private final Scheduler scheduler;
   private final KeaServerMonitor monitor;
   private final HeartbeatSender heartbeats;
   private final CoverageSender coverage;
   private final LeaseRechecker rechecker;
   private final KeaReconciler reconciler;
   private final GapTracker gaps;
-  private final HaFeed feed;
+  private final ClusterFeed feed;
   private final Duration reconcileEvery;
   private final BooleanSupplier isReady;
   private final Thread thread;
@@ -60,9 +61,11 @@ final class HaMaintenanceLoop implements AutoCloseable {
       LeaseRechecker rechecker,
       KeaReconciler reconciler,
       GapTracker gaps,
-      HaFeed feed,
+      ClusterFeed feed,
       Duration reconcileEvery,
-      BooleanSupplier isReady) {
+      BooleanSupplier isReady,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.monitor = monitor;
     this.heartbeats = heartbeats;
     this.coverage = coverage;
@@ -115,20 +118,21 @@ final class HaMaintenanceLoop implements AutoCloseable {
               e);
           gaps.open("internal error (report a bug with the feeder's log): " + e);
         }
-        Thread.sleep(TICK_MILLIS);
+        scheduler.sleep(TICK);
       }
     } catch (InterruptedException e) {
       LOG.debug("event=kea_watch_over stopped monitoring Kea");
     }
   }
 
-  private void tick() throws InterruptedException {
+  /** Does the work that is due. A simulation calls this instead of {@link #start}. */
+  void tick() throws InterruptedException {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
     Instant pollTime = coverage.now();
     boolean polls =
         isPollRequested.getAndSet(false) || isDue(lastPollNanos, KeaServerMonitor.POLL_INTERVAL);
     if (polls) {
-      lastPollNanos = System.nanoTime();
+      lastPollNanos = scheduler.nanoTime();
       if (monitor.poll()) {
         retryDelay = RETRY_DELAY_MIN;
         stalledCauseCount = NONE;
@@ -157,13 +161,13 @@ final class HaMaintenanceLoop implements AutoCloseable {
     }
   }
 
-  private static boolean isDue(@Nullable Long lastNanos, Duration interval) {
-    return lastNanos == null || System.nanoTime() - lastNanos >= interval.toNanos();
+  private boolean isDue(@Nullable Long lastNanos, Duration interval) {
+    return lastNanos == null || scheduler.nanoTime() - lastNanos >= interval.toNanos();
   }
 
   // Pause between scheduled runs: Kea serves no clients while it reads a page.
   private void reconcile(PollResult pollResult) throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = scheduler.nanoTime();
     long causeCount = gaps.causeCount();
     Instant startTime = coverage.now();
     KeaReconciler.Outcome outcome;
@@ -175,7 +179,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
       outcome = reconciler.run(pollResult, mayLackUpdates);
     } finally {
       isRunning = false;
-      now = System.nanoTime();
+      now = scheduler.nanoTime();
       lastAttemptEndNanos = now;
       minimumPause = Duration.ofNanos(now - startNanos).multipliedBy(PAUSE_FACTOR);
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class HeartbeatSender {
   private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(2);
 
-  private final HaFeed feed;
+  private final Scheduler scheduler;
+  private final ClusterFeed feed;
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
   private final HeartbeatInterval intervalSource;
@@ -24,10 +25,12 @@ final class HeartbeatSender {
   private Alive lastSent = Alive.getDefaultInstance();
 
   HeartbeatSender(
-      HaFeed feed,
+      ClusterFeed feed,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
-      HeartbeatInterval intervalSource) {
+      HeartbeatInterval intervalSource,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.feed = feed;
     this.gaps = gaps;
     this.unreported = unreported;
@@ -41,7 +44,7 @@ final class HeartbeatSender {
    */
   void sendIfDue(boolean isAfterPoll) throws InterruptedException {
     boolean isDue =
-        lastSentNanos == null || System.nanoTime() - lastSentNanos >= interval.toNanos();
+        lastSentNanos == null || scheduler.nanoTime() - lastSentNanos >= interval.toNanos();
     Alive.Builder alive = Alive.newBuilder().setUnreported(unreported.hasUnreportedLeases());
     gaps.currentGap().ifPresent(gap -> alive.setMissingSince(gap.sinceSeconds()));
     Alive next = alive.build();
@@ -49,7 +52,7 @@ final class HeartbeatSender {
       return;
     }
     if (isDue) {
-      lastSentNanos = System.nanoTime();
+      lastSentNanos = scheduler.nanoTime();
       interval = intervalSource.fetch();
     }
     if (feed.trySend(Item.newBuilder().setAlive(next).build())) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * Estimates Kea's clock as the local clock plus the last measured offset. Of several servers, the
@@ -18,11 +19,13 @@ final class KeaClock implements InstantSource {
   private static final Duration LOCAL_STEP_MIN = Duration.ofSeconds(30);
 
   private final InstantSource localClock;
+  private final LongSupplier nanoClock;
   private volatile long offsetMillis;
   // The local clock minus the monotonic one at the last update. It changes when the clock is set.
   private volatile OptionalLong localOriginMillis = OptionalLong.empty();
 
-  KeaClock(InstantSource localClock) {
+  KeaClock(InstantSource localClock, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.localClock = localClock;
   }
 
@@ -59,7 +62,7 @@ final class KeaClock implements InstantSource {
   }
 
   private long localOriginMillis() {
-    return localClock.millis() - System.nanoTime() / 1_000_000;
+    return localClock.millis() - nanoClock.getAsLong() / 1_000_000;
   }
 
   /**

@@ -47,9 +47,7 @@ import org.slf4j.LoggerFactory;
  * the commands that Kea allows its peers. A call blocks for at most {@value #CALL_TIMEOUT_SECONDS}
  * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes. Thread-safe.
  */
-final class KeaHaClient {
-  static final String FIRST_PAGE = "start";
-
+final class KeaHaClient implements KeaServer {
   private static final Logger LOG = LoggerFactory.getLogger(KeaHaClient.class);
   private static final int CALL_TIMEOUT_SECONDS = 20;
   private static final int RESPONSE_BYTES_MAX = 64 << 20;
@@ -133,11 +131,13 @@ final class KeaHaClient {
     }
   }
 
-  URI uri() {
+  @Override
+  public URI uri() {
     return uri;
   }
 
-  HaStatus fetchStatus() throws IOException, InterruptedException {
+  @Override
+  public HaStatus fetchStatus() throws IOException, InterruptedException {
     // Send no arguments: newer Kea versions refuse a server name that is not one of their peers.
     JsonNode heartbeat = execute("ha-heartbeat", null).path("arguments");
     JsonNode status = execute("status-get", null).path("arguments");
@@ -180,11 +180,8 @@ final class KeaHaClient {
     }
   }
 
-  /**
-   * Returns whether every address of the host refuses connections. A timeout or an unreachable host
-   * does not count, because the server may still be running.
-   */
-  boolean refusesConnections() {
+  @Override
+  public boolean refusesConnections() {
     int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
     try {
       for (InetAddress address : InetAddress.getAllByName(uri.getHost())) {
@@ -199,13 +196,8 @@ final class KeaHaClient {
     }
   }
 
-  /**
-   * Returns a page of leases, empty after the last. The order is unspecified: Kea before 2.4 with a
-   * database backend sorts and pages addresses as text.
-   *
-   * @param from the address to continue after; {@link #FIRST_PAGE} for the first page
-   */
-  List<JsonNode> fetchPage(String from, int limit) throws IOException, InterruptedException {
+  @Override
+  public List<JsonNode> fetchPage(String from, int limit) throws IOException, InterruptedException {
     ObjectNode arguments = MAPPER.createObjectNode().put("from", from).put("limit", limit);
     JsonNode response = execute("lease6-get-page", arguments);
     List<JsonNode> leases = new ArrayList<>();
@@ -235,8 +227,8 @@ final class KeaHaClient {
     }
   }
 
-  /** Returns empty only if Kea certainly has no such lease, and throws if that is unknown. */
-  Optional<JsonNode> fetchLease(LeaseKey key) throws IOException, InterruptedException {
+  @Override
+  public Optional<JsonNode> fetchLease(LeaseKey key) throws IOException, InterruptedException {
     Ipv6Address address = key.prefix().address();
     if (supportsLeaseGet) {
       ObjectNode arguments =
@@ -259,7 +251,7 @@ final class KeaHaClient {
       return Optional.of(page.get(0));
     }
     if (!arePagesAscending) {
-      throw new IOException(
+      throw new LookupUnsupportedException(
           uri
               + ": cannot look up a single lease, because Kea refuses lease6-get and sorts the"
               + " addresses of lease6-get-page as text");

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +40,13 @@ final class KeaReconciler {
   private static final int LOGGED_FAILURES_MAX = 20;
   private static final int MARKERS_MAX = 100_000;
 
-  private final HaFeed feed;
+  private final Scheduler scheduler;
+  private final ClusterFeed feed;
   private final int pageLeases;
   private final int endedMax;
   private final InstantSource keaClock;
   private final KeaServerMonitor monitor;
-  private final ReconciliationReporter reporter;
+  private final ObjLongConsumer<Outcome> reporter;
   private final ReorderDetector reorderDetector;
   private final LeaseRollbackDetector rollbackDetector;
   private final UnreportedLeaseDetector unreported;
@@ -64,13 +66,15 @@ final class KeaReconciler {
    * @param endedMax the number of ended leases to buffer until all servers are read
    */
   KeaReconciler(
-      HaFeed feed,
+      ClusterFeed feed,
       int pageLeases,
       int endedMax,
       InstantSource keaClock,
       KeaServerMonitor monitor,
-      ReconciliationReporter reporter,
-      LeaseTrackers trackers) {
+      ObjLongConsumer<Outcome> reporter,
+      LeaseTrackers trackers,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.feed = feed;
     this.pageLeases = pageLeases;
     this.endedMax = endedMax;
@@ -163,7 +167,7 @@ final class KeaReconciler {
    *     the cluster
    */
   Outcome run(PollResult pollResult, boolean isAfterGap) throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = scheduler.nanoTime();
     Failures failures = new Failures();
     List<String> serverSummaries = new ArrayList<>();
     List<String> incompleteReasons = pollResult.incompleteReasons();
@@ -173,13 +177,13 @@ final class KeaReconciler {
     unreported.begin(keaClock.instant().getEpochSecond(), isAfterGap);
     rollbackDetector.begin();
     recentGrants.begin();
-    staleProbe.begin(pollResult.clockAheadSeconds(), System.currentTimeMillis() / 1_000);
+    staleProbe.begin(pollResult.clockAheadSeconds(), scheduler.millis() / 1_000);
     boolean isFinished = false;
     try {
       long generation = feed.awaitStream();
-      put(generation, HaFeed.BEGIN_SYNC, failures);
+      put(generation, ClusterFeed.BEGIN_SYNC, failures);
       EndedLeaseBuffer ended = new EndedLeaseBuffer(endedMax);
-      for (KeaHaClient kea : pollResult.toRead()) {
+      for (KeaServer kea : pollResult.toRead()) {
         try {
           boolean isNewServer = staleProbe.needsProbe(kea);
           long result =
@@ -232,14 +236,14 @@ final class KeaReconciler {
       recentGrants.end();
       unreported.end();
     }
-    long millis = (System.nanoTime() - startNanos) / 1_000_000;
+    long millis = (scheduler.nanoTime() - startNanos) / 1_000_000;
     log(
         outcome,
         String.join("; ", serverSummaries),
         String.join("; ", incompleteReasons),
         failures.count(),
         millis);
-    reporter.report(outcome, updatedLeases.get());
+    reporter.accept(outcome, updatedLeases.get());
     return outcome;
   }
 
@@ -283,10 +287,10 @@ final class KeaReconciler {
     boolean visit(JsonNode lease) throws SyncAbortedException, InterruptedException;
   }
 
-  private long readPages(KeaHaClient kea, LeaseVisitor visitor)
+  private long readPages(KeaServer kea, LeaseVisitor visitor)
       throws IOException, SyncAbortedException, InterruptedException {
     long held = 0;
-    String from = KeaHaClient.FIRST_PAGE;
+    String from = KeaServer.FIRST_PAGE;
     for (int page = 0; page < PAGES_MAX; page++) {
       monitor.refreshClockIfDue();
       List<JsonNode> leases = kea.fetchPage(from, pageLeases);
@@ -312,7 +316,7 @@ final class KeaReconciler {
   }
 
   private void feedEndedLeases(
-      List<KeaHaClient> servers,
+      List<KeaServer> servers,
       EndedLeaseBuffer ended,
       long generation,
       List<String> incompleteReasons)
@@ -323,7 +327,7 @@ final class KeaReconciler {
       }
       return;
     }
-    for (KeaHaClient kea : servers) {
+    for (KeaServer kea : servers) {
       try {
         readPages(kea, lease -> feedIfEnded(lease, generation));
       } catch (IOException e) {
@@ -333,10 +337,10 @@ final class KeaReconciler {
   }
 
   private void probeStaleLeases(
-      List<KeaHaClient> servers, long generation, List<String> incompleteReasons)
+      List<KeaServer> servers, long generation, List<String> incompleteReasons)
       throws SyncAbortedException, InterruptedException {
     long now = keaClock.instant().getEpochSecond();
-    for (KeaHaClient kea : servers) {
+    for (KeaServer kea : servers) {
       try {
         readPages(kea, this::recordSecondRead);
       } catch (IOException e) {

@@ -18,19 +18,26 @@ final class KeaServerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(KeaServerMonitor.class);
   private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
+  private final Scheduler scheduler;
   private final KeaServerPoller poller;
   private final GapTracker gaps;
   private final HaMetrics metrics;
   private final KeaClock clock;
 
   private PollResult lastResult = PollResult.NONE;
-  private Set<KeaHaClient> unreachable = Set.of(); // as last logged
-  private long clockReadNanos = System.nanoTime();
+  private Set<KeaServer> unreachable = Set.of(); // as last logged
+  private long clockReadNanos;
   private boolean hasFoundServer;
   private boolean isSilent;
   private boolean isSkewLogged;
 
-  KeaServerMonitor(KeaServerPoller poller, GapTracker gaps, HaMetrics metrics, KeaClock clock) {
+  KeaServerMonitor(
+      KeaServerPoller poller,
+      GapTracker gaps,
+      HaMetrics metrics,
+      KeaClock clock,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.poller = poller;
     this.gaps = gaps;
     this.metrics = metrics;
@@ -45,7 +52,7 @@ final class KeaServerMonitor {
   boolean poll() throws InterruptedException {
     lastResult = poller.poll();
     long skewMillis = clock.update(lastResult.clocks());
-    clockReadNanos = System.nanoTime();
+    clockReadNanos = scheduler.nanoTime();
     lastResult.changes().forEach(gaps::open);
     metrics.setUnreachableServers(lastResult.unreachable().size());
     boolean hasChanged = logUnreachableChange() || !lastResult.changes().isEmpty();
@@ -67,14 +74,14 @@ final class KeaServerMonitor {
 
   /** Keeps Kea's clock up to date during a reconciliation, which delays the polls. May block. */
   void refreshClockIfDue() throws InterruptedException {
-    if (System.nanoTime() - clockReadNanos >= POLL_INTERVAL.toNanos()) {
+    if (scheduler.nanoTime() - clockReadNanos >= POLL_INTERVAL.toNanos()) {
       var unused = clock.update(poller.readClocks(lastResult.toRead()));
-      clockReadNanos = System.nanoTime();
+      clockReadNanos = scheduler.nanoTime();
     }
   }
 
   private boolean logUnreachableChange() {
-    Set<KeaHaClient> current = lastResult.unreachable().keySet();
+    Set<KeaServer> current = lastResult.unreachable().keySet();
     if (lastResult.active() == null || current.equals(unreachable)) {
       return false; // if no server is serving, that is logged instead
     }
@@ -92,7 +99,7 @@ final class KeaServerMonitor {
   }
 
   private void onActiveServer(ActiveServer active, long skewMillis) {
-    KeaHaClient kea = active.server();
+    KeaServer kea = active.server();
     HaStatus status = active.status();
     if (isSilent) {
       LOG.info(

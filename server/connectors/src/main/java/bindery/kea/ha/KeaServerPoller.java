@@ -1,6 +1,5 @@
 package bindery.kea.ha;
 
-import bindery.base.DaemonThreads;
 import bindery.kea.ha.KeaHaClient.HaStatus;
 import java.io.IOException;
 import java.time.Instant;
@@ -13,7 +12,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -50,20 +48,24 @@ final class KeaServerPoller {
   private static final long ROUNDING_SECONDS = 2;
   private static final long SKEW_SECONDS_MIN = 5;
 
-  private final List<KeaHaClient> servers;
+  private final Scheduler scheduler;
+  private final List<KeaServer> servers;
   private final UnsyncedServerTracker unsyncedServers;
-  private final Map<KeaHaClient, ServerState> lastStates = new LinkedHashMap<>();
+  private final Map<KeaServer, ServerState> lastStates = new LinkedHashMap<>();
   private boolean hasPolled;
-  // Idle threads exit, so no shutdown is needed.
-  private final ExecutorService executor =
-      Executors.newCachedThreadPool(new DaemonThreads("kea-pulse"));
+  private final ExecutorService executor;
 
-  KeaServerPoller(List<KeaHaClient> servers, UnsyncedServerTracker unsyncedServers) {
+  KeaServerPoller(
+      List<? extends KeaServer> servers,
+      UnsyncedServerTracker unsyncedServers,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.servers = List.copyOf(servers);
+    executor = scheduler.newExecutor("kea-pulse", servers.size());
     this.unsyncedServers = unsyncedServers;
   }
 
-  record ActiveServer(KeaHaClient server, HaStatus status) {}
+  record ActiveServer(KeaServer server, HaStatus status) {}
 
   /**
    * The result of polling all servers.
@@ -79,8 +81,8 @@ final class KeaServerPoller {
    */
   record PollResult(
       @Nullable ActiveServer active,
-      List<KeaHaClient> toRead,
-      Map<KeaHaClient, String> unreachable,
+      List<KeaServer> toRead,
+      Map<KeaServer, String> unreachable,
       List<String> inactiveReasons,
       List<String> changes,
       List<KeaClock.Reading> clocks,
@@ -100,7 +102,7 @@ final class KeaServerPoller {
   }
 
   private record ProbeResult(
-      KeaHaClient server,
+      KeaServer server,
       @Nullable HaStatus status,
       long sentMillis,
       long receivedMillis,
@@ -158,14 +160,14 @@ final class KeaServerPoller {
   /** Polls all servers in parallel and blocks until each has responded or timed out. */
   PollResult poll() throws InterruptedException {
     ActiveServer first = null;
-    List<KeaHaClient> toRead = new ArrayList<>();
-    Map<KeaHaClient, String> unreachable = new LinkedHashMap<>();
+    List<KeaServer> toRead = new ArrayList<>();
+    Map<KeaServer, String> unreachable = new LinkedHashMap<>();
     List<String> inactiveReasons = new ArrayList<>();
     List<String> changes = new ArrayList<>();
-    long nowSeconds = System.currentTimeMillis() / 1_000;
+    long nowSeconds = scheduler.millis() / 1_000;
     List<ProbeResult> results = probeAll(servers);
     for (ProbeResult result : results) {
-      KeaHaClient server = result.server();
+      KeaServer server = result.server();
       HaStatus status = result.status();
       ServerState previous = lastStates.get(server);
       ServerState current = previous;
@@ -226,7 +228,7 @@ final class KeaServerPoller {
   }
 
   /** Reads only the clocks of these servers, and leaves other changes to the next poll. Blocks. */
-  List<KeaClock.Reading> readClocks(List<KeaHaClient> targets) throws InterruptedException {
+  List<KeaClock.Reading> readClocks(List<KeaServer> targets) throws InterruptedException {
     return clocksOf(probeAll(targets));
   }
 
@@ -268,7 +270,7 @@ final class KeaServerPoller {
         || status.states().stream().anyMatch(STANDALONE_STATES::contains);
   }
 
-  private List<ProbeResult> probeAll(List<KeaHaClient> targets) throws InterruptedException {
+  private List<ProbeResult> probeAll(List<KeaServer> targets) throws InterruptedException {
     List<Callable<ProbeResult>> probes = new ArrayList<>();
     targets.forEach(server -> probes.add(() -> probe(server)));
     List<ProbeResult> results = new ArrayList<>();
@@ -282,11 +284,11 @@ final class KeaServerPoller {
     return results;
   }
 
-  private static ProbeResult probe(KeaHaClient server) throws InterruptedException {
+  private ProbeResult probe(KeaServer server) throws InterruptedException {
     try {
-      long sent = System.currentTimeMillis();
+      long sent = scheduler.millis();
       HaStatus status = server.fetchStatus();
-      return new ProbeResult(server, status, sent, System.currentTimeMillis(), false, "");
+      return new ProbeResult(server, status, sent, scheduler.millis(), false, "");
     } catch (IOException e) {
       return new ProbeResult(
           server, null, 0, 0, server.refusesConnections(), String.valueOf(e.getMessage()));

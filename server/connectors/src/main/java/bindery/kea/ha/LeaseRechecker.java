@@ -36,7 +36,7 @@ final class LeaseRechecker {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRechecker.class);
   private final ReorderDetector reorderDetector;
   private final LeaseRollbackDetector rollbackDetector;
-  private final HaFeed feed;
+  private final ClusterFeed feed;
   private final GapTracker gaps;
   private final HaMetrics metrics;
   private final InstantSource keaClock;
@@ -45,7 +45,7 @@ final class LeaseRechecker {
 
   LeaseRechecker(
       LeaseTrackers trackers,
-      HaFeed feed,
+      ClusterFeed feed,
       GapTracker gaps,
       HaMetrics metrics,
       InstantSource keaClock) {
@@ -208,7 +208,7 @@ final class LeaseRechecker {
   static @Nullable KeaLease fetchNewest(PollResult pollResult, LeaseKey key)
       throws IOException, MalformedLeaseException, InterruptedException {
     KeaLease newest = null;
-    for (KeaHaClient kea : pollResult.toRead()) {
+    for (KeaServer kea : pollResult.toRead()) {
       Optional<JsonNode> held = kea.fetchLease(key);
       if (held.isPresent()) {
         KeaLease lease = LeaseJsonParser.parse(held.get());

@@ -56,7 +56,7 @@ final class LeaseRollbackDetector implements AutoCloseable {
   private final Path file;
   private final TrackingLimits limits;
   private final LongSupplier nanoClock;
-  private final AsyncFileWriter writer = new AsyncFileWriter("kea-reports");
+  private final AsyncFileWriter writer = new AsyncFileWriter("kea-reports", Scheduler.SYSTEM);
 
   @GuardedBy("this") private final Map<LeaseKey, Report> lastReports =
       new LinkedHashMap<>() {

@@ -88,7 +88,7 @@ final class StaleLeaseProbe {
     hasOverflowed = false;
   }
 
-  synchronized boolean needsProbe(KeaHaClient kea) {
+  synchronized boolean needsProbe(KeaServer kea) {
     return !probedServers.contains(kea.uri().toString());
   }
 
@@ -140,9 +140,9 @@ final class StaleLeaseProbe {
   }
 
   /** Marks the servers as probed after a complete reconciliation that fit the capacity. */
-  synchronized void end(Collection<KeaHaClient> servers) {
+  synchronized void end(Collection<KeaServer> servers) {
     boolean isChanged = false;
-    for (KeaHaClient kea : servers) {
+    for (KeaServer kea : servers) {
       isChanged |= !hasOverflowed && probedServers.add(kea.uri().toString());
     }
     if (isChanged) {

@@ -20,7 +20,7 @@ final class AsyncFileWriterTest {
     List<Integer> written = Collections.synchronizedList(new ArrayList<>());
     Thread closing = Thread.currentThread();
     CountDownLatch begun = new CountDownLatch(1);
-    AsyncFileWriter writer = new AsyncFileWriter("late");
+    AsyncFileWriter writer = new AsyncFileWriter("late", Scheduler.SYSTEM);
     writer.submit(
         () -> {
           begun.countDown();

@@ -13,7 +13,7 @@ final class KeaClockTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
   private static final long MILLIS = NOW.toEpochMilli();
 
-  private final KeaClock clock = new KeaClock(InstantSource.fixed(NOW));
+  private final KeaClock clock = new KeaClock(InstantSource.fixed(NOW), System::nanoTime);
 
   private static long update(KeaClock target, Instant time, long sentMillis, long receivedMillis) {
     return target.update(List.of(new KeaClock.Reading(time, sentMillis, receivedMillis)));
@@ -38,7 +38,7 @@ final class KeaClockTest {
   @Test
   void knownMillis_localClockWasSet_isUnknownUntilKeaResponds() {
     AtomicReference<Instant> local = new AtomicReference<>(NOW);
-    KeaClock stepped = new KeaClock(local::get);
+    KeaClock stepped = new KeaClock(local::get, System::nanoTime);
     assertThat(stepped.knownMillis()).isZero();
     assertThat(update(stepped, NOW, MILLIS, MILLIS)).isZero();
     assertThat(stepped.knownMillis()).isEqualTo(MILLIS);

@@ -17,7 +17,7 @@ class KeaServerMonitorTest {
     HaMetrics metrics = new HaMetrics(new PrometheusRegistry());
     try (FakeKeaHaServer first = new FakeKeaHaServer();
         FakeKeaHaServer second = new FakeKeaHaServer();
-        GapTracker gaps = new GapTracker(directory, metrics);
+        GapTracker gaps = new GapTracker(directory, metrics, Scheduler.SYSTEM);
         CapturedLog log = CapturedLog.of("bindery.kea.ha.KeaServerMonitor")) {
       first.pairWith(second);
       second.pairWith(first);
@@ -29,10 +29,12 @@ class KeaServerMonitorTest {
                   List.of(
                       new KeaHaClient(first.uri(), HaSecurity.INSECURE),
                       new KeaHaClient(second.uri(), HaSecurity.INSECURE)),
-                  new UnsyncedServerTracker(directory)),
+                  new UnsyncedServerTracker(directory),
+                  Scheduler.SYSTEM),
               gaps,
               metrics,
-              new KeaClock(InstantSource.system()));
+              new KeaClock(InstantSource.system(), System::nanoTime),
+              Scheduler.SYSTEM);
       second.setFailing(true);
       assertThat(monitor.poll()).isTrue();
       assertThat(log.lines())

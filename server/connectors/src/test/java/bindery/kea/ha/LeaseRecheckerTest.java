@@ -51,7 +51,7 @@ class LeaseRecheckerTest {
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         FakeKeaHaServer kea = new FakeKeaHaServer();
-        GapTracker gaps = new GapTracker(directory, metrics);
+        GapTracker gaps = new GapTracker(directory, metrics, Scheduler.SYSTEM);
         LeaseTrackers trackers =
             LeaseTrackers.open(options(kea), TrackingLimits.DEFAULT, gaps, metrics, nanos::get);
         HaFeed feed =
@@ -69,7 +69,9 @@ class LeaseRecheckerTest {
       HaSecurity security = new HaSecurity(null, Optional.empty(), null, Optional.empty());
       KeaServerPoller poller =
           new KeaServerPoller(
-              List.of(new KeaHaClient(kea.uri(), security)), trackers.unsyncedServers());
+              List.of(new KeaHaClient(kea.uri(), security)),
+              trackers.unsyncedServers(),
+              Scheduler.SYSTEM);
       for (int number = 0; number < LEASES; number++) {
         rollbackDetector.recordStale(key(number), CLTT);
         assertThat(rollbackDetector.addStaleEnd(end(LEASES + number))).isTrue();

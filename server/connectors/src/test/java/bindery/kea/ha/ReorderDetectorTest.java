@@ -29,7 +29,7 @@ final class ReorderDetectorTest {
         new ReorderDetector(
             TrackingLimits.DEFAULT,
             nanos::get,
-            new GapTracker(directory, new HaMetrics(new PrometheusRegistry())));
+            new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM));
   }
 
   private void recordUpdate(Operation operation, long cltt, long connection) {

@@ -94,7 +94,8 @@ class TrackingLimitsTest {
 
   @Test
   void reorderDetector_overLimit_evictsOldestAndOpensGap() throws Exception {
-    try (GapTracker gaps = new GapTracker(directory, new HaMetrics(new PrometheusRegistry()))) {
+    try (GapTracker gaps =
+        new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM)) {
       ReorderDetector detector = new ReorderDetector(TWO, nanos::get, gaps);
       for (int number = 1; number <= 3; number++) {
         detector.recordUpdate(exchange(number, Operation.PUT), 1);

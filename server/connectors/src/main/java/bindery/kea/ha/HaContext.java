@@ -1,0 +1,29 @@
+package bindery.kea.ha;
+
+import bindery.feeder.ArrivalDelay;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+
+/** Holds the thread-safe state that all parts of one HA connector share. */
+record HaContext(
+    Scheduler scheduler,
+    HaMetrics metrics,
+    GapTracker gaps,
+    KeaClock keaClock,
+    ArrivalDelay arrivalDelay,
+    CommitWaitPolicy commitWait) {
+
+  /** Creates the state, and loads the gap of an earlier run. The caller closes {@link #gaps}. */
+  static HaContext open(HaOptions options, PrometheusRegistry registry, Scheduler scheduler)
+      throws IOException {
+    HaMetrics metrics = new HaMetrics(registry);
+    KeaClock keaClock = new KeaClock(scheduler, scheduler::nanoTime);
+    return new HaContext(
+        scheduler,
+        metrics,
+        new GapTracker(options.stateDirectory(), metrics, scheduler),
+        keaClock,
+        new ArrivalDelay(keaClock, scheduler::nanoTime),
+        new CommitWaitPolicy(options.commitWait()));
+  }
+}
