@@ -1,7 +1,9 @@
 package bindery.feeder;
 
 import bindery.base.Plural;
+import bindery.v1.Item;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +18,7 @@ import java.util.function.LongSupplier;
  *     unknown
  * @param isService whether the feeder runs unattended, and so retries UNAUTHENTICATED even before
  *     its first session: the certificate files may be renewed at any time
+ * @param onQueued sees each item when it is queued; must not block
  */
 public record FeedOptions(
     int windowItems,
@@ -24,7 +27,8 @@ public record FeedOptions(
     Duration ackTimeout,
     Duration giveUpAfter,
     LongSupplier sourceClockMillis,
-    boolean isService) {
+    boolean isService,
+    Consumer<Item> onQueued) {
   /** For imports: 16,384 items or 4 MiB in flight; gives up after a minute without progress. */
   public static final FeedOptions DEFAULT =
       new FeedOptions(
@@ -34,7 +38,8 @@ public record FeedOptions(
           Duration.ofSeconds(30),
           Duration.ofSeconds(60),
           () -> 0,
-          false);
+          false,
+          item -> {});
 
   public FeedOptions {
     if (windowItems < 1 || windowBytes < 1) {
@@ -51,26 +56,59 @@ public record FeedOptions(
 
   public FeedOptions withGiveUpAfter(Duration time) {
     return new FeedOptions(
-        windowItems, windowBytes, openTimeout, ackTimeout, time, sourceClockMillis, isService);
+        windowItems,
+        windowBytes,
+        openTimeout,
+        ackTimeout,
+        time,
+        sourceClockMillis,
+        isService,
+        onQueued);
   }
 
   public FeedOptions withTimeouts(Duration open, Duration ack) {
     return new FeedOptions(
-        windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis, isService);
+        windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis, isService, onQueued);
   }
 
   public FeedOptions withWindow(int items, int bytes) {
     return new FeedOptions(
-        items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, isService);
+        items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, isService, onQueued);
   }
 
   public FeedOptions withSourceClock(LongSupplier millis) {
     return new FeedOptions(
-        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, millis, isService);
+        windowItems,
+        windowBytes,
+        openTimeout,
+        ackTimeout,
+        giveUpAfter,
+        millis,
+        isService,
+        onQueued);
+  }
+
+  public FeedOptions withItemListener(Consumer<Item> listener) {
+    return new FeedOptions(
+        windowItems,
+        windowBytes,
+        openTimeout,
+        ackTimeout,
+        giveUpAfter,
+        sourceClockMillis,
+        isService,
+        listener);
   }
 
   public FeedOptions asService() {
     return new FeedOptions(
-        windowItems, windowBytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, true);
+        windowItems,
+        windowBytes,
+        openTimeout,
+        ackTimeout,
+        giveUpAfter,
+        sourceClockMillis,
+        true,
+        onQueued);
   }
 }

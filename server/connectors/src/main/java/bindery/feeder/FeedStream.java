@@ -259,6 +259,7 @@ public final class FeedStream implements AutoCloseable {
     if (!hasCapacity(size)) {
       return OptionalLong.empty();
     }
+    options.onQueued().accept(item);
     long sequence = outbox().put(item);
     sendPending();
     return OptionalLong.of(sequence);

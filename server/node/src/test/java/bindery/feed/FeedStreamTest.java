@@ -242,7 +242,8 @@ final class FeedStreamTest {
             Duration.ofMillis(300),
             Duration.ofSeconds(30),
             () -> 0,
-            false);
+            false,
+            item -> {});
     FeedStream stream = stream(shortTimeouts, first.address(), api().address());
     // Both logs have the same incarnation, so the feeder sees one cluster.
     putAll(stream, 1, 5);
