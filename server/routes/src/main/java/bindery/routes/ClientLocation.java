@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * is independent of this host's interfaces, so routes can be recomputed when those change.
  *
  * @param hops the relays, the one nearest to the server first; empty without readable relay data
- * @param addresses the client's leased addresses, the lowest first; only kept if there are no hops
+ * @param addresses the client's leased addresses, the one that expires last first; only kept if
+ *     there are no hops
  * @param lastExchange the second of the client's last exchange, on the caller's clock
  */
 record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastExchange) {
@@ -62,7 +63,10 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
             lease ->
                 new LeasedAddress(
                     lease.key().prefix().address(), Expiry.of(lease.validLifetime(), now)))
-        .sorted(Comparator.comparing(LeasedAddress::address))
+        .sorted(
+            Comparator.comparingLong(LeasedAddress::expiry)
+                .reversed()
+                .thenComparing(LeasedAddress::address))
         .limit(ADDRESSES_MAX)
         .toList();
   }

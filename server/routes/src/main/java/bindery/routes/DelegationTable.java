@@ -9,7 +9,6 @@ import bindery.wire.LeaseOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +34,6 @@ final class DelegationTable {
 
   static final int CHANGES_MAX = 50_000;
 
-  private static final int REPORTED_MAX = 10;
-
   private final RoutePlan plan;
   private final RouteCalculator calculator;
   private final List<Duid> relayIds;
@@ -44,8 +41,8 @@ final class DelegationTable {
 
   // The latest claim on each prefix, which links to earlier ones.
   private final Map<Ipv6Prefix, Claim> claims = new HashMap<>();
-  private final Set<Ipv6Prefix> skipped = new HashSet<>();
-  private final Map<Ipv6Prefix, String> unreported = new LinkedHashMap<>();
+  private final PrefixWarnings skipped = new PrefixWarnings();
+  private final PrefixWarnings uncertain = new PrefixWarnings();
   private final Set<QuerySubject> unconfirmed = new HashSet<>();
   private final Set<QuerySubject> inconsistent = new HashSet<>();
 
@@ -219,7 +216,7 @@ final class DelegationTable {
       return;
     }
     if (latest == null && claims.size() >= plan.capacity() + SKIPPED_MAX) {
-      report(prefix, routeLimitReason());
+      skipped.report(prefix, routeLimitReason());
       return;
     }
     int now = seconds.getAsInt();
@@ -282,31 +279,32 @@ final class DelegationTable {
 
   private void removeClaims(Ipv6Prefix prefix) {
     claims.remove(prefix);
-    clearSkipped(prefix);
-  }
-
-  private void clearSkipped(Ipv6Prefix prefix) {
     skipped.remove(prefix);
-    unreported.remove(prefix);
+    uncertain.remove(prefix);
   }
 
   private void updatePlan(Ipv6Prefix prefix, Claim claim) {
     int now = seconds.getAsInt();
     RouteCalculator.Result result =
         calculator.compute(prefix, claim.expiry(), claim.location(), now);
+    if (result instanceof RouteCalculator.Routed routed && routed.isUncertain()) {
+      uncertain.add(prefix, "via " + routed.route().nextHop());
+    } else {
+      uncertain.remove(prefix);
+    }
     if (result instanceof RouteCalculator.Routed routed) {
       if (plan.put(routed.route(), Expiry.lifetime(routed.expiry(), now))) {
-        clearSkipped(prefix);
+        skipped.remove(prefix);
       } else {
-        skip(prefix, routeLimitReason());
+        skipped.add(prefix, routeLimitReason());
       }
     } else if (result instanceof RouteCalculator.Skipped skippedResult) {
       if (skippedResult.isUnlocated()
           && plan.keepAdopted(prefix, Expiry.lifetime(claim.expiry(), now))) {
-        clearSkipped(prefix);
+        skipped.remove(prefix);
       } else {
         plan.remove(prefix);
-        skip(prefix, skippedResult.reason());
+        skipped.add(prefix, skippedResult.reason());
       }
     }
   }
@@ -315,18 +313,6 @@ final class DelegationTable {
     return "the limit of "
         + Plural.of(plan.capacity(), "route")
         + " is reached; raise --routes-max";
-  }
-
-  private void skip(Ipv6Prefix prefix, String reason) {
-    if (skipped.add(prefix)) {
-      report(prefix, reason);
-    }
-  }
-
-  private void report(Ipv6Prefix prefix, String reason) {
-    if (unreported.size() < REPORTED_MAX) {
-      unreported.put(prefix, reason);
-    }
   }
 
   /** Removes expired claims and recomputes all routes, for example after interfaces changed. */
@@ -349,11 +335,11 @@ final class DelegationTable {
 
   /** Returns the first prefixes that were skipped since the last call, each with its reason. */
   List<String> takeUnreported() {
-    List<String> lines =
-        unreported.entrySet().stream()
-            .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
-            .toList();
-    unreported.clear();
-    return lines;
+    return skipped.takeUnreported();
+  }
+
+  /** Returns the first prefixes whose next hop became uncertain since the last call. */
+  List<String> takeUncertain() {
+    return uncertain.takeUnreported();
   }
 }

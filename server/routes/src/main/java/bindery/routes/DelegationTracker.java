@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes access to the {@link DelegationTable}, logs prefixes without a route, and tracks
+ * Serializes access to the {@link DelegationTable}, logs missing and uncertain routes, and tracks
  * whether a server answers. Thread-safe.
  */
 final class DelegationTracker implements DelegationReceiver {
@@ -88,7 +88,7 @@ final class DelegationTracker implements DelegationReceiver {
           held, plan.stats().wanted());
     }
     heldBack = held;
-    logSkipped();
+    logWarnings();
     if (isFullScope) {
       completedNanos = nanos.getAsLong();
     }
@@ -139,11 +139,11 @@ final class DelegationTracker implements DelegationReceiver {
       recomputedNanos = now;
     }
     if (recoveries > 0 && now - reportedNanos >= REPORT_NANOS) {
-      logSkipped();
+      logWarnings();
     }
   }
 
-  @GuardedBy("this") private void logSkipped() {
+  @GuardedBy("this") private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();
@@ -153,6 +153,14 @@ final class DelegationTracker implements DelegationReceiver {
               + " the reason",
           table.skippedCount(),
           String.join("; ", descriptions));
+    }
+    List<String> uncertain = table.takeUncertain();
+    if (!uncertain.isEmpty()) {
+      reportedNanos = nanos.getAsLong();
+      LOG.warn(
+          "event=next_hop_uncertain {}: {}. Give addresses and prefixes the same finite valid lifetime on the DHCP server",
+          String.join("; ", uncertain),
+          RouteCalculator.UNCERTAIN_NEXT_HOP);
     }
   }
 

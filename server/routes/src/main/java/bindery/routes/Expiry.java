@@ -4,7 +4,7 @@ import bindery.model.DhcpTime;
 
 /** Converts between a valid lifetime and the second at which it ends, on a monotonic clock. */
 final class Expiry {
-  private static final long NEVER = Long.MAX_VALUE;
+  static final long NEVER = Long.MAX_VALUE;
 
   private Expiry() {}
 

@@ -11,6 +11,7 @@ import bindery.wire.LeaseOption;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,10 +22,17 @@ import org.jspecify.annotations.Nullable;
  * Computes the route of a delegated prefix, or the reason why it has none. Thread-safe.
  *
  * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
- * an address leased to the same client. {@link HopChooser} finds this relay in the path, and {@link
- * InterfaceChooser} chooses the interface.
+ * the address that the client was granted with the prefix. {@link HopChooser} finds this relay in
+ * the path, and {@link InterfaceChooser} chooses the interface.
  */
 public final class RouteCalculator {
+  /** Explains a warning about the next hop of a route. */
+  public static final String UNCERTAIN_NEXT_HOP =
+      "the client has several addresses, and their lifetimes do not show which was granted with the prefix; using the one that expires last";
+
+  // A server may read its clock once for each lease of an exchange.
+  private static final long SAME_GRANT_SECONDS = 1;
+
   private final RouteRules rules;
   private final Optional<String> device;
   private final OptionalLong table;
@@ -39,12 +47,16 @@ public final class RouteCalculator {
      */
     void route(Route route, long validLifetime);
 
+    /** Follows {@link #route} if the client may have given up the address of the next hop. */
+    void uncertain(Route route);
+
     void skipped(LeaseKey prefix, String reason);
   }
 
   sealed interface Result {}
 
-  record Routed(Route route, long expiry) implements Result {}
+  /** A route. It is uncertain if the client may have given up the address of the next hop. */
+  record Routed(Route route, long expiry, boolean isUncertain) implements Result {}
 
   /**
    * No route.
@@ -125,6 +137,9 @@ public final class RouteCalculator {
                 lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
         if (result instanceof Routed routed) {
           receiver.route(routed.route(), Expiry.lifetime(routed.expiry(), 0));
+          if (routed.isUncertain()) {
+            receiver.uncertain(routed.route());
+          }
         } else if (result instanceof Skipped skipped) {
           receiver.skipped(lease.key(), skipped.reason());
         }
@@ -164,8 +179,8 @@ public final class RouteCalculator {
       this.location = location;
     }
 
-    private Routed routed(Ipv6Address nextHop, String name, long until) {
-      return new Routed(new Route(prefix, nextHop, name, table.orElse(host.table(name))), until);
+    private Route route(Ipv6Address nextHop, String name) {
+      return new Route(prefix, nextHop, name, table.orElse(host.table(name)));
     }
 
     // The route ends with the address: the server may then give that address to another client.
@@ -179,27 +194,43 @@ public final class RouteCalculator {
             "no next hop: the server has neither relay data nor a leased address for the client",
             true);
       }
-      for (LeasedAddress leased : usable) {
-        List<HostInterface> found = host.onLink(leased.address());
-        Optional<String> name =
-            device.isPresent()
-                ? device.filter(own -> found.stream().anyMatch(on -> on.name().equals(own)))
-                : found.stream()
-                    .findFirst()
-                    .filter(on -> found.size() == 1)
-                    .map(HostInterface::name);
-        if (name.isPresent()) {
-          return routed(leased.address(), name.get(), Math.min(expiry, leased.expiry()));
-        }
+      List<LeasedAddress> onLink =
+          usable.stream().filter(leased -> interfaceOf(leased).isPresent()).toList();
+      if (onLink.isEmpty() && device.isEmpty()) {
+        return new Skipped(
+            "the server has no relay data for the client, and the client's address "
+                + usable.get(0).address()
+                + " does not match the network of exactly one interface",
+            true);
       }
-      LeasedAddress first = usable.get(0);
+      List<LeasedAddress> candidates = onLink.isEmpty() ? usable : onLink;
+      Optional<LeasedAddress> granted = grantedWithPrefix(candidates);
+      LeasedAddress chosen = granted.orElse(candidates.get(0));
+      return new Routed(
+          route(chosen.address(), device.or(() -> interfaceOf(chosen)).orElseThrow()),
+          Math.min(expiry, chosen.expiry()),
+          granted.isEmpty() && candidates.size() > 1);
+    }
+
+    // An answer names neither the server nor the grant time of a lease. But leases of one exchange
+    // normally expire together.
+    private Optional<LeasedAddress> grantedWithPrefix(List<LeasedAddress> candidates) {
+      List<LeasedAddress> matching =
+          candidates.stream().filter(leased -> secondsApart(leased) <= SAME_GRANT_SECONDS).toList();
+      return expiry == Expiry.NEVER && matching.size() > 1
+          ? Optional.empty()
+          : matching.stream().min(Comparator.comparingLong(this::secondsApart));
+    }
+
+    private long secondsApart(LeasedAddress leased) {
+      return Math.abs(leased.expiry() - expiry);
+    }
+
+    private Optional<String> interfaceOf(LeasedAddress leased) {
+      List<String> names = host.onLink(leased.address()).stream().map(HostInterface::name).toList();
       return device.isPresent()
-          ? routed(first.address(), device.get(), Math.min(expiry, first.expiry()))
-          : new Skipped(
-              "the server has no relay data for the client, and the client's address "
-                  + first.address()
-                  + " does not match the network of exactly one interface",
-              true);
+          ? device.filter(names::contains)
+          : names.stream().findFirst().filter(name -> names.size() == 1);
     }
 
     Result byRelay() {
@@ -217,7 +248,7 @@ public final class RouteCalculator {
               ? chooser.confirm(device.get(), queriedLinks)
               : chooser.choose(location.lastExchange());
       return choice instanceof InterfaceChooser.Chosen chosen
-          ? routed(hop.peer(), chosen.name(), expiry)
+          ? new Routed(route(hop.peer(), chosen.name()), expiry, false)
           : new Skipped(((InterfaceChooser.None) choice).reason());
     }
   }

@@ -7,6 +7,7 @@ import static bindery.routes.RouteSamples.port;
 import static bindery.routes.RouteSamples.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.model.DhcpTime;
 import bindery.wire.ClientData;
 import java.io.IOException;
 import java.util.Optional;
@@ -213,5 +214,61 @@ final class DelegationTableTest {
     table.recompute();
 
     assertThat(table.skippedCount()).isZero();
+  }
+
+  @Test
+  void route_ofAClientWithTwoServers_usesTheAddressThatCameWithThePrefix() {
+    round(
+        A,
+        direct(
+            1,
+            lease("2001:db8:a::10", 600),
+            lease(P, 600),
+            lease("2001:db8:a::20", 7_199),
+            lease(Q, 7_200)));
+
+    assertThat(relay.routes())
+        .containsExactlyInAnyOrder(
+            P + " via 2001:db8:a::10 dev eth1", Q + " via 2001:db8:a::20 dev eth1");
+    assertThat(table.takeUncertain()).isEmpty();
+  }
+
+  @Test
+  void route_withoutAMatchingLifetime_usesTheNewestAddressAndWarnsOnce() {
+    ClientData data =
+        direct(1, lease("2001:db8:a::10", 600), lease("2001:db8:a::20", 900), lease(P, 700));
+    round(A, data);
+
+    assertThat(relay.routes()).containsExactly(P + " via 2001:db8:a::20 dev eth1");
+    assertThat(table.takeUncertain()).containsExactly(P + " (via 2001:db8:a::20)");
+    round(A, data);
+    assertThat(table.takeUncertain()).isEmpty();
+  }
+
+  @Test
+  void route_withOneAddressOnTheLinkOrSeveralOfOneGrant_doesNotWarn() {
+    round(
+        A,
+        direct(1, lease("2001:db8:a::10", 600), lease("2001:db8:9::10", 900), lease(P, 700)),
+        direct(2, lease("2001:db8:a::22", 600), lease("2001:db8:a::21", 600), lease(Q, 600)));
+
+    assertThat(relay.routes())
+        .containsExactlyInAnyOrder(
+            P + " via 2001:db8:a::10 dev eth1", Q + " via 2001:db8:a::21 dev eth1");
+    assertThat(table.takeUncertain()).isEmpty();
+  }
+
+  @Test
+  void route_withSeveralInfiniteAddresses_warns() {
+    long infinite = DhcpTime.INFINITY;
+    round(
+        A,
+        direct(
+            1,
+            lease("2001:db8:a::10", infinite),
+            lease("2001:db8:a::20", infinite),
+            lease(P, infinite)));
+
+    assertThat(table.takeUncertain()).containsExactly(P + " (via 2001:db8:a::10)");
   }
 }

@@ -24,14 +24,21 @@ import java.util.List;
 public final class RouteWriter extends BindingWriter {
   private final RouteCalculator routeBuilder;
   private final QueryTotals totals;
+  private final PrintWriter err;
 
   /**
    * Creates a writer.
    *
    * @param totals tracks the skipped prefixes, and forgets them when an answer is retried
    */
-  public RouteWriter(PrintWriter out, String interfaceName, RouteRules rules, QueryTotals totals) {
+  public RouteWriter(
+      PrintWriter out,
+      PrintWriter err,
+      String interfaceName,
+      RouteRules rules,
+      QueryTotals totals) {
     super(out);
+    this.err = err;
     routeBuilder = RouteCalculator.forInterface(interfaceName, rules);
     this.totals = totals;
   }
@@ -47,6 +54,11 @@ public final class RouteWriter extends BindingWriter {
             totals.countRoute(LeaseKey.ofPrefix(route.prefix()));
             String expires = validLifetime == DhcpTime.INFINITY ? "" : " expires " + validLifetime;
             out().println("ip -6 route replace " + route + expires);
+          }
+
+          @Override
+          public void uncertain(Route route) {
+            err.println("Warning: " + route + ": " + RouteCalculator.UNCERTAIN_NEXT_HOP);
           }
 
           @Override

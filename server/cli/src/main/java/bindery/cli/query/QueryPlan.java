@@ -54,7 +54,7 @@ record QueryPlan(
       case table -> new BindingTableWriter(out, invocation.columns(), multipleQueries, merged);
       case json -> new BindingJsonWriter(out, multipleQueries);
       case csv -> new BindingCsvWriter(out);
-      case routes -> new RouteWriter(out, output.interfaceName(), output.routeRules(), totals);
+      case routes -> new RouteWriter(out, err, output.interfaceName(), output.routeRules(), totals);
       case pcap -> new DiscardingWriter(out);
     };
   }
