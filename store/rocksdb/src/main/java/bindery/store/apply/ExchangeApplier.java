@@ -296,7 +296,7 @@ final class ExchangeApplier {
         if (rules.followsServerOrder()) {
           stale.setNewerCltt(Math.max(stale.getNewerCltt(), resolver.newerCltt(decision)));
         }
-        periods.recordStale(decision);
+        periods.recordStale(decision, origin.source());
         if (!(rules.sweepsDespiteExpiredCopy() && resolver.isExpiredOlderCopy(decision))) {
           markHolder(decision, exchange.client(), origin);
         }

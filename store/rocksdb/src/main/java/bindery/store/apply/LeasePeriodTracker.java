@@ -3,6 +3,7 @@ package bindery.store.apply;
 import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.LeasePeriod.Reason;
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.history.ClientDetails;
@@ -212,8 +213,11 @@ final class LeasePeriodTracker {
    * Records a stale update that may contradict the history. Most only repeat another feeder's
    * update, which a lookup finds out.
    */
-  void recordStale(LeaseDecision decision) {
+  void recordStale(LeaseDecision decision, int source) {
     DecodedLease update = decision.update;
+    if (update.operation() == Operation.PUT && overlay.rules().recordsContradictions()) {
+      recordContradiction(decision, source);
+    }
     if (!feeder.isLive() || exchange.copy() || update.operation() == Operation.SEEN) {
       return;
     }
@@ -229,6 +233,23 @@ final class LeasePeriodTracker {
     }
     if (since < until - 1 && !(isEnd && update.reason() == EndReason.EXPIRED)) {
       history.addLate(update.key(), exchange.client(), isEnd, effectiveTime, since, until);
+    }
+  }
+
+  /** Records the time in which a losing grant overlaps the lease of another source's client. */
+  private void recordContradiction(LeaseDecision lost, int source) {
+    LeaseRecord existing = lost.existing;
+    if (existing == null
+        || lost.holder == null
+        || existing.isHeldBy(source)
+        || lost.holder.client().equals(exchange.client())) {
+      return;
+    }
+    DecodedLease grant = lost.update;
+    long since = Math.max(effectiveTime, existing.since());
+    long until = Math.min(now, DhcpTime.end(toClusterTime(grant.granted()), grant.valid()));
+    if (since < until) {
+      history.addLate(grant.key(), exchange.client(), false, effectiveTime, since, until);
     }
   }
 

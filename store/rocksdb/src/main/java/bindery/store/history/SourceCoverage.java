@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the sources that can serve the address count: those with a subnet or a lease on its
  * links. An address outside all links, or a subscriber, has a link only while it has a lease; at
  * other times all sources count. A time is known if none of them has a gap then, and one of them
- * existed. Times are seconds since 2000. Serves one lookup.
+ * existed. While there is a holder, only its own source counts ({@link ConfirmedHolders}). Times
+ * are seconds since 2000. Serves one lookup.
  */
 final class SourceCoverage {
   // Several times the longest interval of a feeder's confirmations, and more than that of
@@ -61,16 +64,19 @@ final class SourceCoverage {
    *
    * @param target null for a subscriber
    * @param periods sorted by their start
+   * @param isConclusive whether a period needs no confirmation by other sources
    */
-  List<Unknown> unknownTimes(@Nullable Ipv6Prefix target, List<Period> periods) {
+  List<Unknown> unknownTimes(
+      @Nullable Ipv6Prefix target, List<Period> periods, Predicate<Period> isConclusive) {
+    ConfirmedHolders holders = new ConfirmedHolders(periods, isConclusive, this::absences);
     List<Link> links = reader.topology().links();
     if (target != null
         && links.stream()
             .flatMap(SourceCoverage::ranges)
             .anyMatch(range -> range.contains(target))) {
-      return unknownTimes(servingSources(links, target, periods));
+      return unknownTimes(servingSources(links, target, periods), holders);
     }
-    List<Unknown> anywhere = Unknown.merge(unknownTimes(new TreeSet<>(names.values())));
+    List<Unknown> anywhere = Unknown.merge(unknownTimes(new TreeSet<>(names.values()), holders));
     List<Period> onLink =
         periods.stream()
             .filter(period -> period.binding().link() != 0)
@@ -79,7 +85,7 @@ final class SourceCoverage {
     if (onLink.isEmpty()) {
       return anywhere;
     }
-    List<Unknown> unknown = unknownTimes(servingSources(links, target, onLink));
+    List<Unknown> unknown = unknownTimes(servingSources(links, target, onLink), holders);
     long next = Long.MIN_VALUE;
     for (Period period : onLink) {
       unknown.addAll(within(anywhere, next, period.since() - 1));
@@ -98,7 +104,7 @@ final class SourceCoverage {
             feeder -> stored.cltt() <= DhcpTime.ofUnixMillis(feeder.getClock().getSteppedMillis()));
   }
 
-  private List<Unknown> unknownTimes(Set<String> serving) {
+  private List<Unknown> unknownTimes(Set<String> serving, ConfirmedHolders holders) {
     List<Unknown> unknown = new ArrayList<>();
     for (SourceGap gap : gaps) {
       if (gap.getSource().isEmpty() || serving.contains(gap.getSource())) {
@@ -118,7 +124,9 @@ final class SourceCoverage {
       withoutSource = intersect(withoutSource, absences(name));
     }
     unknown.addAll(withoutSource);
-    return unknown;
+    return unknown.stream()
+        .flatMap(gap -> holders.relevantParts(gap).stream())
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   private static List<Unknown> within(List<Unknown> times, long from, long to) {

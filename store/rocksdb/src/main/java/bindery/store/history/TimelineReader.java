@@ -11,6 +11,8 @@ import bindery.model.LeaseKey;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
+import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
@@ -58,6 +60,7 @@ public final class TimelineReader {
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
+  private final LevelRules rules;
   private final List<Period> periods = new ArrayList<>();
   private final List<Unknown> doubts = new ArrayList<>();
   private int recordsRead;
@@ -70,6 +73,7 @@ public final class TimelineReader {
     this.clocks = clocks;
     this.reader = reader;
     now = time.second();
+    rules = MetaRowCodec.readRules(reader);
     lastGapEnd = HistoryCoverage.lastGapEnd(reader);
     coverage = new SourceCoverage(reader, sources, now);
   }
@@ -110,7 +114,7 @@ public final class TimelineReader {
     periods.sort(Comparator.comparingLong(Period::since));
     List<Unknown> unknown = new ArrayList<>(HistoryCoverage.unknownTimes(reader, now));
     long recordedFrom = unknown.get(0).until() + 1;
-    unknown.addAll(coverage.unknownTimes(target, periods));
+    unknown.addAll(coverage.unknownTimes(target, periods, period -> isConclusive(period, target)));
     unknown.addAll(doubts);
     List<Unknown> merged = Unknown.merge(unknown);
     return new LeaseTimeline(
@@ -124,6 +128,23 @@ public final class TimelineReader {
                 time ->
                     merged.stream().anyMatch(each -> each.since() <= time && time <= each.until()))
             .collect(Collectors.toSet()));
+  }
+
+  private boolean isConclusive(Period period, @Nullable Ipv6Prefix target) {
+    return rules.recordsContradictions()
+        && (target == null || period.lease().prefix().contains(target))
+        && !isTakenOver(period);
+  }
+
+  // The first exchange that the other source reports may be a renewal, so its client may have held
+  // the lease at any time in that source's gaps.
+  private boolean isTakenOver(Period period) {
+    return period.end() == LeasePeriod.Reason.REASSIGNED
+        && readPeriods(period.lease(), period.until(), period.until()).stream()
+            .noneMatch(
+                next ->
+                    next.source().equals(period.source())
+                        && !next.binding().client().equals(period.binding().client()));
   }
 
   // The purge may not have run yet, and an expired lease stays in its binding for retain-ended.

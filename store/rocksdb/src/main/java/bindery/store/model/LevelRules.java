@@ -178,6 +178,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
+  /**
+   * History records a grant that lost to another source's client. A holder without such a
+   * contradiction needs only its own source's confirmation.
+   */
+  public boolean recordsContradictions() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
   /** A sweep of more than half of a source waits for approval, and not only one of all leases. */
   public boolean holdsSweepOfMajority() {
     return level >= LEVEL_OF_DOUBT;
