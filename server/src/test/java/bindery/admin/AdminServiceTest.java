@@ -18,6 +18,8 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.Result;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
+import bindery.peer.v1.FailedIdQueries;
+import bindery.peer.v1.NodeReport;
 import bindery.query.QueryStoreFixture;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaOptions;
@@ -315,6 +317,11 @@ final class AdminServiceTest {
               return status().getSources(1).getSilent();
             });
 
+    assertThat(status().getSources(0).getWarningsList()).doesNotContain("no-relays");
+    replica.publishReport(
+        NodeReport.newBuilder()
+            .setFailedIdQueries(FailedIdQueries.newBuilder().setByRelayId("2001:db8::7"))
+            .build());
     assertThat(status().getSources(0).getWarningsList())
         .containsExactly("no-relays", "unknown-link", "clock", "fight");
     assertThat(status().getSources(1).getWarningsList())
@@ -322,7 +329,7 @@ final class AdminServiceTest {
     assertThat(run("status"))
         .contains(
             "Warning: n1: source kea sends leases without relay data: it is present in 0 of the last 51")
-        .contains("store-extended-info: true")
+        .contains("from 2001:db8::7 found nothing. Make the requestor query by link")
         .contains("source kea sends leases on unknown links: 51 updates")
         .contains(
             "2001:db8::1 with subnet id 17. Queries by link do not find these leases. Define the link")

@@ -90,7 +90,7 @@ final class LookupBench implements Callable<Integer> {
             store::view,
             () -> CompletableFuture.completedStage(new ReadPoint(0, 0, System.nanoTime())),
             () -> false,
-            source -> false,
+            view -> Map.of(),
             Duration.ZERO,
             Map::of));
   }

@@ -1,9 +1,11 @@
 package bindery.admin;
 
 import bindery.log.v1.Source;
+import bindery.peer.v1.FailedIdQueries;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;
+import bindery.store.model.SourceMode;
 import bindery.v1.SyncProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -14,12 +16,15 @@ import java.util.function.Predicate;
 
 /**
  * Shows which sources are disconnected or behind, and how far their resyncs have come, across the
- * whole cluster. It is an immutable view of the last result of this node's {@link FeederTracker}.
+ * whole cluster. It is an immutable view of the last result of this node's {@link FeederTracker}
+ * and {@link IdQueryTracker}.
  */
 public final class FeederActivity {
   private final Map<Integer, SourceReport> reports = new HashMap<>();
+  private final FailedIdQueries failedIdQueries;
 
-  FeederActivity(NodeReport report) {
+  public FeederActivity(NodeReport report) {
+    failedIdQueries = report.getFailedIdQueries();
     report.getSourcesList().forEach(source -> reports.put(source.getId(), source));
   }
 
@@ -43,7 +48,7 @@ public final class FeederActivity {
 
   // The store has no flag below level 5, and there is no report just after a start.
   private boolean isLongRunning(Source source) {
-    return source.getFollows() || source.getLongRunning() || reportOf(source).getLongRunning();
+    return SourceMode.isLongRunning(source) || reportOf(source).getLongRunning();
   }
 
   /** Returns the lag of the source's slowest feeder; empty if no connected feeder reports one. */
@@ -59,6 +64,11 @@ public final class FeederActivity {
     return report.hasSync() && SyncTracker.isOpen(source, report.getSync())
         ? Optional.of(report.getSync().getProgress())
         : Optional.empty();
+  }
+
+  /** Returns the requestors that need IDs which the sources may not supply. */
+  FailedIdQueries failedIdQueries() {
+    return failedIdQueries;
   }
 
   private SourceReport reportOf(Source source) {

@@ -6,6 +6,7 @@ import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.store.model.SourceMode;
 import bindery.v1.Open;
 import java.time.Duration;
 import java.util.HashMap;
@@ -129,7 +130,7 @@ final class FeederTracker {
       TrackedSource entry =
           tracked.computeIfAbsent(source.getId(), id -> new TrackedSource(source));
       entry.source = source;
-      entry.markLongRunningIf(source.getFollows() || source.getLongRunning(), nowNanos);
+      entry.markLongRunningIf(SourceMode.isLongRunning(source), nowNanos);
       entry.isDisconnectedElsewhere = false;
       entry.localLagMillis = NO_LAG;
       entry.remoteLagMillis = NO_LAG;

@@ -32,17 +32,21 @@ public final class NodeReporter implements AutoCloseable {
   private final Replica replica;
   private final Readiness readiness;
   private final SessionRegistry sessions;
+  private final IdQueryTracker idQueries;
   private final FeederTracker feeders = new FeederTracker(System.nanoTime());
 
-  private NodeReporter(Replica replica, Readiness readiness, SessionRegistry sessions) {
+  private NodeReporter(
+      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
     this.replica = replica;
     this.readiness = readiness;
     this.sessions = sessions;
+    this.idQueries = idQueries;
   }
 
   /** Starts reporting. Close the reporter before the replica. */
-  public static NodeReporter start(Replica replica, Readiness readiness, SessionRegistry sessions) {
-    NodeReporter reporter = new NodeReporter(replica, readiness, sessions);
+  public static NodeReporter start(
+      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
+    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries);
     var unused =
         reporter.scheduler.scheduleWithFixedDelay(
             reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -55,7 +59,9 @@ public final class NodeReporter implements AutoCloseable {
       readiness.readinessChecks().stream()
           .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
           .forEach(check -> report.addFailedChecks(check.type().label()));
-      report.setReady(report.getFailedChecksCount() == 0).addAllSources(trackFeeders());
+      ReplicaStatus status = replica.status();
+      idQueries.addTo(report, status.members(), System.currentTimeMillis());
+      report.setReady(report.getFailedChecksCount() == 0).addAllSources(trackFeeders(status));
       replica.publishReport(report.build());
     } catch (RuntimeException e) {
       if (!scheduler.isShutdown()) {
@@ -67,12 +73,11 @@ public final class NodeReporter implements AutoCloseable {
     }
   }
 
-  private List<SourceReport> trackFeeders() {
+  private List<SourceReport> trackFeeders(ReplicaStatus status) {
     List<Source> sources;
     try (StoreView view = replica.store().view()) {
       sources = view.sources();
     }
-    ReplicaStatus status = replica.status();
     long now = System.nanoTime();
     List<SourceReport> reports =
         feeders.update(

@@ -18,21 +18,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Derives the warnings about sources from the store's state and this node's observations. */
-final class SourceDiagnostics {
+public final class SourceDiagnostics {
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
   private static final long LAG_MILLIS_MAX = 10_000;
   private static final int EXAMPLES_MAX = 3;
-  private static final String UNREPORTED_MESSAGE =
-      "has a DHCP server that grants leases without sending updates to its feeder, so new leases"
-          + " are found only at the next reconciliation. Configure the feeder as a peer on each"
-          + " server and enable lease updates (Kea: send-lease-updates), or reconcile more often"
-          + " (--reconcile-every)";
 
   private final StoreView view;
   private final FeederActivity activity;
@@ -58,25 +55,42 @@ final class SourceDiagnostics {
     return diagnostics.warnings;
   }
 
-  private void add(SourceWarning.Kind kind, String source, String text) {
-    warnings.add(new SourceWarning(kind, List.of(source), "source " + source + " " + text));
+  /** Returns the warnings that can hide leases, in the short form for lookups, by source name. */
+  public static Map<String, Set<String>> lookupWarnings(StoreView view, FeederActivity activity) {
+    Map<String, Source> sources = new HashMap<>();
+    view.sources().forEach(source -> sources.put(source.getName(), source));
+    Map<String, Set<String>> texts = new HashMap<>();
+    for (SourceWarning warning : warningsFor(view, activity)) {
+      Source source = sources.get(warning.sources().get(0));
+      if (warning.hidesLeases() && source != null) {
+        // A stopped feeder explains every other warning of its source.
+        String text =
+            view.isSilent(source) || activity.isDisconnected(source)
+                ? "source %s has been silent since %s, so later grants and renewals are missing"
+                    .formatted(
+                        source.getName(),
+                        Instant.ofEpochSecond(view.lastContact(source).unixSeconds()))
+                : warning.summary() + ", so this result may lack leases (see bindery status)";
+        texts.computeIfAbsent(source.getName(), unused -> new LinkedHashSet<>()).add(text);
+      }
+    }
+    return texts;
+  }
+
+  private void add(SourceWarning.Kind kind, String source, String problem, String evidence) {
+    warnings.add(SourceWarning.of(kind, List.of(source), "", problem, evidence));
   }
 
   private void checkHeldSweeps() {
     for (Job job : view.jobs()) {
-      if (job.getSweep().getPhase() == Sweep.Phase.HELD) {
-        String name = job.getSweep().getSource();
+      Sweep sweep = job.getSweep();
+      if (sweep.getPhase() == Sweep.Phase.HELD) {
         add(
             SourceWarning.Kind.SWEEP_HELD,
-            name,
-            "omitted "
-                + job.getSweep().getGoing()
-                + " of its "
-                + Plural.of(job.getSweep().getLive(), "live lease")
-                + " in its last resync. This exceeds sweep-limit, so no lease was removed. Check"
-                + " whether the DHCP server has lost its leases; to approve the removal, run:"
-                + " bindery source accept-sweep "
-                + name);
+            sweep.getSource(),
+            "omitted %s of its %s in its last resync"
+                .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
+            "this exceeds sweep-limit, so no lease was removed");
       }
     }
   }
@@ -86,9 +100,9 @@ final class SourceDiagnostics {
       add(
           SourceWarning.Kind.DISCONNECTED,
           source.getName(),
-          "is disconnected: none of its long-running feeders is connected to a node, so new leases"
-              + " are missing from answers. On the feeder's host, run systemctl status 'bindery-kea-*', and start the feeder or check its log and its network. Only if the DHCP server is retired, delete all its leases with bindery source remove "
-              + source.getName());
+          "is disconnected",
+          "none of its long-running feeders is connected to a node, so new leases are missing from"
+              + " answers");
     }
     long lagMillis = activity.lagMillis(source).orElse(0);
     // Until its first resync has ended, a source is known to be incomplete.
@@ -96,13 +110,11 @@ final class SourceDiagnostics {
       add(
           SourceWarning.Kind.BEHIND,
           source.getName(),
-          "is behind: its feeder is committing updates that are "
-              + lagMillis / 1_000
-              + "s old (expected at most "
-              + LAG_MILLIS_MAX / 1_000
-              + "s), so newer leases are missing from answers. Check the load of the nodes and of"
-              + " the feeder's host. A kea-ha feeder is also slow while it waits for each commit"
-              + " (event=kea_commit_wait in its log)");
+          "is behind",
+          String.format(
+              "its feeder is committing updates that are %ss old (expected at most %ss), so newer"
+                  + " leases are missing from answers",
+              lagMillis / 1_000, LAG_MILLIS_MAX / 1_000));
     }
   }
 
@@ -110,118 +122,133 @@ final class SourceDiagnostics {
     String name = source.getName();
     for (Feeder feeder : source.getFeedersList()) {
       for (FeederFinding finding : feeder.getFindingsList()) {
-        String subject = "check " + finding.getName() + " of feeder " + feeder.getName();
-        warnings.add(
-            new SourceWarning(
-                SourceWarning.Kind.SERVER_CHECK,
-                List.of(name),
-                subject,
-                "source " + name + " fails the " + subject + ": " + finding.getMessage()));
+        warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
       }
     }
     for (DifferingLeases leases : DifferingLeases.findAll(view, source)) {
-      add(SourceWarning.Kind.DIFFERS, name, differsMessage(leases));
+      add(
+          SourceWarning.Kind.DIFFERS,
+          name,
+          "had %s that differed from its DHCP server at the last resync of feeder %s"
+              .formatted(Plural.of(leases.count(), "lease"), leases.feeder()),
+          "the cluster keeps a newer version of leases such as "
+              + leases.example()
+              + ", because another feeder or source also reports them");
     }
     if (!activity.isDisconnected(source)) {
       for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
         warnings.add(
-            new SourceWarning(
+            SourceWarning.of(
                 SourceWarning.Kind.UNCONFIRMED,
                 List.of(name),
-                "feeder " + feeder.name(),
-                unconfirmedMessage(name, feeder)));
+                feeder.name(),
+                "has no recent confirmation from its feeder " + feeder.name(),
+                String.format(
+                    "the feeder has not confirmed for %ss that it receives all updates, so leases"
+                        + " may be missing and history is unknown",
+                    feeder.seconds())));
       }
     }
-  }
-
-  private static String differsMessage(DifferingLeases leases) {
-    return "had "
-        + Plural.of(leases.count(), "lease")
-        + " that differed from its DHCP server at the last resync of feeder "
-        + leases.feeder()
-        + ", such as "
-        + leases.example()
-        + ". The cluster keeps a newer version, because another feeder or source also reports them. Compare bindery lease find with the servers. Remove a retired feeder or source, then resync";
-  }
-
-  private static String unconfirmedMessage(String source, UnconfirmedFeeder feeder) {
-    return String.format(
-        "source %s may be missing leases, and its history is unknown: feeder %s has not"
-            + " confirmed for %ss that it receives all updates. On its host, run systemctl"
-            + " status 'bindery-kea-*' and read its log. If another feeder has replaced it, run"
-            + " bindery source remove-feeder %s %s, which removes no lease",
-        source, feeder.name(), feeder.seconds(), source, feeder.name());
   }
 
   private void checkSource(Source source) {
     SourceObservation observed = view.observation(source);
     String name = source.getName();
-    if (observed.relayed().isRare()) {
-      add(SourceWarning.Kind.NO_RELAYS, name, noRelaysMessage(observed.relayed()));
-    } else if (observed.withRelayId().isRare()) {
-      add(SourceWarning.Kind.NO_RELAY_IDS, name, noRelayIdsMessage(observed.withRelayId()));
-    }
-    if (!observed.unlinked().isEmpty()) {
-      add(SourceWarning.Kind.UNKNOWN_LINK, name, unknownLinkMessage(observed));
-    }
-    if (!observed.misplaced().isEmpty()) {
-      add(SourceWarning.Kind.SUBNET_IDS, name, subnetIdsMessage(observed.misplaced().get(0)));
-    }
-    if (Math.abs(observed.skewMillis().orElse(0)) >= CLOCK_SKEW_MILLIS_MAX) {
-      add(SourceWarning.Kind.CLOCK, name, clockMessage(observed.skewMillis().orElse(0)));
+    checkRelayData(name, observed);
+    checkLinks(name, observed);
+    long skewMillis = observed.skewMillis().orElse(0);
+    if (Math.abs(skewMillis) >= CLOCK_SKEW_MILLIS_MAX) {
+      add(
+          SourceWarning.Kind.CLOCK,
+          name,
+          String.format(
+              Locale.ROOT,
+              "has a clock that is %.1fs %s cluster time",
+              Math.abs(skewMillis) / 1e3,
+              skewMillis > 0 ? "ahead of" : "behind"),
+          "expected less than " + CLOCK_SKEW_MILLIS_MAX / 1_000 + "s");
     }
     if (observed.missingSince().isPresent()) {
-      add(SourceWarning.Kind.GAP, name, gapMessage(observed.missingSince().getAsLong()));
+      add(
+          SourceWarning.Kind.GAP,
+          name,
+          "may be missing lease updates since "
+              + Instant.ofEpochSecond(observed.missingSince().getAsLong()),
+          "its feeder has not yet completed a reconciliation with the DHCP server, and keeps"
+              + " retrying");
     }
     if (observed.isUnreported()) {
-      add(SourceWarning.Kind.UNREPORTED, name, UNREPORTED_MESSAGE);
+      add(
+          SourceWarning.Kind.UNREPORTED,
+          name,
+          "has a DHCP server that grants leases without sending updates to its feeder",
+          "new leases are found only at the next reconciliation");
     }
     if (view.isSilent(source)) {
-      add(SourceWarning.Kind.SILENT, name, silentMessage(source));
+      add(SourceWarning.Kind.SILENT, name, "is silent", describeSilence(source));
     }
   }
 
-  private static String noRelaysMessage(Ratio share) {
-    return "sends leases without relay data: it is present in "
-        + share.matched()
-        + " of the last "
-        + share.total()
-        + " exchanges (expected at least 1 in 100). Queries by relay-ID or remote-ID do not find"
-        + " the other leases. If the clients are behind relays, configure the DHCP server to store"
-        + " relay data (Kea: store-extended-info: true)";
+  // Many correct setups have no relay data or no relay-IDs, so only a failed query is a problem.
+  private void checkRelayData(String name, SourceObservation observed) {
+    String byRelayId = activity.failedIdQueries().getByRelayId();
+    String byRemoteId = activity.failedIdQueries().getByRemoteId();
+    if (observed.relayed().isRare()) {
+      // A server that has never sent relay data may be unable to. If another source supplies the
+      // ID,
+      // the query was probably meant for that source.
+      boolean canSupply = observed.relayedPuts() > 0;
+      if (!byRelayId.isEmpty() && (canSupply || !view.hasCarriedRelayIds())) {
+        addNoRelays(name, observed.relayed(), "relay-ID", byRelayId);
+      } else if (!byRemoteId.isEmpty() && (canSupply || !view.hasCarriedRemoteIds())) {
+        addNoRelays(name, observed.relayed(), "remote-ID", byRemoteId);
+      }
+    } else if (observed.withRelayId().isRare() && !byRelayId.isEmpty()) {
+      add(
+          SourceWarning.Kind.NO_RELAY_IDS,
+          name,
+          "sends leases without a relay-ID",
+          String.format(
+              "one is present in %s of the last %s relayed exchanges, and a query by relay-ID from"
+                  + " %s found nothing",
+              observed.withRelayId().matched(), observed.withRelayId().total(), byRelayId));
+    }
   }
 
-  private static String noRelayIdsMessage(Ratio share) {
-    return "sends leases without a relay-ID: one is present in "
-        + share.matched()
-        + " of the last "
-        + share.total()
-        + " relayed exchanges (expected at least 1 in 100). Queries by relay-ID do not find the"
-        + " other leases. Configure the relays to send the Relay-ID option (53), or query by link"
-        + " or remote-ID";
+  private void addNoRelays(String name, Ratio share, String id, String requestor) {
+    add(
+        SourceWarning.Kind.NO_RELAYS,
+        name,
+        "sends leases without relay data",
+        "it is present in %s of the last %s exchanges, and a query by %s from %s found nothing"
+            .formatted(share.matched(), share.total(), id, requestor));
   }
 
-  private static String unknownLinkMessage(SourceObservation observed) {
-    return "sends leases on unknown links: "
-        + Plural.of(observed.unlinkedPuts(), "update")
-        + " since this node started matched no link, such as "
-        + observed.unlinked().stream()
-            .limit(EXAMPLES_MAX)
-            .map(SourceDiagnostics::describe)
-            .collect(Collectors.joining("; "))
-        + ". Queries by link do not find these leases. Define the link with its prefixes, subnet id"
-        + " or alias (bindery link put, bindery link import-kea). For delegated prefixes, add their"
-        + " pool to the link (bindery link put NAME PREFIX --pool POOL)";
-  }
-
-  private static String subnetIdsMessage(Misplaced example) {
-    return String.format(
-        "uses subnet ids that do not match the links: %s has subnet id %s, which belongs"
-            + " to link %s, but the lease is on link %s and is stored there. Import the DHCP"
-            + " server's configuration again (bindery link import-kea), or update the subnet ids"
-            + " of the links. If the links are up to date, the lease is from before the subnets"
-            + " were renumbered, or its relay has moved to another subnet",
-        example.lease(), example.subnetId(), example.subnetLink(), example.link());
+  private void checkLinks(String name, SourceObservation observed) {
+    if (!observed.unlinked().isEmpty()) {
+      add(
+          SourceWarning.Kind.UNKNOWN_LINK,
+          name,
+          "sends leases on unknown links",
+          Plural.of(observed.unlinkedPuts(), "update")
+              + " since this node started matched no link, such as "
+              + observed.unlinked().stream()
+                  .limit(EXAMPLES_MAX)
+                  .map(SourceDiagnostics::describe)
+                  .collect(Collectors.joining("; "))
+              + ". Queries by link do not find these leases");
+    }
+    if (!observed.misplaced().isEmpty()) {
+      Misplaced example = observed.misplaced().get(0);
+      add(
+          SourceWarning.Kind.SUBNET_IDS,
+          name,
+          "uses subnet ids that do not match the links",
+          String.format(
+              "%s has subnet id %s, which belongs to link %s, but the lease is on link %s and is"
+                  + " stored there",
+              example.lease(), example.subnetId(), example.subnetLink(), example.link()));
+    }
   }
 
   private static String describe(Unlinked unlinked) {
@@ -233,34 +260,14 @@ final class SourceDiagnostics {
     return text.toString();
   }
 
-  private static String clockMessage(long skewMillis) {
-    return String.format(
-        Locale.ROOT,
-        "has a clock that is %.1fs %s cluster time (expected less than %ds); check time"
-            + " synchronization (NTP) on the hosts of the DHCP server and its feeder, and on the nodes",
-        Math.abs(skewMillis) / 1e3,
-        skewMillis > 0 ? "ahead of" : "behind",
-        CLOCK_SKEW_MILLIS_MAX / 1_000);
-  }
-
-  private static String gapMessage(long since) {
-    return "may be missing lease updates since "
-        + Instant.ofEpochSecond(since)
-        + ": its feeder has not yet completed a reconciliation with the DHCP server, and keeps"
-        + " retrying. See the feeder's log for the cause, and check that it can reach each of its"
-        + " servers";
-  }
-
-  private String silentMessage(Source source) {
+  private String describeSilence(Source source) {
     long quietSeconds = (view.clusterTimeMillis() - view.lastContact(source).unixMillis()) / 1_000;
-    return "is silent: it has sent nothing for "
+    return "it has sent nothing for "
         + quietSeconds
         + "s (expected an update or heartbeat every "
         + ClusterSettingsMapper.formatDuration(
             view.effectiveSettings().getSourceSilentAfterSeconds())
-        + "). Check that its feeder is running and can reach the DHCP server. Until then, queries"
-        + " that match only its expired leases get QueryTerminated instead of an empty answer."
-        + " Answers with live leases still succeed, but may lack others";
+        + ")";
   }
 
   private void checkConflicts(List<Source> sources) {
@@ -283,18 +290,15 @@ final class SourceDiagnostics {
 
   private static SourceWarning conflictWarning(List<String> pair, List<LeaseConflict> conflicts) {
     LeaseConflict last = conflicts.get(conflicts.size() - 1);
-    return new SourceWarning(
+    return SourceWarning.of(
         SourceWarning.Kind.CONFLICT,
         pair,
-        "sources "
-            + String.join(" and ", pair)
-            + " conflict over "
-            + (conflicts.size() == 1 ? "1 lease: " : conflicts.size() + " leases, such as ")
+        "",
+        "conflict over " + Plural.of(conflicts.size(), "lease"),
+        (conflicts.size() == 1 ? "" : "for example ")
             + last.lease()
             + ", which one source assigned to a different client "
             + Plural.of(last.takeovers(), "time")
-            + " while it was still valid at the other (expected one client per lease). A cluster has one address space, so VRFs with the same prefixes need a cluster each. Otherwise give the"
-            + " DHCP servers pools that do not overlap, or stop the feeder of the unused server and"
-            + " remove its source (bindery source remove)");
+            + " while it was still valid at the other (expected one client per lease)");
   }
 }

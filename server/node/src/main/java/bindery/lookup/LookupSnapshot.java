@@ -11,11 +11,11 @@ import bindery.store.StoreView;
 import bindery.store.SyncState;
 import bindery.store.model.Topology;
 import bindery.v1.LookupSummary;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
@@ -26,7 +26,7 @@ final class LookupSnapshot implements AutoCloseable {
   private final long now;
   private final Topology topology;
   private final List<Source> sources;
-  private final List<Source> disconnected;
+  private final Map<String, Set<String>> sourceWarnings;
   private final Map<Integer, String> sourceNames = new HashMap<>();
 
   private LookupSnapshot(StoreView view, LookupContext context, long barrierMillis) {
@@ -37,7 +37,7 @@ final class LookupSnapshot implements AutoCloseable {
     now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
     topology = view.topology();
     sources = view.sources();
-    disconnected = sources.stream().filter(context.isDisconnected()).toList();
+    sourceWarnings = context.sourceWarnings().apply(view);
     sources.forEach(source -> sourceNames.put(source.getId(), source.getName()));
   }
 
@@ -137,12 +137,8 @@ final class LookupSnapshot implements AutoCloseable {
         warnings.add(name + " is in its first resync, so some of its leases are missing");
       } else if (isLoading && source.getPartlyFed()) {
         warnings.add("the first resync of " + name + " was incomplete, so leases may be missing");
-      } else if (view.isSilent(source) || disconnected.contains(source)) {
-        warnings.add(
-            "%s has been silent since %s, so later grants and renewals are missing"
-                .formatted(name, Instant.ofEpochSecond(view.lastContact(source).unixSeconds())));
       } else {
-        warnings.addAll(SourceCaveats.of(view, source));
+        warnings.addAll(sourceWarnings.getOrDefault(source.getName(), Set.of()));
       }
     }
     return warnings;

@@ -3,11 +3,13 @@ package bindery.node;
 import bindery.admin.AdminService;
 import bindery.admin.FeederActivity;
 import bindery.admin.HealthMetrics;
+import bindery.admin.IdQueryTracker;
 import bindery.admin.NodeInfo;
 import bindery.admin.NodeReporter;
 import bindery.admin.ReadinessMonitor;
 import bindery.admin.ReplicaMetrics;
 import bindery.admin.ScrubMetrics;
+import bindery.admin.SourceDiagnostics;
 import bindery.admin.SourceWarningLogger;
 import bindery.admin.StoreMetrics;
 import bindery.base.ProgramVersion;
@@ -104,6 +106,7 @@ public final class Node implements AutoCloseable {
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
   private final StatusPage statusPage = new StatusPage();
   private final SessionRegistry feederSessions = new SessionRegistry();
+  private final IdQueryTracker idQueries = new IdQueryTracker();
   private final NodeHealth health = new NodeHealth(state::get);
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable LeasequeryServer leasequeryServer;
@@ -202,7 +205,7 @@ public final class Node implements AutoCloseable {
         add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL)));
     ScrubMetrics.register(metrics, replica, scrubber);
     health.monitor(scrubber);
-    add(NodeReporter.start(replica, health, feederSessions));
+    add(NodeReporter.start(replica, health, feederSessions, idQueries));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
     add(SourceWarningLogger.start(replica));
@@ -266,13 +269,14 @@ public final class Node implements AutoCloseable {
 
   private LeaseLookup newLookup(Replica replica, LeasequeryStats stats) {
     replica.setLastQueries(stats.lastQueries::list);
+    idQueries.monitor(stats.lastQueries::list);
     return new LeaseLookup(
         new LookupContext(
             config.identity().node(),
             replica::trustedView,
             new ReplicaReadBarrier(replica),
             () -> stats.answers.size() > 0 || replica.applyLag().entries() > 0,
-            source -> FeederActivity.of(replica).isDisconnected(source),
+            view -> SourceDiagnostics.lookupWarnings(view, FeederActivity.of(replica)),
             LeaseLookup.CONFIRMATION_WAIT,
             replica::collectLastQueries));
   }

@@ -99,7 +99,7 @@ final class HistoryLookupTest {
               .setAt("@" + (START + 30))
               .build();
 
-      own.isDisconnected = true;
+      own.feeders.setDisconnected(true);
 
       LeaseHistoryResponse history = own.lookup.history(request, LookupFixture.CALLER);
       assertThat(history.getVacantList()).isEmpty();

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import bindery.log.v1.Alive;
 import bindery.log.v1.Exchange;
+import bindery.log.v1.Item;
 import bindery.lookup.LookupFixture.Hop;
 import bindery.query.ClockedServer;
 import bindery.query.QueryStoreFixture;
@@ -96,6 +98,25 @@ final class LeaseLookupTest {
       assertThat(warnings.get())
           .anyMatch(
               text -> text.startsWith("source kea has been silent since 2026-01-01T00:00:00Z"));
+    }
+  }
+
+  @Test
+  void find_whileASourceLagsOrMissesUpdates_warns() {
+    try (LookupFixture fixture = LookupFixture.open(directory)) {
+      fixture.store.feed(clients(1, 2)).heartbeat();
+      assertThat(fixture.find(value("2001:db8:a::9")).getSummary().getWarningsList()).isEmpty();
+
+      fixture.feeders.setLagMillis(60_000);
+      Alive.Builder missing =
+          Alive.newBuilder().setMissingSince(QueryStoreFixture.NOW).setUnreported(true);
+      fixture.store.send(List.of(Item.newBuilder().setAlive(missing).build()));
+
+      assertThat(fixture.find(value("2001:db8:a::9")).getSummary().getWarningsList())
+          .satisfiesExactly(
+              text -> assertThat(text).startsWith("source kea is behind"),
+              text -> assertThat(text).contains("may be missing lease updates since"),
+              text -> assertThat(text).contains("without sending updates"));
     }
   }
 

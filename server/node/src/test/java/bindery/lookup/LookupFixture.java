@@ -1,8 +1,12 @@
 package bindery.lookup;
 
+import bindery.admin.FeederActivity;
+import bindery.admin.SourceDiagnostics;
 import bindery.log.v1.Exchange;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.SourceReport;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
 import bindery.v1.FindLeasesRequest;
@@ -30,7 +34,9 @@ final class LookupFixture implements AutoCloseable {
   final LeaseLookup lookup;
   final Map<String, CompletableFuture<List<RequestorQuery>>> lastQueries = new HashMap<>();
   volatile ReadBarrier barrier;
-  volatile boolean isDisconnected;
+
+  /** What the nodes report about the feeders of the first source. */
+  final SourceReport.Builder feeders = SourceReport.newBuilder().setId(1);
 
   LookupFixture(QueryStoreFixture store) {
     this(store, Duration.ZERO);
@@ -46,7 +52,10 @@ final class LookupFixture implements AutoCloseable {
                 store::view,
                 () -> barrier.barrier(),
                 () -> false,
-                source -> isDisconnected,
+                view ->
+                    SourceDiagnostics.lookupWarnings(
+                        view,
+                        new FeederActivity(NodeReport.newBuilder().addSources(feeders).build())),
                 confirmationWait,
                 () -> lastQueries));
   }

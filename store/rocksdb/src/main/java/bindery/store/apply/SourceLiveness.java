@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.SourceMode;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.LeaseRecord;
 import java.util.List;
@@ -20,12 +21,8 @@ public final class SourceLiveness {
   private SourceLiveness() {}
 
   public static boolean isSilent(Source source, Settings settings, ClusterTime time) {
-    return isLongRunning(source)
+    return SourceMode.isLongRunning(source)
         && StoreSettings.isSilentSince(lastContact(source), settings, time);
-  }
-
-  public static boolean isLongRunning(Source source) {
-    return source.getFollows() || source.getLongRunning();
   }
 
   /**
@@ -47,7 +44,7 @@ public final class SourceLiveness {
   /** Returns true if a source would have reported a renewal. The lease is in cluster time. */
   public static boolean wasFedUntilExpiry(LeaseRecord lease, List<Source> sources) {
     return sources.stream()
-        .filter(source -> lease.isHeldBy(source.getId()) && isLongRunning(source))
+        .filter(source -> lease.isHeldBy(source.getId()) && SourceMode.isLongRunning(source))
         .anyMatch(source -> !lease.isLive(lastContact(source).second()));
   }
 
