@@ -42,6 +42,7 @@ final class HelpDeskIT {
   private static RestartableProcess feeder;
   private static BrowserTab tab;
   private static Instant abuse;
+  private static Instant handover;
 
   private record Router(String mac, String hostname, String line) {
     String duid() {
@@ -96,10 +97,18 @@ final class HelpDeskIT {
             directory.resolve("browser"), "http://127.0.0.1:" + cluster.httpPort(1) + "/");
     tab.saveDownloadsIn(directory);
     awaitExitCode(0, "lease", "history", PREFIX, "--at=2s ago");
+    // The release and the next grant must fall into one minute.
+    handover =
+        await()
+            .atMost(ReadinessPoller.READY_TIMEOUT)
+            .until(
+                Instant::now,
+                now -> now.getEpochSecond() % 60 > 1 && now.getEpochSecond() % 60 < 55);
     Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 0), StandardOpenOption.APPEND);
+    Instant granted = handover.plusSeconds(4);
     awaitExitCode(4, "lease", "find", PREFIX);
-    Files.writeString(
-        file, BEN.row(Instant.now().getEpochSecond(), 7_200), StandardOpenOption.APPEND);
+    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> Instant.now().isAfter(granted));
+    Files.writeString(file, BEN.row(granted.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     awaitExitCode(0, "lease", "find", BEN.hostname());
     tab.awaitText("#state", "Cluster healthy");
   }
@@ -195,6 +204,34 @@ final class HelpDeskIT {
   }
 
   @Test
+  void abuseReport_withoutSeconds_namesBothHoldersOfThatMinute() throws Exception {
+    String minute =
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.US)
+            .format(handover.atOffset(ZoneOffset.UTC));
+    search("3fff:0:0:1ab::5 " + minute + " UTC");
+
+    tab.awaitText(
+        "#timeline-status", "it was held by " + ANNA.duid() + " and " + BEN.duid(), "exact second");
+    checkScreens("minute");
+    assertThat(save("#timeline-status", "bindery-history.xlsx"))
+        .contains(
+            ANNA.duid(),
+            BEN.duid(),
+            "Holders of 3fff:0:0:1ab::5",
+            minute.replace(' ', 'T') + ":00Z to ",
+            "Certainty",
+            "Asked at",
+            "exact second");
+    CommandResult history = run("lease", "history", "3fff:0:0:1ab::5", "--at=" + minute + " UTC");
+    assertThat(history.out()).contains(ANNA.duid(), BEN.duid());
+    assertThat(history.err()).contains("the holder changed at");
+
+    tab.type("#timeline-from", minute);
+    tab.pressEnter();
+    tab.awaitText("#timeline-status", "has no zone");
+  }
+
+  @Test
   void abuseReport_namesOnlyTheHolderOfThatTime() throws Exception {
     search("3fff:0:0:1ab::5 at 2026-03-17 14:00");
     tab.awaitText("#timeline-status", "has no zone", "2026-03-17 14:00 UTC");
@@ -204,7 +241,8 @@ final class HelpDeskIT {
 
     search("3fff:0:0:1ab::5 - - [" + logged + "] \"POST /login HTTP/1.1\" 401 17");
 
-    tab.awaitText("#timeline-status", "it was held by " + ANNA.duid());
+    tab.awaitText(
+        "#timeline-status", "it was held by " + ANNA.duid(), "within a minute of this time");
     assertThat(tab.text("#search")).contains(ANNA.line()).doesNotContain(BEN.duid());
     checkScreens("abuse");
     assertThat(save("#timeline-status", "bindery-history.xlsx"))

@@ -244,6 +244,9 @@ final class MonitoringIT {
 
     tab.type("#timeline-from", "2020-02-03 04:05");
     tab.pressEnter();
+    tab.awaitText("#timeline-status", "has no zone");
+    tab.type("#timeline-from", "2020-02-03 04:05:00 UTC");
+    tab.pressEnter();
     tab.awaitText("#timeline-status", "At 2020-02-03 04:05:00 UTC, the holder is unknown");
     assertThat(tab.text("#timeline")).doesNotContain("nobody");
   }

@@ -67,7 +67,7 @@ public final class LookupRoutes {
               (caller, out) -> {
                 LeasesResponse.Builder found = LeasesResponse.newBuilder();
                 lookup.find(find, caller, found::mergeFrom);
-                out.sendFile(LeaseWorkbook.of(found.build()));
+                out.sendFile(LeaseWorkbook.of(find, found.build()));
               };
         }
         case "history" -> {
@@ -76,7 +76,9 @@ public final class LookupRoutes {
         }
         case "history-spreadsheet" -> {
           LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
-          call = (caller, out) -> out.sendFile(LeaseWorkbook.of(lookup.history(history, caller)));
+          call =
+              (caller, out) ->
+                  out.sendFile(LeaseWorkbook.of(history, lookup.history(history, caller)));
         }
         case "relays" -> {
           ListRelaysRequest relays = parse(request, ListRelaysRequest.newBuilder()).build();

@@ -31,6 +31,8 @@ final class HistoryReport {
   /** A requested time that is at most this far ahead is taken as the caller's "now". */
   private static final long CLOCK_SKEW_SECONDS = 5;
 
+  private static final long MINUTE_SECONDS = 60;
+
   /** For these, older levels recorded the time at which the cluster learned of the end. */
   private static final Set<HoldingPeriod.End> INFERRED_ENDS =
       Set.of(HoldingPeriod.End.REMOVED, HoldingPeriod.End.SWEPT, HoldingPeriod.End.SOURCE_REMOVED);
@@ -52,7 +54,14 @@ final class HistoryReport {
   }
 
   LeaseHistoryResponse ofAddress(LeaseHistoryRequest request, Ipv6Prefix address) {
-    return build(request, (from, to) -> snapshot.view().timeline(address, from, to))
+    TimelineSource source = (from, to) -> snapshot.view().timeline(address, from, to);
+    LeaseHistoryResponse.Builder response = build(request, source);
+    if (!request.getAt().isEmpty() || !request.getFrom().isEmpty()) {
+      Range asked = parseRange(request);
+      HolderChangeWarning.find(source, asked.from(), asked.to(), snapshot.now())
+          .ifPresent(response.getSummaryBuilder()::addWarnings);
+    }
+    return response
         .setAddress(address.length() == 128 ? address.address().toString() : address.toString())
         .build();
   }
@@ -148,11 +157,10 @@ final class HistoryReport {
         throw LookupException.invalid(
             "both a single time and a range were given (expected either --at, or --from and --to)");
       }
-      long at = parseTime(request.getAt());
-      return new Range(at, at);
+      return parseTime(request.getAt());
     }
-    long from = request.getFrom().isEmpty() ? 0 : parseTime(request.getFrom());
-    long to = request.getTo().isEmpty() ? snapshot.now() : parseTime(request.getTo());
+    long from = request.getFrom().isEmpty() ? 0 : parseBound(request.getFrom()).from();
+    long to = request.getTo().isEmpty() ? snapshot.now() : parseBound(request.getTo()).to();
     if (from > to) {
       throw LookupException.invalid(
           "the range starts at " + text(from) + ", after its end at " + text(to));
@@ -160,11 +168,27 @@ final class HistoryReport {
     return new Range(from, to);
   }
 
-  private long parseTime(String typed) {
+  private Range parseBound(String typed) {
+    Range bound = parseTime(typed);
+    if (bound.to() - bound.from() >= MINUTE_SECONDS) {
+      throw LookupException.invalid(
+          "the time \""
+              + IdentifierText.shorten(typed)
+              + "\" is already a range (expected it as the only time, as with --at)");
+    }
+    return bound;
+  }
+
+  private Range parseTime(String typed) {
     long now = snapshot.now();
-    long time = DhcpTime.ofUnixSeconds(TimeParser.parse(typed, DhcpTime.toUnixSeconds(now)));
+    TimeParser.Span span = TimeParser.parse(typed, DhcpTime.toUnixSeconds(now));
     // DHCPv6 times start in 2000, and the whole range before the records is unknown anyway.
-    return time > now && time <= now + CLOCK_SKEW_SECONDS ? now : Math.max(0, time);
+    long from = Math.max(0, DhcpTime.ofUnixSeconds(span.first()));
+    long to = Math.max(0, DhcpTime.ofUnixSeconds(span.last()));
+    // A minute or range that has begun ends now.
+    return from > now + CLOCK_SKEW_SECONDS
+        ? new Range(from, to)
+        : new Range(Math.min(from, now), Math.min(to, now));
   }
 
   private static Instant text(long time) {

@@ -253,13 +253,13 @@ public final class LeaseLookup implements AutoCloseable {
       return history;
     }
     // "now" must not move on while the lookup waits.
+    boolean hasStart = !request.getAt().isEmpty() || !request.getFrom().isEmpty();
     LeaseHistoryRequest fixed =
-        request.getAt().isEmpty()
-            ? request.toBuilder()
-                .setFrom(request.getFrom().isEmpty() ? "" : "@" + history.getFrom())
-                .setTo("@" + history.getTo())
-                .build()
-            : request.toBuilder().setAt("@" + history.getTo()).build();
+        request.toBuilder()
+            .clearAt()
+            .setFrom(hasStart ? "@" + history.getFrom() : "")
+            .setTo("@" + history.getTo())
+            .build();
     long deadline = System.nanoTime() + context.confirmationWait().toNanos();
     boolean needsScan = search.address().isEmpty();
     while (!isConfirmed(history) && System.nanoTime() - deadline < 0) {

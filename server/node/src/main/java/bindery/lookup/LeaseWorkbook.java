@@ -1,13 +1,16 @@
 package bindery.lookup;
 
 import bindery.model.VisibleText;
+import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
+import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.dhatim.fastexcel.Workbook;
@@ -20,6 +23,8 @@ import org.dhatim.fastexcel.Worksheet;
 public final class LeaseWorkbook {
   // The file format reads such text as an escaped character.
   private static final Pattern ESCAPE = Pattern.compile("_(?=x\\p{XDigit}{4}_)");
+
+  private static final int LABEL_COLUMN_CHARS = 32;
 
   private final Workbook workbook;
   private final int rowsMax;
@@ -41,33 +46,44 @@ public final class LeaseWorkbook {
   }
 
   /** Returns a workbook with the result of a search: its leases, or else the last ones. */
-  public static byte[] of(LeasesResponse found) throws IOException {
+  public static byte[] of(FindLeasesRequest request, LeasesResponse found) throws IOException {
+    LookupQuestion question = LookupQuestion.of(request, found.getSummary());
     if (found.getLastPeriodsCount() > 0) {
-      return of(
-          LeaseHistoryResponse.newBuilder()
-              .addAllPeriods(found.getLastPeriodsList())
-              .setSummary(found.getSummary())
-              .build());
+      LeaseHistoryResponse last =
+          LeaseHistoryResponse.newBuilder().addAllPeriods(found.getLastPeriodsList()).build();
+      return of(LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(last), question);
     }
     return of(
         LeaseColumns.LEASE_HEADER,
         found.getLeasesList().stream()
             .map(lease -> LeaseColumns.cells(lease, text -> text))
             .toList(),
-        found.getSummary());
+        question);
   }
 
-  public static byte[] of(LeaseHistoryResponse history) throws IOException {
-    return of(LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(history), history.getSummary());
+  /** Returns a workbook with the periods, unknown times and vacant times of a history. */
+  public static byte[] of(LeaseHistoryRequest request, LeaseHistoryResponse history)
+      throws IOException {
+    return of(
+        LeaseColumns.HISTORY_HEADER,
+        LeaseColumns.rows(history),
+        LookupQuestion.of(request, history));
   }
 
-  // The file is passed on without the page, so it carries the warnings itself.
-  private static byte[] of(String header, List<List<String>> rows, LookupSummary summary)
+  // The file is passed on without the page, so it carries the question and the warnings itself.
+  private static byte[] of(String header, List<List<String>> results, LookupQuestion question)
       throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     LeaseWorkbook file = new LeaseWorkbook(out, Worksheet.MAX_ROWS, header);
+    List<List<String>> rows = new ArrayList<>(results);
+    rows.add(List.of());
+    rows.addAll(question.rows());
     rows.forEach(
         cells -> file.addRow(file.sheet, cells.stream().map(LeaseWorkbook::escape).toList()));
+    // Automatic widths would stretch these columns to the length of a sentence.
+    file.sheet.width(0, LABEL_COLUMN_CHARS);
+    file.sheet.width(1, LABEL_COLUMN_CHARS);
+    LookupSummary summary = question.summary();
     summary
         .getWarningsList()
         .forEach(text -> file.addRow(file.sheet, List.of("Warning: " + escape(text))));

@@ -8,7 +8,7 @@ import { writeUrl } from "./search-url.js";
 import { saveButton } from "./spreadsheet.js";
 import { timelineChart } from "./timeline-chart.js";
 
-const TIME_WITHOUT_ZONE = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?$/;
+const MINUTE_SECONDS = 60;
 
 const section = byId("timeline");
 const statusArea = byId("timeline-status");
@@ -90,17 +90,21 @@ function columns(history) {
   ];
 }
 
-// Says "nobody" only if the node reports the time as vacant.
+// Says "nobody" only if the node reports the whole time as vacant.
 function answer(history) {
-  const when = `At ${dateTime(history.from)} UTC, `;
+  const isSecond = history.from === history.to;
+  const when = `${isSecond ? "At" : `From ${dateTime(history.from)} to`} ${dateTime(history.to)} UTC, `;
   const certain = history.periods.filter((period) => !period.uncertain);
   const name = (period) => (history.address ? period.holder.client : period.lease);
   const names = identifier([...new Set((certain.length > 0 ? certain : history.periods).map(name))].join(" and "));
   const [held, vacant, noun] = history.address
     ? ["it was held by ", "nobody held it.", "holder"]
     : ["it had ", "it had no lease.", "lease"];
-  if (certain.length > 0) return notice("accent", when, held, names, ".");
-  if (history.vacant.length > 0) return notice("", when, vacant);
+  if (certain.length > 0) {
+    const isPartial = !isSecond && history.unknown.length > 0;
+    return notice(isPartial ? "warn" : "accent", when, held, names, ".", isPartial ? " Part of that time is unknown." : "");
+  }
+  if (history.vacant.length > 0 && history.unknown.length === 0) return notice("", when, vacant);
   const reasons = history.unknown.map((interval) => interval.description).join("; ");
   return notice("warn", when, `the ${noun} is unknown: ${reasons}.`,
     ...(history.periods.length > 0 ? [` The last known ${noun} is `, names, "."] : []));
@@ -120,23 +124,23 @@ async function load() {
   const from = byId("timeline-from").value.trim();
   const to = byId("timeline-to").value.trim();
   writeUrl({ find: searched, history: subject, from, to });
-  const isSingleTime = from !== "" && to === "";
-  const request = (times) => ({ "search.any": subject, ...(isSingleTime ? { at: times.from } : times) });
+  const request = (times) => ({ "search.any": subject, ...(times.from && !times.to ? { at: times.from } : times) });
   statusArea.replaceChildren(note("Reading the history"));
   try {
     const history = await lookup("history", request({ from, to }), signal);
+    const seconds = from === "" ? Infinity : history.to - history.from + 1;
     // "5m ago" would mean another time in a shared URL or a saved file.
-    const fixed = { from: from && isoTime(history.from), to: to && isoTime(history.to) };
+    const fixed = { from: from && isoTime(history.from), to: (from || to) && seconds > 1 ? isoTime(history.to) : "" };
     writeUrl({ find: searched, history: subject, ...fixed });
     const all = intervals(history);
     const { truncated, warnings } = history.summary;
     statusArea.replaceChildren(
-      isSingleTime ? answer(history) : "",
+      seconds <= MINUTE_SECONDS ? answer(history) : "",
       from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
       ...warnings.map(warningNotice),
       element("p", "actions", saveButton("history", request({ ...fixed, to: isoTime(history.to) }), signal)));
-    if (!isSingleTime) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
+    if (seconds > 1) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
     byId("timeline-table").append(table(columns(history), rows(all).reverse()));
   } catch (error) {
     if (!signal.aborted) statusArea.replaceChildren(errorNotice(error));
@@ -145,10 +149,6 @@ async function load() {
 
 byId("timeline-form").addEventListener("submit", (event) => {
   event.preventDefault();
-  // These fields are labelled as UTC, unlike the search box.
-  for (const input of event.target.querySelectorAll("input")) {
-    input.value = input.value.trim().replace(TIME_WITHOUT_ZONE, "$&Z");
-  }
   load();
 });
 

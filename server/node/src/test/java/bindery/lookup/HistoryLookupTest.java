@@ -18,6 +18,7 @@ import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,49 @@ final class HistoryLookupTest {
           response -> warnings.addAll(response.getSummary().getWarningsList()));
       assertThat(warnings).singleElement().asString().contains("has been silent since");
     }
+  }
+
+  private static String minute(long second) {
+    return Instant.ofEpochSecond(START + second).toString().replaceFirst(":\\d\\dZ", "Z");
+  }
+
+  @Test
+  void history_timeWithoutSeconds_isThatMinuteUpToNow() {
+    LeaseHistoryResponse history = history(request().setAt(minute(60)));
+
+    assertThat(history.getTo() - history.getFrom()).isEqualTo(59);
+    assertThat(history.getSummary().getWarningsList())
+        .anyMatch(text -> text.contains("exact second"));
+    assertThat(history(request().setFrom(minute(60)).setTo(minute(60)))).isEqualTo(history);
+    assertThat(history(request().setAt(minute(END))).getTo()).isEqualTo(START + END);
+    assertThatThrownBy(() -> history(request().setFrom("2020-03-17 14:00-15:00 UTC")))
+        .hasMessageContaining("already a range");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"35, 40", "55, 60", "120, 60"})
+  void history_secondNearAChangeOfHolder_warnsOfTheNearestChange(long second, long change) {
+    assertThat(history(request().setAt(time(second))).getSummary().getWarningsList())
+        .anyMatch(text -> text.contains("changed at " + Instant.ofEpochSecond(START + change)));
+  }
+
+  @Test
+  void history_secondOverAMinuteFromAChange_hasNoWarning() {
+    assertThat(history(request().setAt(time(121))).getSummary().getWarningsList()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20, 20, certain",
+    "20, 70, 'certain, but 2 clients are listed'",
+    "2000, 2000, unknown",
+    "70, 2000, partly certain: the records of this time are incomplete"
+  })
+  void savedQuestion_statesTheCertainty(long from, long to, String certainty) {
+    LeaseHistoryRequest.Builder request = request().setFrom(time(from)).setTo(time(to));
+
+    assertThat(LookupQuestion.of(request.build(), history(request)).certainty())
+        .isEqualTo(certainty);
   }
 
   @Test

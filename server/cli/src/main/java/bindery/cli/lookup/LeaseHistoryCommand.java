@@ -37,7 +37,11 @@ import picocli.CommandLine.Option;
     })
 final class LeaseHistoryCommand extends SearchCommand {
 
-  @Option(names = "--at", paramLabel = "TIME", description = "Shows the holder at this time.")
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Shows the holders at this time. A time without seconds is that whole minute. Also takes a range, such as '2026-03-17 14:00-15:00 UTC'.")
   private @Nullable String at;
 
   @Option(
