@@ -360,10 +360,12 @@ public final class RatisServer implements Leadership {
 
   /** Stops the server. Ratis can hang here. */
   public void close() throws IOException {
-    try (server) {
+    try {
       if (isRunning()) {
         LogEntryEvictor.stopRatisEviction(log());
       }
+    } finally {
+      RatisShutdown.close(server);
     }
   }
 }

@@ -1,0 +1,65 @@
+package bindery.raft.ratis;
+
+import bindery.base.DaemonThreads;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.reflect.Field;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+
+/**
+ * Closes a Ratis server without waiting for its idle event loop.
+ *
+ * <p>Ratis 3.3.0 closes the log, the port and the connections, and then shuts down the event loop
+ * of its outgoing connections. That takes Netty's quiet period of two seconds, which no setting
+ * changes and which would delay every restart of a node.
+ */
+final class RatisShutdown {
+  private static final long POLL_MILLIS = 10;
+
+  private RatisShutdown() {}
+
+  /**
+   * Returns when the server has released its files and sockets. Ratis can hang before that, so the
+   * caller must limit the wait.
+   */
+  static void close(RaftServer server) throws IOException {
+    FutureTask<Boolean> closing =
+        new FutureTask<>(
+            () -> {
+              server.close();
+              return true;
+            });
+    Thread thread = new DaemonThreads("ratis-close-" + server.getId()).newThread(closing);
+    thread.start();
+    EventLoopGroup eventLoop = clientEventLoop(server);
+    try {
+      while (thread.isAlive() && !eventLoop.isShuttingDown()) {
+        thread.join(POLL_MILLIS);
+      }
+      if (closing.isDone()) {
+        var unused = closing.get();
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("cannot close the Raft server: " + e.getCause(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while closing the Raft server");
+    }
+  }
+
+  private static EventLoopGroup clientEventLoop(RaftServer server) {
+    try {
+      Field field = GrpcServicesImpl.class.getDeclaredField("clientWorkers");
+      field.setAccessible(true);
+      return (EventLoopGroup) field.get(server.getServerRpc());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "cannot find the event loop of the Raft server (expected the internals of Ratis 3.3.0)",
+          e);
+    }
+  }
+}
