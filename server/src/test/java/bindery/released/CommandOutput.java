@@ -19,7 +19,10 @@ public record CommandOutput(int exit, String out, String err) {
   public static CommandOutput run(Path state, String... arguments) {
     Map<String, String> environment = Map.of("XDG_STATE_HOME", state.toString());
     CommandLine root =
-        Commands.root(new Invocation(environment, InputStream.nullInputStream(), false));
+        Commands.forName(
+            new Invocation(environment, InputStream.nullInputStream(), false),
+            arguments[0],
+            () -> {});
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(out));
