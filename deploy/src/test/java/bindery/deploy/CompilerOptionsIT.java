@@ -37,4 +37,16 @@ final class CompilerOptionsIT {
         .as("%s", methodsByTier)
         .isGreaterThan(methodsByTier.getOrDefault("3", 0L));
   }
+
+  @Test
+  void node_withoutC1_compilesAllCodeWithC2(@TempDir Path directory) throws Exception {
+    Path compilations = directory.resolve("compilations");
+    PackagedProgram.unpack(directory)
+        .runNodeUntilReady(
+            directory.resolve("log"),
+            "-XX:-TieredCompilation -Xlog:jit+compilation=debug:file=" + compilations);
+
+    assertThat(Files.readAllLines(compilations))
+        .anyMatch(line -> line.matches(".* (io|org|picocli)\\.\\S+ \\(\\d+ bytes\\)"));
+  }
 }

@@ -1,5 +1,6 @@
 package bindery.cli;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
@@ -15,7 +16,7 @@ final class CompilerDirectives {
   /** Loads the directives, if any. A failure only costs CPU time, so it is a warning. */
   static void load() {
     String file = System.getProperty("bindery.compiler.directives");
-    if (file == null) {
+    if (file == null || !hasBothCompilers()) {
       return;
     }
     String result = add(file);
@@ -23,6 +24,19 @@ final class CompilerDirectives {
       System.err.printf(
           "Warning: cannot load %s, so the node needs more CPU time (expected the complete package and OpenJDK): %s%n",
           file, result.strip());
+    }
+  }
+
+  // The directives exclude most code from C2. Without C1, that code would stay interpreted.
+  private static boolean hasBothCompilers() {
+    try {
+      var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+      return jvm != null
+          && jvm.getVMOption("TieredCompilation").getValue().equals("true")
+          && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4")
+          && !jvm.getVMOption("CompilationMode").getValue().startsWith("high-only");
+    } catch (IllegalArgumentException e) {
+      return false; // a JVM without these options has other compilers
     }
   }
 
@@ -36,7 +50,10 @@ final class CompilerDirectives {
                   new Object[] {new String[] {'"' + file + '"'}},
                   new String[] {String[].class.getName()}));
     } catch (JMException | JMRuntimeException e) {
-      return e.toString();
+      // Java 17 offers no diagnostic command without this module.
+      return JavaModules.isPresent("jdk.jfr")
+          ? e.toString()
+          : "this Java runtime lacks the module jdk.jfr";
     }
   }
 }

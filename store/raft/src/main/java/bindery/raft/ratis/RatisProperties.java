@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
@@ -43,6 +44,9 @@ final class RatisProperties {
     GrpcConfigKeys.Server.setPort(settings, listen.getPort());
     // One wake-up then sends an entry to all followers.
     GrpcConfigKeys.Client.setWorkerGroupSize(settings, 1);
+    // Netty cannot load epoll from a noexec temporary directory. Ratis would fall back to NIO too,
+    // but log a stack trace.
+    GrpcConfigKeys.setUseEpoll(settings, Epoll.isAvailable());
     configureElections(settings, options, startsAsSingleNode(options.identity(), directory));
     configureLog(settings, options);
     configureRequests(settings);
