@@ -265,8 +265,9 @@ kea-ha:
   # No default; an example:
   #config: /etc/kea/kea-dhcp6.conf
 
-  # Kea's control socket, for its configuration and grant count. If not set, config-get is sent to
-  # the URL in kea-ha.urls, where Kea may refuse it.
+  # Kea's control socket, for its configuration and grant count. Default: the socket that
+  # kea-ha.config names, if it can be opened. Without both options, config-get is sent to the URL in
+  # kea-ha.urls, where Kea may refuse it.
   # No default; an example:
   #control-socket: /run/kea/kea6-ctrl-socket
 

@@ -10,6 +10,7 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.feeder.LeaseFileTailer;
 import bindery.feeder.TailerOptions;
+import bindery.kea.KeaConfigMonitor;
 import bindery.kea.KeaTailerFactory;
 import bindery.model.HostPort;
 import bindery.released.AnswerTimeNormalizer;
@@ -34,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -206,8 +208,9 @@ final class ReleasedDataTest {
       LeaseFileTailer tailer =
           KeaTailerFactory.create(
               options,
-              Optional.empty(),
-              Optional.empty(),
+              new KeaConfigMonitor(
+                  Optional.empty(), Optional.empty(), List.of(), Map.of(), System::nanoTime),
+              false,
               servers,
               auxiliaryServers,
               messages::add,

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,26 +109,12 @@ public final class HaPeerChecks extends FeederChecks {
     }
     if (relationship.path("mode").asText().equals("load-balancing")) {
       settings
-          .describeSubnets(HaPeerChecks::hasSharedPool)
+          .describeSubnets(subnet -> subnet.hasOpenPool() && !subnet.requiresClass())
           .ifPresent(
               where ->
                   problems.put(
                       KeaRequirement.SPLIT_POOLS, "both servers use the same pool in " + where));
     }
-  }
-
-  private static boolean hasSharedPool(KeaSettings.Scope subnet) {
-    List<JsonNode> pools = new ArrayList<>();
-    subnet.get("pools").forEach(pools::add);
-    subnet.get("pd-pools").forEach(pools::add);
-    return subnet.levels().stream().noneMatch(HaPeerChecks::requiresClass)
-        && !pools.stream().allMatch(HaPeerChecks::requiresClass);
-  }
-
-  // Any class counts, because it can depend on an HA class. The global list has objects, not names.
-  private static boolean requiresClass(JsonNode node) {
-    return !node.path("client-class").asText().isEmpty()
-        || node.at("/client-classes/0").isTextual();
   }
 
   @Override

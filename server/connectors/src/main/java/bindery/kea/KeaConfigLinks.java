@@ -9,10 +9,8 @@ import java.util.List;
  * @param links in configuration order, shared networks after standalone subnets
  * @param problems one message per skipped entry: its location, the error and what was expected
  * @param hasConfigBackend whether Kea has more subnets in a configuration database
- * @param backupAck whether Kea's clients wait for its backup servers
  */
-public record KeaConfigLinks(
-    List<KeaLink> links, List<String> problems, boolean hasConfigBackend, BackupAck backupAck) {
+public record KeaConfigLinks(List<KeaLink> links, List<String> problems, boolean hasConfigBackend) {
   public static final String CONFIG_BACKEND_WARNING =
       "uses config-databases, so subnets stored in the database are missing from this file; use the"
           + " output of Kea's config-get command instead";

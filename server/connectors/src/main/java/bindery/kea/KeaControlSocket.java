@@ -1,10 +1,12 @@
 package bindery.kea;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -17,28 +19,46 @@ import java.time.Duration;
 
 /**
  * Sends JSON commands to Kea's UNIX domain control socket, one command per connection. Thread-safe.
- * A call blocks for at most the timeout and buffers at most {@value #RESPONSE_BYTES_MAX} bytes.
+ * A call blocks for at most its timeout. Only a configuration may exceed {@value
+ * #RESPONSE_BYTES_MAX} bytes.
  */
-final class KeaControlSocket {
-  private static final int RESPONSE_BYTES_MAX = 64 << 20;
-  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+final class KeaControlSocket implements KeaEndpoint {
+  private static final int RESPONSE_BYTES_MAX = 4 << 20;
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxDocumentLength(RESPONSE_BYTES_MAX).build())
+                  .build())
+          .build();
 
   private final Path socket;
   private final Duration timeout;
+
+  private interface ResponseParser<T> {
+    T parse(InputStream response) throws IOException;
+  }
 
   KeaControlSocket(Path socket, Duration timeout) {
     this.socket = socket;
     this.timeout = timeout;
   }
 
-  /** Sends {@code status-get}, and throws unless Kea responds with result 0. */
-  void checkStatus() throws IOException {
-    var unused = execute("status-get");
+  @Override
+  public String name() {
+    return socket.toString();
   }
 
-  /** Returns the response element of {@code config-get}, or throws {@link KeaRefusedException}. */
-  JsonNode fetchConfig() throws IOException {
-    return execute("config-get");
+  @Override
+  public KeaConfigParser.Response fetchConfig() throws IOException {
+    KeaConfigParser.Response response =
+        send(
+            "config-get",
+            "",
+            CONFIG_TIMEOUT,
+            in -> KeaConfigParser.parseResponse(in, socket + ": config-get"));
+    checkResult("config-get", response.status());
+    return response;
   }
 
   /** Returns the latest value of a statistic; 0 if Kea does not have it. */
@@ -50,59 +70,47 @@ final class KeaControlSocket {
         .asLong();
   }
 
-  JsonNode execute(String name) throws IOException {
-    return execute(name, "");
+  @Override
+  public JsonNode execute(String command) throws IOException {
+    return execute(command, "");
   }
 
-  private JsonNode execute(String name, String members) throws IOException {
-    JsonNode response = send("{ \"command\": \"" + name + "\"" + members + " }");
-    JsonNode result = response.path("result");
-    if (result.isInt() && result.intValue() == 0) {
-      return response;
+  private JsonNode execute(String command, String members) throws IOException {
+    JsonNode root = send(command, members, timeout, MAPPER::readTree);
+    JsonNode response = root.isArray() ? root.path(0) : root;
+    checkResult(command, response);
+    return response;
+  }
+
+  private void checkResult(String command, JsonNode response) throws IOException {
+    if (!response.isObject()) {
+      throw new IOException(
+          socket + ": Kea closed the connection without a response (expected a JSON object)");
     }
-    String text = response.path("text").asText("");
-    throw new KeaRefusedException(
-        socket
-            + ": Kea refused "
-            + name
-            + " with result "
-            + result
-            + (text.isEmpty() ? "" : ", " + text)
-            + " (expected result 0)");
+    JsonNode result = response.path("result");
+    if (!result.isInt() || result.intValue() != 0) {
+      String text = response.path("text").asText("");
+      throw new KeaRefusedException(
+          "%s: Kea refused %s with result %s%s (expected result 0)"
+              .formatted(socket, command, result, text.isEmpty() ? "" : ", " + text));
+    }
   }
 
-  private JsonNode send(String command) throws IOException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+  private <T> T send(String command, String members, Duration limit, ResponseParser<T> parser)
+      throws IOException {
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         Selector selector = Selector.open()) {
-      // Connecting does not block: the kernel accepts or refuses immediately.
-      channel.connect(UnixDomainSocketAddress.of(socket));
+      // A blocking connect would wait without limit once a frozen Kea's backlog is full.
       channel.configureBlocking(false);
-      ByteBuffer request = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
-      SelectionKey key = channel.register(selector, SelectionKey.OP_WRITE);
-      while (request.hasRemaining()) {
-        await(selector, deadline);
-        channel.write(request);
+      if (!channel.connect(UnixDomainSocketAddress.of(socket))) {
+        throw new IOException("Kea does not accept the connection");
       }
-      key.interestOps(SelectionKey.OP_READ);
-      ByteArrayOutputStream response = new ByteArrayOutputStream();
-      JsonEndDetector endDetector = new JsonEndDetector();
-      ByteBuffer chunk = ByteBuffer.allocate(16 << 10);
-      while (true) {
-        await(selector, deadline);
-        int count = channel.read(chunk.clear());
-        if (count > 0) {
-          response.write(chunk.array(), 0, count);
-        }
-        // The response may be complete before Kea closes the connection.
-        if (count < 0 || endDetector.scan(chunk.array(), count)) {
-          return parse(response.toByteArray());
-        }
-        if (response.size() > RESPONSE_BYTES_MAX) {
-          throw new IOException(
-              socket + ": Kea's response exceeds the limit of " + RESPONSE_BYTES_MAX + " bytes");
-        }
-      }
+      Connection connection = new Connection(channel, selector, limit);
+      connection.write("{ \"command\": \"" + command + "\"" + members + " }");
+      return parser.parse(connection);
+    } catch (JsonProcessingException e) {
+      throw new IOException(
+          socket + ": Kea's response is not JSON: " + JsonText.describeError(e), e);
     } catch (IOException e) {
       String text = String.valueOf(e.getMessage());
       if (text.equals("Permission denied")) {
@@ -110,55 +118,54 @@ final class KeaControlSocket {
             " (expected write access to the socket, which some Kea versions give only to Kea's own"
                 + " user; run the feeder as that user)";
       }
-      throw text.startsWith(socket.toString()) ? e : new IOException(socket + ": " + text, e);
+      throw new IOException(socket + ": " + text, e);
     }
   }
 
-  private void await(Selector selector, long deadline) throws IOException {
-    long millis = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
-    selector.selectedKeys().clear();
-    if (deadline - System.nanoTime() <= 0 || selector.select(millis) == 0) {
-      throw new IOException(socket + ": Kea did not respond within " + timeout.toMillis() + " ms");
-    }
-  }
+  /** Writes a request and streams the response, within one deadline. */
+  private static final class Connection extends InputStream {
+    private final SocketChannel channel;
+    private final Selector selector;
+    private final Duration timeout;
+    private final long startNanos = System.nanoTime();
 
-  private JsonNode parse(byte[] bytes) throws IOException {
-    try {
-      JsonNode node = MAPPER.readTree(bytes);
-      if (node != null && node.isContainerNode()) {
-        return node.isArray() ? node.path(0) : node;
+    Connection(SocketChannel channel, Selector selector, Duration timeout) {
+      this.channel = channel;
+      this.selector = selector;
+      this.timeout = timeout;
+    }
+
+    void write(String request) throws IOException {
+      ByteBuffer bytes = ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8));
+      while (bytes.hasRemaining()) {
+        await(SelectionKey.OP_WRITE);
+        channel.write(bytes);
       }
-    } catch (JsonProcessingException e) {
-      throw new IOException(
-          socket + ": Kea's response is not JSON: " + JsonText.describeError(e), e);
     }
-    throw new IOException(
-        socket + ": Kea closed the connection without a response (expected a JSON object)");
-  }
 
-  private static final class JsonEndDetector {
-    private int depth;
-    private boolean isInString;
-    private boolean isEscaped;
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
 
-    private boolean scan(byte[] bytes, int count) {
-      for (int i = 0; i < count; i++) {
-        byte current = bytes[i];
-        if (isInString) {
-          isInString = isEscaped || current != '"';
-          isEscaped = !isEscaped && current == '\\';
-        } else if (current == '"') {
-          isInString = true;
-        } else if (current == '{' || current == '[') {
-          depth++;
-        } else if (current == '}' || current == ']') {
-          depth--;
-          if (depth == 0) {
-            return true;
-          }
-        }
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      int count = 0;
+      while (count == 0 && length > 0) {
+        await(SelectionKey.OP_READ);
+        count = channel.read(ByteBuffer.wrap(into, offset, length));
       }
-      return false;
+      return count;
+    }
+
+    private void await(int operation) throws IOException {
+      long millis = timeout.minusNanos(System.nanoTime() - startNanos).toMillis();
+      channel.register(selector, operation);
+      selector.selectedKeys().clear();
+      if (millis <= 0 || selector.select(millis) == 0) {
+        throw new IOException("Kea did not respond within " + timeout.toMillis() + " ms");
+      }
     }
   }
 }

@@ -1,7 +1,7 @@
 package bindery.kea;
 
 /** Reports a Kea file that cannot be parsed at all, with the location and what was expected. */
-public final class KeaFormatException extends Exception {
+public class KeaFormatException extends Exception {
   public KeaFormatException(String message) {
     super(message);
   }

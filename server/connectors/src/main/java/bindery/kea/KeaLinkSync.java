@@ -1,30 +1,26 @@
 package bindery.kea;
 
 import bindery.apiclient.ApiException;
-import bindery.base.Sha256;
 import bindery.model.Backoff;
-import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Polls a Kea configuration and imports its links into the cluster whenever the content changes. An
- * unreadable configuration is logged and retried when it changes or after a delay. A refused link
- * is retried with exponential backoff. A removal that waits for leases to end is retried every
- * minute. Invalid subnets are logged once and the rest is imported. Not thread-safe.
+ * unreadable configuration is logged. A refused link is retried with exponential backoff. A removal
+ * that waits for leases to end is retried every minute. Invalid subnets are logged once and the
+ * rest is imported. Not thread-safe.
  */
 public final class KeaLinkSync {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLinkSync.class);
@@ -32,22 +28,21 @@ public final class KeaLinkSync {
   private static final Duration RETRY_DELAY_MAX = Duration.ofHours(1);
   private static final int LOGGED_PROBLEMS_MAX = 10;
 
-  private final KeaConfigProvider provider;
+  private final KeaConfigMonitor monitor;
   private final String source;
   private final LinkImporter importer;
   private final Consumer<String> reporter;
   private final LongSupplier nanoClock;
   private Consumer<BackupAck> backupAckListener = unused -> {};
-  private String changeToken = "";
-  private String appliedHash = ""; // hash of the last content processed
-  private byte @Nullable [] pendingConfig; // read while the cluster was unreachable
+  private Optional<KeaConfig> imported = Optional.empty();
+  private String lastReadError = "";
   private String lastError = "";
-  private boolean isRefusalLogged;
   private Set<String> refusedLinks = Set.of();
   private List<String> loggedProblems = List.of();
   private long lastFailureNanos;
   private Duration retryDelay = RETRY_DELAY_MIN;
   private volatile List<String> keptLinks = List.of();
+  private volatile String refusal = "";
   private volatile boolean isReimportRequested;
 
   /**
@@ -56,12 +51,12 @@ public final class KeaLinkSync {
    * @param reporter receives a summary line for each import
    */
   public KeaLinkSync(
-      KeaConfigProvider provider,
+      KeaConfigMonitor monitor,
       String source,
       LinkImporter importer,
       Consumer<String> reporter,
       LongSupplier nanoClock) {
-    this.provider = provider;
+    this.monitor = monitor;
     this.source = source;
     this.importer = importer;
     this.reporter = reporter;
@@ -69,8 +64,8 @@ public final class KeaLinkSync {
   }
 
   /**
-   * Reports the configuration's {@code wait-backup-ack} before each import, and {@code UNKNOWN} if
-   * the configuration cannot be read. Call it before the first poll.
+   * Reports the configuration's {@code wait-backup-ack} at each poll, and {@code UNKNOWN} if the
+   * configuration cannot be read. Call it before the first poll.
    */
   public void onBackupAck(Consumer<BackupAck> listener) {
     backupAckListener = listener;
@@ -79,6 +74,10 @@ public final class KeaLinkSync {
   /** Forces an import on the next poll, even if the configuration is unchanged. Thread-safe. */
   public void requestReimport() {
     isReimportRequested = true;
+  }
+
+  public KeaConfigMonitor monitor() {
+    return monitor;
   }
 
   public boolean isReimportRequested() {
@@ -90,6 +89,23 @@ public final class KeaLinkSync {
     return keptLinks;
   }
 
+  /** Returns the requirements that the last import found violated. Thread-safe. */
+  public Map<KeaRequirement, String> problems() {
+    Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
+    List<String> kept = keptLinks();
+    if (!kept.isEmpty()) {
+      problems.put(
+          KeaRequirement.REMOVED_SUBNETS,
+          "Kea's configuration lacks subnets or relays that leases may still use on these links: "
+              + abbreviate(kept, ", "));
+    }
+    String reason = refusal;
+    if (!reason.isEmpty()) {
+      problems.put(KeaRequirement.LINK_IMPORT, reason);
+    }
+    return problems;
+  }
+
   /**
    * Imports the configuration if it has changed.
    *
@@ -97,102 +113,78 @@ public final class KeaLinkSync {
    *     soon
    */
   public boolean poll() throws InterruptedException {
+    if (isReimportRequested) {
+      isReimportRequested = false;
+      imported = Optional.empty();
+    }
+    KeaConfigState state = monitor.poll();
+    if (state.config().isEmpty()
+        && state.serverFailure().filter(ConnectException.class::isInstance).isPresent()) {
+      return false; // Kea's HA listener is down, so there are no leases to feed either
+    }
+    logReadError(state);
+    backupAckListener.accept(state.backupAck());
     boolean isRetryDue =
         !(lastError.isEmpty() && refusedLinks.isEmpty() && keptLinks.isEmpty())
             && nanoClock.getAsLong() - lastFailureNanos >= retryDelay.toNanos();
-    if (isReimportRequested) {
-      isReimportRequested = false;
-      changeToken = "";
-      appliedHash = "";
+    if (state.config().isEmpty() || (state.config().equals(imported) && !isRetryDue)) {
+      return true;
     }
-    byte[] bytes;
+    imported = state.config();
     try {
-      String currentToken = provider.changeToken();
-      byte[] pending = pendingConfig;
-      pendingConfig = null;
-      if (pending != null && currentToken.equals(changeToken)) {
-        bytes = pending;
-      } else if (currentToken.equals(changeToken) && !isRetryDue) {
-        return true;
-      } else {
-        changeToken = currentToken; // set before reading, so that a concurrent change is noticed
-        bytes = provider.read();
-      }
-    } catch (ConnectException e) {
-      LOG.debug("cannot fetch links from Kea yet: {}", e.getMessage());
-      changeToken = "";
-      return false;
-    } catch (KeaFormatException | IOException e) {
-      onUnreadable(e);
-      return true;
-    }
-    String contentHash = hash(bytes);
-    if (contentHash.equals(appliedHash) && !isRetryDue) {
-      return true;
-    }
-    try {
-      KeaConfigLinks parsed = KeaConfigReader.read(bytes, provider.name(), source);
-      backupAckListener.accept(parsed.backupAck());
-      LinkImporter.Result result = importer.apply(parsed, source);
-      logProblems(parsed);
-      boolean isSameRefusals = logRefusedLinks(result.refused());
-      boolean isSameKept = result.kept().equals(keptLinks);
-      keptLinks = result.kept();
-      if (!keptLinks.isEmpty()) {
-        retryDelay = RETRY_DELAY_MIN;
-      }
-      if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals && isSameKept) {
-        LOG.debug("links from {} are up to date", provider.name());
-      } else {
-        reporter.accept("links from " + provider.name() + ": " + result.summary());
-      }
-      appliedHash = contentHash;
-      lastError = "";
-      isRefusalLogged = false;
-      return true;
-    } catch (KeaFormatException e) {
-      backupAckListener.accept(BackupAck.UNKNOWN);
-      recordFailure(String.valueOf(e.getMessage()), contentHash);
+      importLinks(state.config().get());
       return true;
     } catch (ApiException e) {
-      LOG.debug("cannot import links from {} yet: {}", provider.name(), e.getMessage());
+      LOG.debug("cannot import links yet: {}", e.getMessage());
       if (e.isUnauthenticated()) {
-        // Treat as unreachable: once the certificate is renewed, links must be imported before
-        // leases.
-        recordFailure(String.valueOf(e.getMessage()), "");
+        // Once the certificate is renewed, links must still be imported before leases.
+        recordFailure(String.valueOf(e.getMessage()));
       } else if (e.kind() == ApiException.Kind.REFUSED) {
-        // A concurrent import may have won; the next attempt plans again.
-        recordFailure(String.valueOf(e.getMessage()), "");
+        recordFailure(String.valueOf(e.getMessage()));
+        refusal = "the cluster refuses the links: " + e.getMessage();
         return true;
       }
-      pendingConfig = bytes; // avoids querying Kea again
+      imported = Optional.empty();
       return false;
     }
   }
 
-  private void onUnreadable(Exception e) {
-    if (e instanceof KeaRefusedException) {
-      appliedHash = "";
-      logConfigRefused(String.valueOf(e.getMessage()));
-    } else if (e instanceof NoSuchFileException) {
-      recordFailure(provider.name() + ": no such file (expected Kea's configuration file)", "");
-    } else {
-      recordFailure(
-          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()), "");
+  private void importLinks(KeaConfig config) throws ApiException, InterruptedException {
+    KeaConfigLinks parsed = KeaConfigReader.read(config, source);
+    LinkImporter.Result result = importer.apply(parsed, source);
+    logProblems(parsed, config.origin());
+    boolean isSameRefusals = logRefusedLinks(result.refused());
+    refusal =
+        result.refused().stream()
+            .filter(link -> !link.isDeletion())
+            .findFirst()
+            .map(link -> "the cluster refuses " + link)
+            .orElse("");
+    boolean isSameKept = result.kept().equals(keptLinks);
+    keptLinks = result.kept();
+    if (!keptLinks.isEmpty()) {
+      retryDelay = RETRY_DELAY_MIN;
     }
-    backupAckListener.accept(BackupAck.UNKNOWN);
+    if (!result.hasChanges() && lastError.isEmpty() && isSameRefusals && isSameKept) {
+      LOG.debug("links from {} are up to date", config.origin());
+    } else {
+      reporter.accept("links from " + config.origin() + ": " + result.summary());
+    }
+    lastError = "";
   }
 
-  // Not an error: the links may be managed elsewhere, so log the remedy only once.
-  private void logConfigRefused(String text) {
-    if (!isRefusalLogged) {
-      LOG.warn(
-          "event=links_not_told {}; links are not imported from Kea, but leases are still sent to"
-              + " the cluster",
-          text);
+  private void logReadError(KeaConfigState state) {
+    String error = state.error().orElse("");
+    if (!error.isEmpty() && !error.equals(lastReadError)) {
+      if (state.serverFailure().filter(KeaRefusedException.class::isInstance).isPresent()) {
+        LOG.warn(
+            "event=links_not_told {} (set --kea-config, or kea-ha.config on a node, to Kea's configuration file); links are not imported from Kea, but leases are still sent to the cluster",
+            error);
+      } else {
+        logNotImported(error);
+      }
     }
-    isRefusalLogged = true;
-    lastFailureNanos = nanoClock.getAsLong();
+    lastReadError = error;
   }
 
   /**
@@ -203,6 +195,7 @@ public final class KeaLinkSync {
   private boolean logRefusedLinks(List<LinkImporter.Refusal> refusals) {
     refusals.stream()
         .filter(link -> !refusedLinks.contains(link.link()))
+        .limit(LOGGED_PROBLEMS_MAX)
         .forEach(
             link ->
                 LOG.warn(
@@ -218,36 +211,39 @@ public final class KeaLinkSync {
     return isSameRefusals;
   }
 
-  private void logProblems(KeaConfigLinks parsed) {
+  private void logProblems(KeaConfigLinks parsed, String origin) {
     List<String> problems = new ArrayList<>(parsed.problems());
     if (parsed.hasConfigBackend()) {
-      problems.add(provider.name() + " " + KeaConfigLinks.CONFIG_BACKEND_WARNING);
+      problems.add(origin + " " + KeaConfigLinks.CONFIG_BACKEND_WARNING);
     }
     if (!problems.isEmpty() && !problems.equals(loggedProblems)) {
-      int more = problems.size() - LOGGED_PROBLEMS_MAX;
+
       LOG.warn(
-          "event=subnets_left_out {}{}; the remaining subnets are still imported",
-          problems.stream().limit(LOGGED_PROBLEMS_MAX).collect(Collectors.joining("; ")),
-          more > 0 ? "; and " + more + " more" : "");
+          "event=subnets_left_out {}; the remaining subnets are still imported",
+          abbreviate(problems, "; "));
     }
     loggedProblems = problems;
   }
 
-  private void recordFailure(String text, String contentHash) {
-    appliedHash = contentHash;
+  private static String abbreviate(List<String> items, String separator) {
+    int more = items.size() - LOGGED_PROBLEMS_MAX;
+    return items.stream().limit(LOGGED_PROBLEMS_MAX).collect(Collectors.joining(separator))
+        + (more > 0 ? separator + "and " + more + " more" : "");
+  }
+
+  private void recordFailure(String text) {
     lastFailureNanos = nanoClock.getAsLong();
     retryDelay = RETRY_DELAY_MIN;
     if (!lastError.equals(text)) {
       lastError = text;
-      LOG.warn(
-          "event=links_not_imported {}; links are not imported from Kea, but leases are still sent"
-              + " to the cluster",
-          text);
+      logNotImported(text);
     }
   }
 
-  private static String hash(byte[] bytes) {
-    MessageDigest digest = Sha256.newDigest();
-    return HexFormat.of().formatHex(digest.digest(bytes));
+  private static void logNotImported(String reason) {
+    LOG.warn(
+        "event=links_not_imported {}; links are not imported from Kea, but leases are still sent"
+            + " to the cluster",
+        reason);
   }
 }

@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
  */
 final class KeaLivenessProbe implements BackgroundTask {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLivenessProbe.class);
-  private final KeaControlSocket control;
+  private final KeaConfigMonitor kea;
   private final HeartbeatInterval interval;
   private final Runnable sendHeartbeat;
   private boolean isResponding = true;
 
-  KeaLivenessProbe(KeaControlSocket control, AdminClient cluster, Runnable sendHeartbeat) {
-    this.control = control;
+  KeaLivenessProbe(KeaConfigMonitor kea, AdminClient cluster, Runnable sendHeartbeat) {
+    this.kea = kea;
     interval = new HeartbeatInterval(cluster);
     this.sendHeartbeat = sendHeartbeat;
   }
@@ -31,9 +31,9 @@ final class KeaLivenessProbe implements BackgroundTask {
     return interval.fetch();
   }
 
-  private void probe() {
+  private void probe() throws InterruptedException {
     try {
-      control.checkStatus();
+      kea.checkStatus();
       sendHeartbeat.run();
       if (!isResponding) {
         LOG.warn(

@@ -29,22 +29,46 @@ public enum KeaRequirement {
       "The feeder can read Kea's configuration",
       Impact.DETAILS,
       "Kea's settings are not checked, and no links are imported",
-      "Set `--kea-config` to Kea's file, and let the feeder's user read it"),
+      "Set `--kea-config` to Kea's file, let the feeder's user read it, and restart the feeder"),
+  CONFIG_SYNTAX(
+      Feeders.BOTH,
+      "Kea's file has no syntax error",
+      Impact.DETAILS,
+      "Kea cannot start with this file, and the feeder ignores it",
+      "Correct the file, and test it with `kea-dhcp6 -t FILE`"),
+  CONFIG_SIZE(
+      Feeders.BOTH,
+      "The subnets [fit in the feeder's heap](#large-configurations)",
+      Impact.DETAILS,
+      "The remaining subnets are not checked, and get no links",
+      "Raise the heap, such as with `BINDERY_JAVA_OPTS=-Xmx512m`, and restart the feeder"),
+  CONTROL_SOCKET(
+      Feeders.BOTH,
+      "Kea responds on the socket in `--control-socket`, and returns its configuration",
+      Impact.DETAILS,
+      "The checks and links may not match the running server",
+      "Start Kea. If it is running, set `--control-socket` to its `socket-name`, let the feeder's user write to that socket, and restart the feeder"),
   CONFIG_DATABASE(
       Feeders.BOTH,
       "With `config-databases`, the feeder can use Kea's control socket",
       Impact.DETAILS,
       "Subnets in the database are not checked, and get no links",
-      "Set `--control-socket`, and let the feeder's user write to it"),
+      "Set `--control-socket`, let the feeder's user write to it, and restart the feeder"),
   REMOVED_SUBNETS(
       Feeders.BOTH,
       "Kea's configuration has the subnets and relays that live leases use",
       Impact.DETAILS,
       "The links keep them until those leases end, so routers still get their routes",
-      "Correct the configuration, or wait. To remove them now, run `bindery link import-kea`"),
+      "Correct the configuration and reload Kea, or wait. To remove them now, run `bindery link import-kea`"),
+  LINK_IMPORT(
+      Feeders.BOTH,
+      "The cluster accepts the links of all subnets",
+      Impact.DETAILS,
+      "Queries by link may not find the leases of these subnets",
+      "Correct the cause, or define the links with `bindery link put`"),
   MISSED_GRANTS(
       Feeders.BOTH,
-      "Updates arrive while Kea counts new grants. Needs `--control-socket`",
+      "Updates arrive while Kea counts new grants. Needs the control socket",
       Impact.UPDATES,
       "New leases are missing",
       "Check that the feeder reads this server's lease file, or is its HA peer, and read Kea's log"),
@@ -95,7 +119,7 @@ public enum KeaRequirement {
       "`--kea` lists every server of a pair or hub",
       Impact.LEASES,
       "Reconciliation removes the leases that only another server has",
-      "List the `url` of each server in `--kea` (`BINDERY_KEA`)"),
+      "List the `url` of each server in `--kea` (`BINDERY_KEA`), and restart the feeder"),
   HEARTBEAT_DELAY(
       Feeders.HA,
       "A pair exchanges heartbeats at least every 15 s",
@@ -160,6 +184,46 @@ public enum KeaRequirement {
     return values()[index];
   }
 
+  boolean stopsUpdates() {
+    return impact == Impact.UPDATES;
+  }
+
+  /** Returns whether leases are lost until Kea loads a correction of its file. */
+  boolean needsProofOfFix() {
+    return impact != Impact.DETAILS && (isFixedInKeasFile() || this == LEASE_FILE);
+  }
+
+  private boolean isFixedInKeasFile() {
+    return switch (this) {
+      case STORE_EXTENDED_INFO,
+          LEASE_CACHE,
+          CONFIG_SYNTAX,
+          MEMFILE,
+          LEASE_COMMANDS,
+          HA_HOOK,
+          BACKUP_PEER,
+          SEND_LEASE_UPDATES,
+          HA_LISTENER,
+          HEARTBEAT_DELAY,
+          SPLIT_POOLS ->
+          true;
+      case CONFIG_FILE,
+          CONFIG_SIZE,
+          CONTROL_SOCKET,
+          CONFIG_DATABASE,
+          REMOVED_SUBNETS,
+          LINK_IMPORT,
+          MISSED_GRANTS,
+          LEASE_FILE,
+          PAIR_URLS ->
+          false;
+    };
+  }
+
+  private String fullRemedy() {
+    return isFixedInKeasFile() ? remedy + ". Then restart or reload Kea" : remedy;
+  }
+
   /** Builds the finding for a problem, whose text may quote Kea's configuration. */
   Finding violatedBy(String problem) {
     String visible = VisibleText.of(problem);
@@ -169,14 +233,14 @@ public enum KeaRequirement {
             : visible;
     return Finding.newBuilder()
         .setName(label())
-        .setMessage(shown + ". " + effect + ". " + remedy.replace("`", ""))
+        .setMessage(shown + ". " + effect + ". " + fullRemedy().replace("`", ""))
         .setHidesLeases(impact != Impact.DETAILS)
-        .setMissesUpdates(impact == Impact.UPDATES)
+        .setMissesUpdates(stopsUpdates())
         .build();
   }
 
   String toMarkdownRow() {
     return "| `%s` | %s | %s. | %s. | %s. |"
-        .formatted(label(), feeders.text, condition, effect, remedy);
+        .formatted(label(), feeders.text, condition, effect, fullRemedy());
   }
 }

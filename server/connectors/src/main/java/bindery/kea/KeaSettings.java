@@ -2,7 +2,6 @@ package bindery.kea;
 
 import bindery.base.Plural;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,51 +15,18 @@ import java.util.stream.Collectors;
 final class KeaSettings {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+");
   private static final int EXAMPLES_MAX = 3;
-  // These can be most of a large configuration, and no check needs them.
-  private static final List<String> UNUSED = List.of("reservations", "option-data", "user-context");
 
-  private final JsonNode global;
+  private final KeaConfig config;
   private final String version;
-  private final boolean isFromServer;
-  private final List<Scope> subnets = new ArrayList<>();
 
-  /** A subnet, its shared network and the global settings, in Kea's order of precedence. */
-  record Scope(List<JsonNode> levels) {
-    JsonNode get(String key) {
-      return levels.stream()
-          .filter(level -> level.has(key))
-          .findFirst()
-          .orElse(levels.get(0))
-          .path(key);
-    }
-  }
-
-  /**
-   * Takes ownership of a {@code Dhcp6} object.
-   *
-   * @param version such as 3.0.4; empty if it is unknown
-   * @param isFromServer whether the running server returned the configuration
-   */
-  KeaSettings(JsonNode global, String version, boolean isFromServer) {
-    this.global = pruned(global);
+  /** The version is one such as 3.0.4, or empty if it is unknown. */
+  KeaSettings(KeaConfig config, String version) {
+    this.config = config;
     this.version = version;
-    this.isFromServer = isFromServer;
-    global
-        .path("subnet6")
-        .forEach(subnet -> subnets.add(new Scope(List.of(pruned(subnet), global))));
-    for (JsonNode network : global.path("shared-networks")) {
-      network
-          .path("subnet6")
-          .forEach(subnet -> subnets.add(new Scope(List.of(pruned(subnet), network, global))));
-    }
-  }
-
-  private static JsonNode pruned(JsonNode node) {
-    return node instanceof ObjectNode object ? object.remove(UNUSED) : node;
   }
 
   JsonNode global() {
-    return global;
+    return config.global();
   }
 
   /** Returns false if the version is unknown, so that the defaults of the newest Kea apply. */
@@ -71,47 +37,55 @@ final class KeaSettings {
             < major * 1_000 + minor;
   }
 
-  boolean hasConfigDatabase() {
-    return !global.at("/config-control/config-databases").isEmpty();
-  }
-
   /** Returns the entry of a hook library, such as {@code ha}. */
   Optional<JsonNode> hook(String name) {
-    for (JsonNode hook : global.path("hooks-libraries")) {
-      if (hook.path("library").asText().contains("libdhcp_" + name + ".")) {
-        return Optional.of(hook);
-      }
-    }
-    return Optional.empty();
+    return config.hook(name);
   }
 
   /** Names the subnets that match. Without any subnet, the global settings are tested. */
-  Optional<String> describeSubnets(Predicate<Scope> test) {
-    List<Scope> all = subnets.isEmpty() ? List.of(new Scope(List.of(global))) : subnets;
-    List<String> names =
-        all.stream().filter(test).map(scope -> scope.get("subnet").asText()).sorted().toList();
-    if (names.isEmpty()) {
+  Optional<String> describeSubnets(Predicate<SubnetSettings> test) {
+    SubnetSettings global = SubnetSettings.of(global());
+    List<String> names = new ArrayList<>();
+    int total = config.subnets().size();
+    addMatching(config.subnets(), global, test, names);
+    for (KeaConfig.Network network : config.networks()) {
+      total += network.subnets().size();
+      addMatching(network.subnets(), network.settings().inheriting(global), test, names);
+    }
+    if (total == 0 ? !test.test(global) : names.isEmpty()) {
       return Optional.empty();
     }
-    if (names.size() == all.size()) {
+    if (names.size() == total) {
       return Optional.of("all subnets");
     }
     int more = names.size() - EXAMPLES_MAX;
     return Optional.of(
-        names.stream().limit(EXAMPLES_MAX).collect(Collectors.joining(", "))
+        names.stream().sorted().limit(EXAMPLES_MAX).collect(Collectors.joining(", "))
             + (more > 0 ? " and " + Plural.of(more, "more subnet") : ""));
+  }
+
+  private static void addMatching(
+      List<KeaConfig.Subnet> subnets,
+      SubnetSettings parent,
+      Predicate<SubnetSettings> test,
+      List<String> names) {
+    for (KeaConfig.Subnet subnet : subnets) {
+      if (test.test(subnet.settings().inheriting(parent))) {
+        names.add(subnet.text());
+      }
+    }
   }
 
   /** Checks the settings that both feeders need. */
   void check(Map<KeaRequirement, String> problems) {
-    describeSubnets(scope -> !scope.get("store-extended-info").asBoolean())
+    describeSubnets(subnet -> !subnet.storeExtendedInfo().asBoolean())
         .ifPresent(
             where ->
                 problems.put(
                     KeaRequirement.STORE_EXTENDED_INFO,
                     "store-extended-info is off in "
                         + where
-                        + (global.path("store-extended-info").asBoolean()
+                        + (global().path("store-extended-info").asBoolean()
                             ? ", where a subnet or shared network overrides it"
                             : "")));
     describeSubnets(this::cachesLeases)
@@ -121,10 +95,13 @@ final class KeaSettings {
                     KeaRequirement.LEASE_CACHE,
                     "the lease cache is on in "
                         + where
-                        + (isFromServer || VERSION.matcher(version).lookingAt()
+                        + (config.isFromServer() || VERSION.matcher(version).lookingAt()
                             ? ""
                             : " (assuming Kea 3, because the version is unknown)")));
-    if (hasConfigDatabase() && !isFromServer) {
+    if (config.isTruncated()) {
+      problems.put(KeaRequirement.CONFIG_SIZE, KeaConfigParser.describeLimit());
+    }
+    if (config.hasConfigDatabase() && !config.isFromServer()) {
       problems.put(
           KeaRequirement.CONFIG_DATABASE,
           "Kea uses config-databases, but the feeder has only its file");
@@ -132,11 +109,11 @@ final class KeaSettings {
   }
 
   // Either setting enables the cache, and a zero in either disables it.
-  private boolean cachesLeases(Scope scope) {
-    JsonNode threshold = scope.get("cache-threshold");
-    JsonNode maxAge = scope.get("cache-max-age");
+  private boolean cachesLeases(SubnetSettings subnet) {
+    JsonNode threshold = subnet.cacheThreshold();
+    JsonNode maxAge = subnet.cacheMaxAge();
     if (threshold.isMissingNode() && maxAge.isMissingNode()) {
-      return !isFromServer && !isOlderThan(2, 7); // config-get includes the default
+      return !config.isFromServer() && !isOlderThan(2, 7); // config-get includes the default
     }
     return threshold.asDouble(1) > 0 && maxAge.asLong(1) > 0;
   }

@@ -1,6 +1,7 @@
 package bindery.kea;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -24,21 +25,18 @@ public final class LeaseFileChecks extends FeederChecks {
 
   /** Returns the file that Kea writes unless its configuration names one. */
   public static Path defaultFile(Map<String, String> environment) {
-    return Path.of(dataDirectory(environment), DEFAULT_NAME);
-  }
-
-  private static String dataDirectory(Map<String, String> environment) {
-    return environment.getOrDefault("KEA_DHCP_DATA_DIR", "/var/lib/kea");
+    return Path.of(
+        new KeaPaths(MissingNode.getInstance(), environment).dataDirectory(), DEFAULT_NAME);
   }
 
   /** Returns the lease file of Kea's configuration; throws if it has none on this host. */
-  public static Path locate(KeaSettingsReader reader, Map<String, String> environment)
-      throws IOException, InterruptedException {
+  public static Path locate(KeaConfigState state, Map<String, String> environment)
+      throws IOException {
     KeaSettings settings =
-        reader
-            .read()
+        state
+            .settings()
             .orElseThrow(
-                () -> new IOException(reader.error().orElse("Kea's configuration is unknown")));
+                () -> new IOException(state.error().orElse("Kea's configuration is unknown")));
     Optional<String> problem = backendProblem(settings);
     if (problem.isPresent()) {
       throw new IOException(problem.get());
@@ -58,7 +56,7 @@ public final class LeaseFileChecks extends FeederChecks {
 
   private static File configuredFile(KeaSettings settings, Map<String, String> environment) {
     String name = settings.global().at("/lease-database/name").asText();
-    String directory = settings.global().path("data-directory").asText(dataDirectory(environment));
+    String directory = new KeaPaths(settings.global(), environment).dataDirectory();
     return name.startsWith("/")
         ? new File(name)
         : new File(directory, name.isEmpty() ? DEFAULT_NAME : name);

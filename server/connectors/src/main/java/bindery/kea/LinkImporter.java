@@ -65,7 +65,7 @@ public final class LinkImporter {
     return new LinkImporter(client, listener, true);
   }
 
-  public record Refusal(String link, String reason) {
+  public record Refusal(String link, String reason, boolean isDeletion) {
     @Override
     public String toString() {
       return "link " + link + ": " + reason;
@@ -312,7 +312,12 @@ public final class LinkImporter {
               .count();
       List<Refusal> refusals =
           refused.entrySet().stream()
-              .map(entry -> new Refusal(entry.getKey().link().getName(), entry.getValue()))
+              .map(
+                  entry ->
+                      new Refusal(
+                          entry.getKey().link().getName(),
+                          entry.getValue(),
+                          entry.getKey().isDeletion()))
               .toList();
       return new Result(
           List.copyOf(added),

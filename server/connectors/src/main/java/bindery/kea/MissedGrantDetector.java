@@ -30,6 +30,12 @@ final class MissedGrantDetector {
     }
     lastToken = token;
     lastGrants = grants.orElse(Long.MAX_VALUE);
-    return nowNanos - waitingSinceNanos.orElse(nowNanos) >= DELAY_MAX.toNanos();
+    return isOverdue(token, nowNanos);
+  }
+
+  /** Returns whether grants are overdue, without a new sample of the counter. */
+  boolean isOverdue(String token, long nowNanos) {
+    return token.equals(lastToken)
+        && nowNanos - waitingSinceNanos.orElse(nowNanos) >= DELAY_MAX.toNanos();
   }
 }

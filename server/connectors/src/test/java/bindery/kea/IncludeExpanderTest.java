@@ -101,16 +101,15 @@ final class IncludeExpanderTest {
   }
 
   @Test
-  void changeToken_includedFileChanges_changes() throws Exception {
-    FileConfigProvider path = new FileConfigProvider(top);
-    assertThatThrownBy(path::read).isInstanceOf(KeaFormatException.class);
-    String missing = path.changeToken();
+  void readIfChanged_includedFileChanges_readsAgain() throws Exception {
+    KeaConfigFile file = new KeaConfigFile(top, () -> 0);
+    assertThat(file.readIfChanged()).isEmpty();
+    assertThat(file.error()).isPresent();
     writeFile("sub/all.inc", subnet(1));
-    String present = path.changeToken();
 
-    assertThat(present).isNotEqualTo(missing);
-    assertThat(path.read()).isNotEmpty();
-    writeFile("sub/all.inc", subnet(1) + " ");
-    assertThat(path.changeToken()).isNotEqualTo(present);
+    assertThat(file.readIfChanged()).isPresent();
+    assertThat(file.readIfChanged()).isEmpty();
+    writeFile("sub/all.inc", subnet(1) + " // no line end");
+    assertThat(file.readIfChanged()).isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package bindery.kea;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
 import bindery.v1.Finding;
@@ -66,10 +67,26 @@ final class KeaCheckerTest {
 
   private KeaChecker checker(FeederChecks checks, KeaRequirement... accepted) {
     return new KeaChecker(
-        new KeaSettingsReader(
-            Optional.empty(), Optional.of(new FileConfigProvider(config)), environment),
+        new KeaConfigMonitor(
+            Optional.empty(), Optional.of(config), List.of(), environment, () -> 0),
         checks,
-        Set.of(accepted));
+        Set.of(accepted),
+        Optional.of(directory.resolve(checks.getClass().getSimpleName())),
+        () -> 0);
+  }
+
+  private void reloadKea() throws IOException {
+    Files.writeString(directory.resolve("kea-dhcp6-serverid"), "00:01");
+  }
+
+  // Change times have a resolution of some milliseconds.
+  private void correctFile() throws IOException {
+    Object broken = Files.getAttribute(config, "unix:ctime");
+    await()
+        .until(
+            () ->
+                !Files.getAttribute(Files.writeString(config, CONFIG), "unix:ctime")
+                    .equals(broken));
   }
 
   private KeaChecker csv(Path file, KeaRequirement... accepted) {
@@ -96,7 +113,7 @@ final class KeaCheckerTest {
           "cache-max-age": 0, | ''                                          | lease-cache         | all subnets.
           "cache-max-age": 0  | "cache-threshold": .1                       | lease-cache         | all subnets.
           "id": 2,            | & "cache-max-age": 60,                      | lease-cache         | in 2001:db8:2::/64.
-          "Dhcp6":            | Dhcp6                                       | config-file         | kea.conf:1
+          "Dhcp6":            | Dhcp6                                       | config-syntax       | kea.conf:1
           "Dhcp6": {          | & "config-control": { "config-databases": [ {} ] }, | config-database | --control-socket
           memfile             | mysql                                       | memfile             | in mysql
           "memfile"           | &, "persist": false                         | memfile             | only in memory
@@ -122,6 +139,7 @@ final class KeaCheckerTest {
     assertThat(findings.get(0).getMessage()).contains(text);
 
     Files.writeString(config, CONFIG);
+    reloadKea();
     assertThat(names(csv)).isEmpty();
     assertThat(names(ha)).isEmpty();
   }
@@ -141,6 +159,49 @@ final class KeaCheckerTest {
 
     assertThat(names(csv(leases))).isEmpty();
     assertThat(names(ha(0))).isEmpty();
+  }
+
+  @Test
+  void correctedFile_keepsTheFindingUntilKeaReloads_evenAcrossARestart() throws Exception {
+    reloadKea();
+    edit("\"store-extended-info\": true, \"cache-max-age\": 0,", "");
+    KeaChecker checker = csv(leases);
+    assertThat(names(checker)).containsExactly("store-extended-info", "lease-cache");
+
+    correctFile();
+    Files.writeString(leases, "an update does not show that the cache is off");
+    assertThat(names(checker)).containsExactly("lease-cache");
+    KeaChecker restarted = csv(leases);
+    assertThat(restarted.check())
+        .singleElement()
+        .extracting(Finding::getMessage)
+        .asString()
+        .contains("Kea's file is corrected", "restart or reload Kea");
+
+    reloadKea();
+    assertThat(names(restarted)).isEmpty();
+  }
+
+  @Test
+  void correctedPersist_missesUpdatesUntilKeaWritesItsFile() throws Exception {
+    edit("\"memfile\"", "&, \"persist\": false");
+    KeaChecker checker = csv(leases);
+    assertThat(names(checker)).containsExactly("memfile");
+
+    correctFile();
+    assertThat(checker.check()).singleElement().matches(Finding::getMissesUpdates);
+
+    Files.writeString(leases, "address,duid");
+    assertThat(names(checker)).isEmpty();
+    assertThat(names(csv(leases))).isEmpty();
+  }
+
+  @Test
+  void damagedStateFile_doesNotStopTheChecks() throws Exception {
+    Files.writeString(directory.resolve("LeaseFileChecks"), "memfile\n");
+    edit("\"cache-max-age\": 0,", "");
+
+    assertThat(names(csv(leases))).containsExactly("lease-cache");
   }
 
   @Test

@@ -20,34 +20,36 @@ final class KeaControlSocketTest {
   }
 
   @Test
-  void checkStatus_result0_succeeds() throws IOException {
+  void execute_result0_succeeds() throws IOException {
     try (FakeKeaControlSocket kea =
         new FakeKeaControlSocket(socket, "{ \"arguments\": { \"pid\": 7 }, \"result\": 0 }")) {
-      assertThatCode(control::checkStatus).doesNotThrowAnyException();
-      assertThatCode(control::checkStatus).doesNotThrowAnyException();
+      assertThatCode(() -> control.execute("status-get")).doesNotThrowAnyException();
+      assertThatCode(() -> control.execute("status-get")).doesNotThrowAnyException();
       assertThat(kea.commands).hasSize(2).allMatch(text -> text.contains("\"status-get\""));
     }
   }
 
   @Test
-  void checkStatus_arrayResponse_succeeds() throws IOException {
+  void execute_arrayResponse_succeeds() throws IOException {
     try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "[ { \"result\": 0 } ]")) {
-      assertThatCode(control::checkStatus).doesNotThrowAnyException();
+      assertThatCode(() -> control.execute("status-get")).doesNotThrowAnyException();
       assertThat(kea.commands).hasSize(1);
     }
   }
 
   @Test
-  void checkStatus_otherResponse_throwsWithReason() throws IOException {
+  void execute_otherResponse_throwsWithReason() throws IOException {
     try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "{ \"result\": 1 }")) {
-      assertThatThrownBy(control::checkStatus)
+      assertThatThrownBy(() -> control.execute("status-get"))
           .hasMessage(socket + ": Kea refused status-get with result 1 (expected result 0)");
       kea.setResponse("what?");
-      assertThatThrownBy(control::checkStatus).hasMessageContaining("Kea's response is not JSON");
+      assertThatThrownBy(() -> control.execute("status-get"))
+          .hasMessageContaining("Kea's response is not JSON");
       kea.setResponse("{ \"result\":");
-      assertThatThrownBy(control::checkStatus).hasMessageContaining("Kea's response is not JSON");
+      assertThatThrownBy(() -> control.execute("status-get"))
+          .hasMessageContaining("Kea's response is not JSON");
       kea.setResponse("");
-      assertThatThrownBy(control::checkStatus)
+      assertThatThrownBy(() -> control.execute("status-get"))
           .hasMessageContaining("Kea did not respond within 500 ms");
     }
   }
@@ -55,9 +57,9 @@ final class KeaControlSocketTest {
   // Kea sends a response in pieces, without announcing its length.
   @Test
   void fetchConfig_bracketsInStrings_readsWholeResponse() throws IOException {
-    String text = "{ \"result\": 0, \"arguments\": { \"Dhcp6\": { \"x\": \"]}\\\"}\" } } }";
+    String text = "{ \"result\": 0, \"arguments\": { \"Dhcp6\": { \"name\": \"]}\\\"}\" } } }";
     try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, text)) {
-      assertThat(control.fetchConfig().path("arguments").path("Dhcp6").path("x").asText())
+      assertThat(control.fetchConfig().config().orElseThrow().global().path("name").asText())
           .isEqualTo("]}\"}");
       kea.setResponse("[ { \"result\": 2, \"text\": \"'config-get' command not supported.\" } ]");
       assertThatThrownBy(control::fetchConfig)
@@ -70,8 +72,8 @@ final class KeaControlSocketTest {
   }
 
   @Test
-  void checkStatus_noListener_reportsSocketPath() {
-    assertThatThrownBy(control::checkStatus)
+  void execute_noListener_reportsSocketPath() {
+    assertThatThrownBy(() -> control.execute("status-get"))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith(socket + ": ");
   }

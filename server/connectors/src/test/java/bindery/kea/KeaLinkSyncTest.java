@@ -11,12 +11,13 @@ import bindery.v1.Link;
 import bindery.v1.Prefix;
 import bindery.v1.SourceSubnet;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -39,48 +40,63 @@ final class KeaLinkSyncTest {
   private final KeaLinkSync linkSync;
   private long nanos = 1;
   private int fetchCount;
+  private boolean isKeaDown;
   private KeaResponse response = () -> configuration(1);
 
   private interface KeaResponse {
-    JsonNode get() throws IOException;
+    String get() throws IOException;
   }
 
   KeaLinkSyncTest(@TempDir Path directory) throws IOException {
     file = directory.resolve("kea-dhcp6.conf");
-    linkSync = createSync(new FileConfigProvider(file));
+    linkSync = createSync(Optional.empty(), Optional.of(file));
   }
 
-  private KeaLinkSync createSync(KeaConfigProvider provider) {
+  private KeaLinkSync createSync(Optional<Path> socket, Optional<Path> configFile) {
     LinkClient client = new LinkClient(servers, Duration.ofSeconds(5));
     return new KeaLinkSync(
-        provider, "kea1", new LinkImporter(client, reported::add), reported::add, () -> nanos);
+        new KeaConfigMonitor(
+            socket, configFile, List.of(new FakeListener()), Map.of(), () -> nanos),
+        "kea1",
+        new LinkImporter(client, reported::add),
+        reported::add,
+        () -> nanos);
   }
 
   private KeaLinkSync syncFromKea() {
-    return createSync(
-        new ServerConfigProvider(
-            "kea",
-            () -> {
-              fetchCount++;
-              return response.get();
-            },
-            "(name a file)",
-            () -> nanos));
+    return createSync(Optional.empty(), Optional.empty());
   }
 
-  private static JsonNode configuration(int id) {
-    try {
-      return JsonMapper.builder()
-          .build()
-          .readTree(
-              """
-              { "result": 0, "arguments": { "hash": "%d",
-                "Dhcp6": { "subnet6": [ { "id": %d, "subnet": "2001:db8:%d::/64" } ] } } }
-              """
-                  .formatted(id, id, id));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private final class FakeListener implements KeaEndpoint {
+    @Override
+    public String name() {
+      return "kea";
     }
+
+    @Override
+    public JsonNode execute(String command) throws IOException {
+      if (isKeaDown) {
+        throw new ConnectException("kea: cannot connect");
+      }
+      return MissingNode.getInstance();
+    }
+
+    @Override
+    public KeaConfigParser.Response fetchConfig() throws IOException {
+      fetchCount++;
+      return KeaConfigParser.parseResponse(
+          new ByteArrayInputStream(response.get().getBytes(StandardCharsets.UTF_8)), name());
+    }
+  }
+
+  // Like Kea 2.2, it has no hash.
+  private static String configuration(int id) {
+    return """
+        { "result": 0, "arguments": { "Dhcp6": {
+          "hooks-libraries": [ { "library": "libdhcp_subnet_cmds.so" } ],
+          "subnet6": [ { "id": %d, "subnet": "2001:db8:%d::/64" } ] } } }
+        """
+        .formatted(id, id);
   }
 
   private void advanceClock(Duration time) {
@@ -99,7 +115,7 @@ final class KeaLinkSyncTest {
   }
 
   @Test
-  void poll_fromKea_importsChangesEvery30Seconds() throws Exception {
+  void poll_smallConfigWithSubnetCommands_importsChangesEvery30Seconds() throws Exception {
     KeaLinkSync serverSync = syncFromKea();
     assertThat(serverSync.poll()).isTrue();
     assertThat(serverSync.poll()).isTrue();
@@ -121,7 +137,7 @@ final class KeaLinkSyncTest {
   void poll_keaRefuses_retriesAfterAnHour() throws Exception {
     response =
         () -> {
-          throw new KeaRefusedException("kea: result 403");
+          throw new KeaRefusedException(403, "kea: result 403");
         };
     KeaLinkSync serverSync = syncFromKea();
     assertThat(serverSync.poll()).isTrue();
@@ -147,13 +163,10 @@ final class KeaLinkSyncTest {
 
   @Test
   void poll_keaUnreachable_requestsRetry() throws Exception {
-    response =
-        () -> {
-          throw new ConnectException("kea: nobody there");
-        };
+    isKeaDown = true;
     KeaLinkSync serverSync = syncFromKea();
     assertThat(serverSync.poll()).isFalse();
-    response = () -> configuration(1);
+    isKeaDown = false;
     assertThat(serverSync.poll()).isTrue();
     assertThat(cluster.links()).containsExactly("kea1/1");
   }
@@ -259,14 +272,8 @@ final class KeaLinkSyncTest {
         { "Dhcp6": { "config-control": { "config-databases": [ { "type": "mysql" } ] },
           "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64" } ] } }
         """);
-    response =
-        () -> {
-          throw new ConnectException("kea: nobody there");
-        };
-    ServerConfigProvider kea =
-        new ServerConfigProvider("kea", () -> response.get(), "(name a file)", () -> nanos);
-    KeaLinkSync combinedSync =
-        createSync(new FileOrServerConfigProvider(new FileConfigProvider(file), kea));
+    Path socket = file.resolveSibling("socket");
+    KeaLinkSync combinedSync = createSync(Optional.of(socket), Optional.of(file));
     try (CapturedLog log = new CapturedLog(KeaLinkSync.class)) {
       assertThat(combinedSync.poll()).isTrue();
       assertThat(cluster.links()).containsExactly("kea1/1");
@@ -275,9 +282,10 @@ final class KeaLinkSyncTest {
           .asString()
           .contains("event=subnets_left_out " + file + " uses config-databases");
 
-      response = () -> configuration(2);
-      advanceClock(Duration.ofSeconds(30));
-      assertThat(combinedSync.poll()).isTrue();
+      try (FakeKeaControlSocket kea = new FakeKeaControlSocket(socket, "{ \"result\": 0 }")) {
+        kea.setConfigResponse(configuration(2));
+        assertThat(combinedSync.poll()).isTrue();
+      }
       assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
     }
   }
@@ -302,6 +310,7 @@ final class KeaLinkSyncTest {
       assertThat(linkSync.poll()).isTrue();
       assertThat(cluster.links()).containsExactly("kea1/2");
       assertThat(reported).contains("new kea1/2").last().asString().contains("1 new", "1 refused");
+      assertThat(linkSync.problems()).containsOnlyKeys(KeaRequirement.LINK_IMPORT);
 
       // Retried after one minute, then after two.
       advanceClock(Duration.ofMinutes(1));
@@ -318,6 +327,7 @@ final class KeaLinkSyncTest {
       advanceClock(Duration.ofMinutes(1));
       assertThat(linkSync.poll()).isTrue();
       assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2");
+      assertThat(linkSync.problems()).isEmpty();
     }
   }
 
@@ -395,10 +405,12 @@ final class KeaLinkSyncTest {
   void poll_usageUnknown_removesNothingAndWarns() throws Exception {
     KeaChecker checker =
         new KeaChecker(
-            new KeaSettingsReader(Optional.empty(), Optional.empty(), Map.of()),
+            linkSync.monitor(),
             new LeaseFileChecks(file, Map.of()),
-            Set.of());
-    checker.reportKeptLinks(linkSync::keptLinks);
+            Set.of(),
+            Optional.empty(),
+            () -> nanos);
+    checker.reportLinkProblems(linkSync::problems);
     write(1, "2001:db8:1::/64");
     assertThat(linkSync.poll()).isTrue();
     assertThat(checker.check()).extracting(Finding::getName).doesNotContain("removed-subnets");

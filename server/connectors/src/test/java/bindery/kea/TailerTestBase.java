@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -81,8 +82,9 @@ abstract class TailerTestBase {
       tailer =
           KeaTailerFactory.create(
               options,
-              controlSocket,
-              configuration,
+              new KeaConfigMonitor(
+                  controlSocket, configuration, List.of(), Map.of(), System::nanoTime),
+              controlSocket.isPresent(),
               servers,
               adminServers,
               statusLines::add,

@@ -74,8 +74,7 @@ final class EmbeddedKeaConnector implements AutoCloseable {
       throw e;
     }
     metrics.register((MultiCollector) connector::metrics);
-    FindingReporter findings =
-        HaCheckFactory.create(options, connector, auxiliaryServers, System.getenv());
+    FindingReporter findings = HaCheckFactory.create(options, connector, auxiliaryServers);
     findings.start();
     EmbeddedKeaConnector endpoint =
         new EmbeddedKeaConnector(servers, auxiliaryServers, connector, findings);

@@ -8,7 +8,7 @@ import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
-import bindery.kea.FileConfigProvider;
+import bindery.kea.KeaConfigMonitor;
 import bindery.kea.KeaConfigReader;
 import bindery.kea.KeaLinkSync;
 import bindery.kea.LinkImporter;
@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +57,8 @@ final class LinkRemovalTest {
         FeedStream.open(servers, new FeederId("kea", "test", 1), FeedOptions.DEFAULT, acked -> {});
     sync =
         new KeaLinkSync(
-            new FileConfigProvider(file),
+            new KeaConfigMonitor(
+                Optional.empty(), Optional.of(file), List.of(), Map.of(), () -> nanos),
             "kea",
             new LinkImporter(client, line -> {}),
             line -> {},

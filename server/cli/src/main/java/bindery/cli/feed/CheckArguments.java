@@ -3,11 +3,13 @@ package bindery.cli.feed;
 import bindery.base.Plural;
 import bindery.command.ExitCode;
 import bindery.kea.FeederChecks;
-import bindery.kea.FileConfigProvider;
 import bindery.kea.KeaChecker;
+import bindery.kea.KeaConfigMonitor;
+import bindery.kea.KeaConfigState;
 import bindery.kea.KeaRequirement;
-import bindery.kea.KeaSettingsReader;
+import bindery.model.VisibleText;
 import bindery.v1.Finding;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,20 +31,20 @@ final class CheckArguments {
       description =
           "Checks Kea's settings, prints what to change, and exits with 3 if a check fails. Needs no cluster. Reads "
               + DEFAULT_CONFIG
-              + " unless --kea-config or --control-socket is given.")
+              + " unless --kea-config or --control-socket is given. Checks the running server if its control socket can be opened.")
   private boolean isChecking;
 
   boolean isChecking() {
     return isChecking;
   }
 
-  KeaSettingsReader reader(
+  KeaConfigMonitor monitor(
       Optional<Path> controlSocket, Optional<Path> config, Map<String, String> environment) {
     Optional<Path> file =
         isChecking && controlSocket.isEmpty()
             ? Optional.of(config.orElse(Path.of(DEFAULT_CONFIG)))
             : config;
-    return new KeaSettingsReader(controlSocket, file.map(FileConfigProvider::new), environment);
+    return new KeaConfigMonitor(controlSocket, file, List.of(), environment, System::nanoTime);
   }
 
   static Set<KeaRequirement> parseAccepted(CommandLine command, List<String> names) {
@@ -53,20 +55,39 @@ final class CheckArguments {
     }
   }
 
+  private static void printOrigin(KeaConfigState state, long loadedMillis, PrintWriter err) {
+    if (state.config().isEmpty()) {
+      return;
+    }
+    String origin = VisibleText.of(state.config().get().origin());
+    if (state.fileChangedMillis().isEmpty()) {
+      err.println("Checked the running server (" + origin + ")");
+    } else {
+      String reason =
+          state
+              .serverFailure()
+              .map(IOException::getMessage)
+              .orElse("the file names no UNIX control socket");
+      err.println(
+          "Checked the file " + origin + ", not the running server: " + VisibleText.of(reason));
+      if (loadedMillis > 0 && loadedMillis < state.fileChangedMillis().getAsLong()) {
+        err.println(
+            "Warning: the file has changed, and nothing shows that Kea has loaded it; restart or reload Kea");
+      }
+    }
+    err.flush();
+  }
+
   /** Checks Kea once, prints the findings, and returns the exit code. */
   static int run(
       CommandLine command,
-      KeaSettingsReader reader,
+      KeaConfigMonitor monitor,
       FeederChecks feeder,
       Set<KeaRequirement> accepted)
       throws InterruptedException {
-    List<Finding> findings = new KeaChecker(reader, feeder, accepted).check();
-    reader
-        .socketError()
-        .ifPresent(
-            error ->
-                command.getErr().println("Warning: cannot check the running server: " + error));
-    command.getErr().flush();
+    KeaConfigState state = monitor.poll();
+    List<Finding> findings = KeaChecker.checkOnce(state, feeder, accepted);
+    printOrigin(state, monitor.loadedMillis(), command.getErr());
     PrintWriter out = command.getOut();
     for (Finding finding : findings) {
       String[] sentences = finding.getMessage().split("\\. (?=[A-Z])", -1);

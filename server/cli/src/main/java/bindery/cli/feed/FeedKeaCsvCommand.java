@@ -5,14 +5,16 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
+import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeedInput;
 import bindery.feeder.FeederId;
+import bindery.feeder.TailerOptions;
 import bindery.kea.FindingReporter;
 import bindery.kea.KeaChecker;
+import bindery.kea.KeaConfigMonitor;
 import bindery.kea.KeaFormatException;
 import bindery.kea.KeaLeaseFileReader;
 import bindery.kea.KeaRequirement;
-import bindery.kea.KeaSettingsReader;
 import bindery.kea.KeaTailerFactory;
 import bindery.kea.LeaseFileChecks;
 import java.io.IOException;
@@ -69,7 +71,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
       names = "--control-socket",
       paramLabel = "PATH",
       description =
-          "Kea's control socket, for checking the running server. With --follow, the feeder sends heartbeats while Kea responds. Without it, an outage of Kea is not detected and empty answers are still trusted. Also used to import links, unless --kea-config is given.")
+          "Kea's control socket, for the checks and links of the running server. Default: the socket that --kea-config names, if it can be opened. With this option and --follow, the feeder also sends heartbeats while Kea responds. Without it, an outage of Kea is not detected and empty answers are still trusted.")
   private @Nullable Path controlSocket;
 
   @Option(
@@ -95,16 +97,16 @@ public final class FeedKeaCsvCommand extends BaseCommand {
   public Integer call() throws Exception {
     CommandLine command = commandLine();
     Set<KeaRequirement> accepted = CheckArguments.parseAccepted(command, acceptedNames);
-    KeaSettingsReader reader =
-        check.reader(
+    KeaConfigMonitor monitor =
+        check.monitor(
             Optional.ofNullable(controlSocket),
             Optional.ofNullable(keaConfig),
             invocation.environment());
     if (check.isChecking()) {
       return CheckArguments.run(
           command,
-          reader,
-          new LeaseFileChecks(leaseFile(reader, true), invocation.environment()),
+          monitor,
+          new LeaseFileChecks(leaseFile(monitor, true), invocation.environment()),
           accepted);
     }
     if (!isFileGiven() && keaConfig == null && controlSocket == null) {
@@ -116,14 +118,11 @@ public final class FeedKeaCsvCommand extends BaseCommand {
         isFileGiven()
             ? followArguments.isFollowing(command, "--accept", "--control-socket", "--kea-config")
             : followArguments.isFollowing(command, "--accept");
-    Path file = leaseFile(reader, isFollowing);
+    Path file = leaseFile(monitor, isFollowing);
     FeederId feeder =
         arguments.feederId("kea", FollowArguments.defaultFeederName("kea-csv", isFollowing));
     if (isFollowing) {
-      return follow(
-          file,
-          feeder,
-          new KeaChecker(reader, new LeaseFileChecks(file, invocation.environment()), accepted));
+      return follow(file, feeder, monitor, accepted);
     }
     try (FeedInput rows = KeaLeaseFileReader.open(file)) {
       return new FeedRunner(
@@ -146,10 +145,15 @@ public final class FeedKeaCsvCommand extends BaseCommand {
    * @param isChecked whether the checks will report a wrong file, so that a guess is better than an
    *     exit
    */
-  private Path leaseFile(KeaSettingsReader reader, boolean isChecked)
+  private Path leaseFile(KeaConfigMonitor monitor, boolean isChecked)
       throws CommandException, InterruptedException {
-    try {
-      return isFileGiven() ? givenFile : LeaseFileChecks.locate(reader, invocation.environment());
+    if (isFileGiven()) {
+      return givenFile;
+    }
+    // Kea can take longer than WatchdogSec to send a large configuration.
+    try (SystemdWatchdog watchdog = new SystemdWatchdog(() -> true)) {
+      watchdog.start(invocation.environment());
+      return LeaseFileChecks.locate(monitor.poll(), invocation.environment());
     } catch (IOException e) {
       String problem = "cannot find Kea's lease file: " + e.getMessage();
       if (!isChecked) {
@@ -164,20 +168,31 @@ public final class FeedKeaCsvCommand extends BaseCommand {
     }
   }
 
-  private int follow(Path file, FeederId feeder, KeaChecker checker) throws Exception {
+  private int follow(
+      Path file, FeederId feeder, KeaConfigMonitor monitor, Set<KeaRequirement> accepted)
+      throws Exception {
     CommandLine command = commandLine();
+    TailerOptions tailerOptions =
+        followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout());
+    KeaChecker checker =
+        new KeaChecker(
+            monitor,
+            new LeaseFileChecks(file, invocation.environment()),
+            accepted,
+            tailerOptions.positionFile().map(position -> Path.of(position + ".checks")),
+            System::nanoTime);
     FileTailRunner runner =
         new FileTailRunner(
-            followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
+            tailerOptions,
             (options, servers, auxiliaryServers, reporter) ->
                 KeaTailerFactory.create(
                     options,
-                    Optional.ofNullable(controlSocket),
-                    Optional.ofNullable(keaConfig),
+                    monitor,
+                    controlSocket != null,
                     servers,
                     auxiliaryServers,
                     reporter,
-                    links -> checker.reportKeptLinks(links::keptLinks)),
+                    links -> checker.reportLinkProblems(links::problems)),
             arguments.api(),
             command.getErr());
     if (keaConfig == null && controlSocket == null) {

@@ -170,7 +170,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
     }
     return CheckArguments.run(
         commandLine(),
-        check.reader(
+        check.monitor(
             find(KeaHaOption.CONTROL_SOCKET, Path.class),
             find(KeaHaOption.CONFIGURATION, Path.class),
             invocation.environment()),
@@ -192,8 +192,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
                 servers,
                 auxiliaryServers,
                 reason -> termination.complete(Optional.of(reason)));
-        FindingReporter findings =
-            HaCheckFactory.create(options, connector, auxiliaryServers, invocation.environment());
+        FindingReporter findings = HaCheckFactory.create(options, connector, auxiliaryServers);
         SystemdWatchdog watchdog = new SystemdWatchdog(connector::isResponding)) {
       runningConnector = connector;
       findings.start();

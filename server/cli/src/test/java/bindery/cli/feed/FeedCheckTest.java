@@ -37,6 +37,8 @@ final class FeedCheckTest {
     assertThat(run.exit()).isEqualTo(3);
     assertThat(run.out())
         .contains("ha-hook: ", "\n    Set \"store-extended-info\": true\n", "fails 3 checks");
+    assertThat(run.out()).contains("Then restart or reload Kea");
+    assertThat(run.err()).contains("Checked the file " + config + ", not the running server");
     assertThat(feed("kea-csv other.csv --check").out())
         .contains("own.csv, but the feeder reads other.csv");
   }

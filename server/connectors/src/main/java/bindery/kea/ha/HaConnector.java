@@ -10,12 +10,9 @@ import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
-import bindery.kea.FileConfigProvider;
-import bindery.kea.FileOrServerConfigProvider;
-import bindery.kea.KeaConfigProvider;
+import bindery.kea.KeaConfigMonitor;
 import bindery.kea.KeaLinkSync;
 import bindery.kea.LinkImporter;
-import bindery.kea.ServerConfigProvider;
 import bindery.model.LineLimit;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -46,11 +43,7 @@ public final class HaConnector implements AutoCloseable {
           .plusSeconds(2L * AsyncFileWriter.CLOSE_TIMEOUT_SECONDS);
 
   private static final Logger LOG = LoggerFactory.getLogger(HaConnector.class);
-  private static final String ADVICE_FILE =
-      "(set --kea-config, or kea-ha.config on a node, to Kea's configuration file)";
-  private static final String ADVICE =
-      "(to import links, set --kea-config to Kea's configuration file or --control-socket to its"
-          + " control socket; on a node, set kea-ha.config or kea-ha.control-socket)";
+
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SWEEP_COUNT_TIMEOUT = Duration.ofMinutes(30);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
@@ -119,12 +112,20 @@ public final class HaConnector implements AutoCloseable {
     List<KeaHaClient> keaClients =
         options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
     CommitWaitPolicy commitWait = context.commitWait();
-    KeaLinkSync links = createLinkSync(options, configProvider(options, keaClients), adminServers);
+    KeaConfigMonitor config =
+        new KeaConfigMonitor(
+            options.controlSocket(),
+            options.configuration(),
+            keaClients,
+            System.getenv(),
+            System::nanoTime);
+    KeaLinkSync links = createLinkSync(options, config, adminServers);
     links.onBackupAck(commitWait::update);
     LinkSyncThread linkSync = new LinkSyncThread(links);
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
             .asService()
+            .withItemListener(config::onItem)
             .withSourceClock(context.keaClock()::knownMillis)
             .withWindow(limits.queued(), QUEUED_BYTES_MAX)
             .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
@@ -178,8 +179,8 @@ public final class HaConnector implements AutoCloseable {
         feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers, reporter);
   }
 
-  List<String> keptLinks() {
-    return linkSync.keptLinks();
+  KeaLinkSync links() {
+    return linkSync.linkSync();
   }
 
   private static HaEndpoint listen(
@@ -199,29 +200,10 @@ public final class HaConnector implements AutoCloseable {
         gaps);
   }
 
-  private static KeaConfigProvider configProvider(HaOptions options, List<KeaHaClient> keaClients) {
-    if (options.configuration().isPresent()) {
-      KeaConfigProvider file = new FileConfigProvider(options.configuration().get());
-      return options.controlSocket().isEmpty()
-          ? file
-          : new FileOrServerConfigProvider(
-              file,
-              ServerConfigProvider.forControlSocket(options.controlSocket().get(), ADVICE_FILE));
-    }
-    if (options.controlSocket().isPresent()) {
-      return ServerConfigProvider.forControlSocket(options.controlSocket().get(), ADVICE_FILE);
-    }
-    return new ServerConfigProvider(
-        keaClients.get(0).uri().toString(),
-        new HaConfigFetcher(keaClients),
-        ADVICE,
-        System::nanoTime);
-  }
-
   private static KeaLinkSync createLinkSync(
-      HaOptions options, KeaConfigProvider provider, ServerList adminServers) {
+      HaOptions options, KeaConfigMonitor config, ServerList adminServers) {
     return new KeaLinkSync(
-        provider,
+        config,
         options.source(),
         new LinkImporter(
             new LinkClient(adminServers, CALL_TIMEOUT),

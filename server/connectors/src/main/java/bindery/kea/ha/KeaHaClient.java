@@ -3,6 +3,8 @@ package bindery.kea.ha;
 import bindery.base.DaemonThreads;
 import bindery.base.PortProbe;
 import bindery.kea.JsonText;
+import bindery.kea.KeaConfigParser;
+import bindery.kea.KeaEndpoint;
 import bindery.kea.KeaRefusedException;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
@@ -45,9 +47,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Queries one Kea server for its status, leases and configuration over its HA HTTP listener, using
  * the commands that Kea allows its peers. A call blocks for at most {@value #CALL_TIMEOUT_SECONDS}
- * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes. Thread-safe.
+ * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes, except for {@link #fetchConfig}.
+ * Thread-safe.
  */
-final class KeaHaClient implements KeaServer {
+final class KeaHaClient implements KeaEndpoint, KeaServer {
   private static final Logger LOG = LoggerFactory.getLogger(KeaHaClient.class);
   private static final int CALL_TIMEOUT_SECONDS = 20;
   private static final int RESPONSE_BYTES_MAX = 64 << 20;
@@ -269,17 +272,45 @@ final class KeaHaClient implements KeaServer {
     return Ipv6Address.of(bytes).toString();
   }
 
-  /**
-   * Sends {@code config-get} and returns the response element.
-   *
-   * @throws KeaRefusedException if Kea refuses the command
-   * @throws ConnectException if Kea is unreachable
-   */
-  JsonNode fetchConfig() throws IOException, InterruptedException {
-    return execute("config-get", null);
+  @Override
+  public String name() {
+    return uri.toString();
+  }
+
+  @Override
+  public KeaConfigParser.Response fetchConfig() throws IOException, InterruptedException {
+    String location = uri + ": config-get";
+    return send(
+        "config-get",
+        null,
+        CONFIG_TIMEOUT.toSeconds(),
+        (status, body) -> {
+          KeaConfigParser.Response response = KeaConfigParser.parseResponse(body, location);
+          checkResult(location, status, response.status());
+          return response;
+        });
+  }
+
+  @Override
+  public JsonNode execute(String command) throws IOException, InterruptedException {
+    return execute(command, null);
   }
 
   private JsonNode execute(String command, @Nullable ObjectNode arguments)
+      throws IOException, InterruptedException {
+    return send(
+        command,
+        arguments,
+        CALL_TIMEOUT_SECONDS,
+        (status, body) -> parseResponse(command, status, body.readNBytes(RESPONSE_BYTES_MAX + 1)));
+  }
+
+  private interface BodyParser<T> {
+    T parse(int httpStatus, InputStream body) throws IOException;
+  }
+
+  private <T> T send(
+      String command, @Nullable ObjectNode arguments, long timeoutSeconds, BodyParser<T> parser)
       throws IOException, InterruptedException {
     ObjectNode request = MAPPER.createObjectNode().put("command", command);
     request.putArray("service").add("dhcp6");
@@ -291,13 +322,13 @@ final class KeaHaClient implements KeaServer {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(request.toString()));
     authorization.ifPresent(value -> post.header("Authorization", value));
-    Future<JsonNode> response = executor.submit(() -> call(command, post.build()));
+    Future<T> response = executor.submit(() -> call(command, post.build(), parser));
     try {
-      return response.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return response.get(timeoutSeconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
           "%s: %s: no complete response from Kea within %s s"
-              .formatted(uri, command, CALL_TIMEOUT_SECONDS),
+              .formatted(uri, command, timeoutSeconds),
           e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {
@@ -309,7 +340,7 @@ final class KeaHaClient implements KeaServer {
     }
   }
 
-  private JsonNode call(String command, HttpRequest request)
+  private <T> T call(String command, HttpRequest request, BodyParser<T> parser)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response;
     try {
@@ -324,7 +355,12 @@ final class KeaHaClient implements KeaServer {
       throw new IOException(text, e);
     }
     try (InputStream body = response.body()) {
-      return parseResponse(command, response.statusCode(), body.readNBytes(RESPONSE_BYTES_MAX + 1));
+      return parser.parse(response.statusCode(), body);
+    } catch (JsonProcessingException e) {
+      throw new IOException(
+          "%s: %s: the response with HTTP status %s is not JSON: %s"
+              .formatted(uri, command, response.statusCode(), JsonText.describeError(e)),
+          e);
     }
   }
 
@@ -337,13 +373,16 @@ final class KeaHaClient implements KeaServer {
               + RESPONSE_BYTES_MAX
               + " bytes (reduce --page, or kea-ha.page on a node)");
     }
-    try {
-      JsonNode response = MAPPER.readTree(bytes);
-      JsonNode first = response.isArray() ? response.path(0) : response;
-      int result = first.path("result").asInt(-1);
-      if (status == 200 && (result == 0 || result == RESULT_EMPTY)) {
-        return first;
-      }
+    JsonNode response = MAPPER.readTree(bytes);
+    JsonNode first = response.isArray() ? response.path(0) : response;
+    checkResult(location, status, first);
+    return first;
+  }
+
+  private static void checkResult(String location, int status, JsonNode response)
+      throws KeaRefusedException {
+    int result = response.path("result").asInt(-1);
+    if (status != 200 || (result != 0 && result != RESULT_EMPTY)) {
       throw new KeaRefusedException(
           result,
           location
@@ -352,16 +391,11 @@ final class KeaHaClient implements KeaServer {
               + ", result "
               + result
               + ": "
-              + first.path("text").asText("no error text")
+              + response.path("text").asText("no error text")
               + (status == 401
                   ? " (check --kea-user and --kea-password-file, or kea-ha.kea-user and"
                       + " kea-ha.kea-password-file on a node)"
                   : ""));
-    } catch (JsonProcessingException e) {
-      throw new IOException(
-          "%s: the response with HTTP status %s is not JSON: %s"
-              .formatted(location, status, JsonText.describeError(e)),
-          e);
     }
   }
 }

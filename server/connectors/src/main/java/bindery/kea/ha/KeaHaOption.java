@@ -41,7 +41,7 @@ public enum KeaHaOption {
       Path.class,
       "PATH",
       null,
-      "Kea's control socket, for its configuration and grant count. If not set, config-get is sent"
+      "Kea's control socket, for its configuration and grant count. Default: the socket that {CONFIGURATION} names, if it can be opened. Without both options, config-get is sent"
           + " to the URL in {KEA}, where Kea may refuse it."),
 
   ACCEPT(

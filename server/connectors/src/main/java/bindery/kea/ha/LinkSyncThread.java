@@ -1,7 +1,6 @@
 package bindery.kea.ha;
 
 import bindery.kea.KeaLinkSync;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +35,8 @@ final class LinkSyncThread implements AutoCloseable {
     return isDone;
   }
 
-  List<String> keptLinks() {
-    return linkSync.keptLinks();
+  KeaLinkSync linkSync() {
+    return linkSync;
   }
 
   private void run() {
