@@ -32,6 +32,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
           // A node raises this to INFO (see {@code Logging}).
           Map.entry("bindery", Level.WARN),
           // Connectors and the route daemon are long-running, like nodes.
+          Map.entry("bindery.feeder", Level.INFO),
           Map.entry("bindery.kea", Level.INFO),
           Map.entry("bindery.routes", Level.INFO),
           // Ratis logs ordinary NotLeader answers as errors, and every retry of an append or

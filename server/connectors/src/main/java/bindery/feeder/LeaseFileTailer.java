@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ public final class LeaseFileTailer {
   private final List<BackgroundTask> backgroundTasks;
   private final ServerList servers;
   private final Consumer<String> reporter;
-  private final TailerState state = new TailerState();
+  private final TailerState state = new TailerState(System::nanoTime);
   private final LineLimit rejectWarnings =
       new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
   private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(10), System::nanoTime);
@@ -127,6 +128,11 @@ public final class LeaseFileTailer {
    * @throws InterruptedException if interrupted other than by {@link #stop}
    */
   public void run() throws IOException, ApiException, InterruptedException {
+    run(System::currentTimeMillis);
+  }
+
+  /** Like {@link #run()}, with the clock that epochs come from, in milliseconds since 1970. */
+  void run(LongSupplier clock) throws IOException, ApiException, InterruptedException {
     checkDirectories();
     journal.check();
     ScheduledThreadPoolExecutor executor =
@@ -144,7 +150,7 @@ public final class LeaseFileTailer {
         awaitReady(backgroundTask);
         repeat(executor, backgroundTask::runOnce);
       }
-      runSessions(loadPosition());
+      runSessions(loadPosition(), clock);
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
         throw e;
@@ -221,7 +227,7 @@ public final class LeaseFileTailer {
   }
 
   private void awaitReady(BackgroundTask backgroundTask) throws InterruptedException {
-    state.beginWaiting();
+    state.beginPreparing();
     try {
       while (!backgroundTask.isReady() && !state.isStopping()) {
         state.sleep(RETRY_DELAY);
@@ -255,16 +261,20 @@ public final class LeaseFileTailer {
     }
   }
 
-  private void runSessions(Optional<SavedPosition> saved)
+  private void runSessions(Optional<SavedPosition> saved, LongSupplier clock)
       throws ApiException, InterruptedException, IOException {
-    epoch = saved.map(SavedPosition::epoch).orElseGet(System::currentTimeMillis);
+    epoch = saved.map(SavedPosition::epoch).orElseGet(clock::getAsLong);
     Optional<SavedPosition> from = saved;
     while (!state.isStopping()) {
+      long startNanos = System.nanoTime();
       try {
         runSession(from);
       } catch (ApiException e) {
         long heldEpoch = isOpen ? 0 : FeedCall.heldEpoch(e);
-        if (heldEpoch > System.currentTimeMillis()) {
+        long now = clock.getAsLong();
+        // The clock may have been corrected while the tailer waited for the cluster.
+        long startMillis = now - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        if (heldEpoch > now) {
           reporter.accept(
               "the clock was set back since this feeder's last start; using a higher epoch");
           epoch = heldEpoch;
@@ -274,6 +284,8 @@ public final class LeaseFileTailer {
               "event=position_unusable another program has used this feeder name since the position"
                   + " was saved: {}; running a full resync",
               e.getMessage());
+        } else if (heldEpoch > 0 && heldEpoch < startMillis) {
+          reporter.accept("the clock was behind when this feeder started; using a higher epoch");
         } else if (e.kind() == Kind.RESTORED) {
           state.countGap();
           LOG.warn("event=cluster_restored {}; running a full resync", e.getMessage());
@@ -282,7 +294,7 @@ public final class LeaseFileTailer {
           throw e;
         }
       }
-      epoch = Math.max(System.currentTimeMillis(), epoch + 1);
+      epoch = Math.max(clock.getAsLong(), epoch + 1);
       from = Optional.empty();
     }
   }

@@ -20,7 +20,7 @@ final class TailerProgressReporter {
 
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private static final long STALL_SECONDS = 10;
+  private static final Duration STALL_TIME = Duration.ofSeconds(10);
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
   private static final Duration WARN_INTERVAL = Duration.ofMinutes(10);
 
@@ -32,7 +32,8 @@ final class TailerProgressReporter {
   private String lastReport = "";
   private long reportedNanos;
   private boolean isStalled;
-  private long warnedNanos;
+  private boolean hasReportedPreparing;
+  private long diagnosedNanos;
   private long estimatedResync; // the number of the resync that the estimate is for
   private ProgressEstimate estimate = new ProgressEstimate(0);
   private long estimatedNanos;
@@ -49,26 +50,21 @@ final class TailerProgressReporter {
     this.reporter = reporter;
     this.nanoClock = nanoClock;
     reportedNanos = nanoClock.getAsLong();
+    diagnosedNanos = reportedNanos;
   }
 
   /** Reports whatever is due. During a stall, queries the cluster for the cause. */
   void check() throws InterruptedException {
     long now = nanoClock.getAsLong();
     long seconds = Math.max(tracker.waitingSeconds(), state.waitingSeconds());
-    if (seconds < STALL_SECONDS) {
+    if (seconds < STALL_TIME.toSeconds()) {
       if (isStalled) {
-        LOG.warn("event=feed_goes_on the cluster acknowledges lease updates again");
+        LOG.info("event=feed_goes_on the cluster acknowledges lease updates again");
       }
       isStalled = false;
-    } else if (!isStalled || now - warnedNanos >= WARN_INTERVAL.toNanos()) {
-      isStalled = true;
-      warnedNanos = now;
-      LOG.warn(
-          "event=feed_waits no acknowledgement from the cluster for {} s; waiting, and"
-              + " pausing reads of the lease file when the send buffer is full ({}); run"
-              + " bindery health",
-          seconds,
-          stallReason());
+    } else if (now - diagnosedNanos >= (isStalled ? WARN_INTERVAL : STALL_TIME).toNanos()) {
+      diagnosedNanos = now;
+      diagnoseWait(seconds);
     }
     reportResync(now);
     if (now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
@@ -107,15 +103,37 @@ final class TailerProgressReporter {
         + state.resyncs();
   }
 
-  private String stallReason() throws InterruptedException {
+  private void diagnoseWait(long seconds) throws InterruptedException {
+    boolean isPreparing = state.isPreparing();
+    String reason;
     try {
       StatusResponse status = cluster.status();
-      return "node "
-          + status.getNode()
-          + " is reachable and reports "
-          + (status.getLeader().isEmpty() ? "no leader" : "leader " + status.getLeader());
+      if (isPreparing && !status.getLeader().isEmpty()) {
+        reportPreparing();
+        return;
+      }
+      reason =
+          "node "
+              + status.getNode()
+              + " is reachable and reports "
+              + (status.getLeader().isEmpty() ? "no leader" : "leader " + status.getLeader());
     } catch (ApiException e) {
-      return String.valueOf(e.getMessage());
+      reason = String.valueOf(e.getMessage());
+    }
+    isStalled = true;
+    LOG.warn(
+        "event=feed_waits no acknowledgement from the cluster for {} s; waiting, and"
+            + " pausing reads of the lease file when the send buffer is full ({}); run"
+            + " bindery health",
+        seconds,
+        reason);
+  }
+
+  private void reportPreparing() {
+    if (!hasReportedPreparing) {
+      hasReportedPreparing = true;
+      reporter.accept(
+          "feeding starts once the DHCP server's configuration is read and its links are imported");
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the stop signal, flags and counters that a tailer's threads share. Thread-safe. */
@@ -18,12 +19,19 @@ final class TailerState {
   private final AtomicLong resyncs = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean caughtUp = new AtomicBoolean();
+  private final LongSupplier nanoClock;
   private volatile @Nullable ResyncStart resync;
 
   // the thread that is waiting for a server; safe to interrupt
   @GuardedBy("this") private @Nullable Thread waitingThread;
 
   @GuardedBy("this") private long waitingSinceNanos;
+
+  @GuardedBy("this") private boolean isPreparing;
+
+  TailerState(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
 
   /** Requests a stop, and interrupts a thread that is waiting for a server. */
   synchronized void stop() {
@@ -47,10 +55,21 @@ final class TailerState {
       throw new InterruptedException("the feeder is stopping");
     }
     waitingThread = Thread.currentThread();
-    waitingSinceNanos = System.nanoTime();
+    waitingSinceNanos = nanoClock.getAsLong();
+  }
+
+  /** Like {@link #beginWaiting}, for a task that precedes the feed, such as the import of links. */
+  synchronized void beginPreparing() throws InterruptedException {
+    beginWaiting();
+    isPreparing = true;
+  }
+
+  synchronized boolean isPreparing() {
+    return isPreparing;
   }
 
   synchronized void endWaiting() {
+    isPreparing = false;
     waitingThread = null;
   }
 
@@ -58,7 +77,7 @@ final class TailerState {
   synchronized long waitingSeconds() {
     return waitingThread == null
         ? 0
-        : TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - waitingSinceNanos);
+        : TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - waitingSinceNanos);
   }
 
   void requestHeartbeat() {

@@ -460,6 +460,7 @@ public final class FakeCluster implements AutoCloseable {
       response.onNext(
           StatusResponse.newBuilder()
               .setLevel(level)
+              .setLeader("n1")
               .putSettings("source-silent-after", "1s")
               .build());
       response.onCompleted();
