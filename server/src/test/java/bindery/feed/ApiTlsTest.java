@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -190,6 +191,9 @@ final class ApiTlsTest {
               .hasMessageContaining("not allowed to report findings of source kea3");
           assertThatThrownBy(() -> client.reportFindings("kea1", "f1", List.of(twoLines)))
               .hasMessageContaining("no control character");
+          assertThatThrownBy(
+                  () -> client.reportFindings("kea1", "f1", Collections.nCopies(100, twoLines)))
+              .hasMessageContaining("too many findings");
         });
   }
 

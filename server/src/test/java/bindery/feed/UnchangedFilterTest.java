@@ -41,11 +41,15 @@ final class UnchangedFilterTest {
     long applied;
 
     Session(Path directory, int level) {
+      this(directory, level, UnchangedFilter.TRACKED_MAX);
+    }
+
+    Session(Path directory, int level, int capacity) {
       store = new ApplyFixture(directory);
       var unused = store.apply(ApplyFixture.level(level));
       assertThat(store.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
       feed = store.feed("kea", "a");
-      filter = new UnchangedFilter(store::view, "kea", "a", feed.session());
+      filter = new UnchangedFilter(store::view, "kea", "a", feed.session(), capacity);
     }
 
     void sendInFull(List<Item> items) {
@@ -164,6 +168,19 @@ final class UnchangedFilterTest {
     session.applyAll();
 
     assertThat(session.leases()).isEqualTo(CLIENTS);
+  }
+
+  @Test
+  void tooManyItemsInFlight_suspendTheFilter() {
+    try (Session small = new Session(directory.resolve("small"), LevelRules.LEVEL_OF_MARKS, 1)) {
+      importAll(small);
+
+      assertThat(small.send(List.of(BEGIN_SYNC, of(5, 10).end(lease(5)).item()))).isEqualTo(1);
+      assertThat(small.send(puts(CLIENTS))).isEqualTo(CLIENTS);
+      small.applyAll();
+
+      assertThat(small.leases()).isEqualTo(CLIENTS);
+    }
   }
 
   @Test

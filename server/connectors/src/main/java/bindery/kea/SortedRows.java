@@ -40,7 +40,7 @@ final class SortedRows {
   static final int BUFFER_BYTES_MAX = 64 << 20;
 
   /** Rows after this many sections stay in file order. A subnet usually has two. */
-  private static final int SECTIONS_MAX = 200_000;
+  static final int SECTIONS_MAX = 200_000;
 
   // The heap that a buffered row takes besides its own bytes.
   private static final int ROW_OVERHEAD_BYTES = 72;

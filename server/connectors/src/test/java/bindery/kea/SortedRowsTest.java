@@ -244,4 +244,25 @@ final class SortedRowsTest {
           .hasMessageContaining("changed while it was being read");
     }
   }
+
+  @Test
+  void next_moreSectionsThanTheLimit_returnsEveryRowOnce() throws Exception {
+    int count = SortedRows.SECTIONS_MAX + 10;
+    String template = KeaCsvRows.address(cell("address", "ADDRESS"), cell("subnet_id", "SUBNET"));
+    rows.clear();
+    for (int i = 0; i < count; i++) {
+      rows.add(
+          template
+              .replace("ADDRESS", "2001:db8::" + (i >> 16) + ":" + Integer.toHexString(i & 0xffff))
+              .replace("SUBNET", Integer.toString(i + 1)));
+    }
+
+    long nextLine = 2;
+    try (KeaLeaseFile leases = KeaLeaseFile.open(write())) {
+      for (FeedEntry entry = leases.next(); entry != null; entry = leases.next()) {
+        assertThat(((Update) entry).lines().first()).isEqualTo(nextLine++);
+      }
+    }
+    assertThat(nextLine).isEqualTo(2L + count);
+  }
 }

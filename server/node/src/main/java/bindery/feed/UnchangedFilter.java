@@ -33,12 +33,19 @@ final class UnchangedFilter {
   private final String source;
   private final String feeder;
   private final long session;
+  private final int capacity;
 
   // From a client's DUID or a lease's address to the last item that touches it, oldest first.
   private final Map<Bytes, Long> inFlight = new LinkedHashMap<>();
   private long untrackedThrough;
 
   UnchangedFilter(Supplier<StoreView> views, String source, String feeder, long session) {
+    this(views, source, feeder, session, TRACKED_MAX);
+  }
+
+  UnchangedFilter(
+      Supplier<StoreView> views, String source, String feeder, long session, int capacity) {
+    this.capacity = capacity;
     this.source = source;
     this.feeder = feeder;
     this.views = views;
@@ -109,7 +116,7 @@ final class UnchangedFilter {
     while (oldestFirst.hasNext() && oldestFirst.next() <= lastSequence) {
       oldestFirst.remove();
     }
-    if (inFlight.size() > TRACKED_MAX) {
+    if (inFlight.size() > capacity) {
       forgetThrough(0);
     }
   }

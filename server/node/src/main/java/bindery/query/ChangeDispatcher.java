@@ -33,6 +33,7 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
   private final LeaseExpiryTracker expiryTracker;
   private final BlockingQueue<AppliedEntry> queue = new LinkedBlockingQueue<>(QUEUED_ENTRIES_MAX);
   private final AtomicInteger queuedChanges = new AtomicInteger();
+  private final int capacity;
   private final Thread thread;
   private volatile boolean isOverrun;
   private volatile boolean isClosed;
@@ -42,6 +43,11 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
   private volatile long reachedMillis;
 
   ChangeDispatcher(SubscriptionIndex index, LeaseExpiryTracker expiryTracker) {
+    this(index, expiryTracker, QUEUED_CHANGES_MAX);
+  }
+
+  ChangeDispatcher(SubscriptionIndex index, LeaseExpiryTracker expiryTracker, int capacity) {
+    this.capacity = capacity;
     this.index = index;
     this.expiryTracker = expiryTracker;
     thread = new DaemonThreads("active-leasequery").newThread(this::run);
@@ -77,9 +83,10 @@ final class ChangeDispatcher implements ChangeListener, AutoCloseable {
   @Override
   public void onApplied(long revision, long clusterTimeMillis, List<BindingChange> changes) {
     int size = changes.size();
-    if (queuedChanges.addAndGet(size) > QUEUED_CHANGES_MAX
+    if (queuedChanges.addAndGet(size) > capacity
         || !queue.offer(new AppliedEntry(revision, clusterTimeMillis, changes))) {
       queuedChanges.addAndGet(-size);
+      changes.forEach(expiryTracker::onChange); // the answers' scans find no future expiry
       isOverrun = true;
     }
   }

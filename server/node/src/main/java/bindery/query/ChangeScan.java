@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeScan implements AutoCloseable {
   private static final long FUTURE_SECONDS_MAX = 60;
   private static final int ROWS_PER_STEP = 4_096;
-  private static final int FORMER_OWNERS_MAX = 16_384;
+  static final int FORMER_OWNERS_MAX = 16_384;
   // An expiry is reported a few seconds late, so base-time may already have passed it.
   private static final long EXPIRY_DELAY_SECONDS = 15;
   // Likewise, subscriptions end a moment after a step of a clock.

@@ -12,7 +12,8 @@ import bindery.store.scan.StoredBinding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,8 @@ final class LeaseExpiryTracker {
 
   private final int capacity;
 
-  @GuardedBy("this") private final PriorityQueue<Expiry> queue =
-      new PriorityQueue<>(Comparator.comparingLong(Expiry::end));
+  @GuardedBy("this") private final NavigableSet<Expiry> queue =
+      new TreeSet<>(Comparator.comparingLong(Expiry::end).thenComparing(Expiry::key));
 
   @GuardedBy("this") private long nextScanAt = Long.MIN_VALUE;
 
@@ -61,17 +62,16 @@ final class LeaseExpiryTracker {
     return Math.min(now, view.silentSince().orElse(now));
   }
 
-  synchronized void onChange(BindingChange change) {
-    if (change.nextEnd() < nextScanAt) {
-      enqueue(new Expiry(change.nextEnd(), change.key()));
-    }
+  void onChange(BindingChange change) {
+    enqueue(change.nextEnd(), change.key());
   }
 
-  @GuardedBy("this") private void enqueue(Expiry expiry) {
-    if (queue.size() < capacity) {
-      queue.add(expiry);
-    } else {
-      nextScanAt = Math.min(nextScanAt, expiry.end());
+  // A full queue drops its latest expiry, and the next scan comes in time to find it again.
+  private synchronized void enqueue(long end, BindingKey key) {
+    if (end < nextScanAt && queue.add(new Expiry(end, key)) && queue.size() > capacity) {
+      Expiry latest = queue.last();
+      queue.remove(latest);
+      nextScanAt = Math.min(nextScanAt, latest.end());
     }
   }
 
@@ -109,12 +109,7 @@ final class LeaseExpiryTracker {
         continue;
       }
       reportBinding(binding, from, until, listener);
-      synchronized (this) {
-        long end = binding.row().nextEnd(until);
-        if (end < nextScanAt) {
-          enqueue(new Expiry(end, binding.key()));
-        }
-      }
+      enqueue(binding.row().nextEnd(until), binding.key());
     }
     synchronized (this) {
       reportedUntil = reportedUntil == from ? Math.max(from, until) : reportedUntil;
@@ -148,8 +143,7 @@ final class LeaseExpiryTracker {
   }
 
   private synchronized @Nullable Expiry poll(long until) {
-    Expiry next = queue.peek();
-    return next == null || next.end() > until ? null : queue.poll();
+    return queue.isEmpty() || queue.first().end() > until ? null : queue.pollFirst();
   }
 
   // Reports all expired leases, however many, and queues those that expire before the next scan.
@@ -160,8 +154,6 @@ final class LeaseExpiryTracker {
       nextScanAt = horizon;
       queue.removeIf(expiry -> expiry.end() <= until); // the scan finds them again
     }
-    PriorityQueue<Expiry> found =
-        new PriorityQueue<>(Comparator.comparingLong(Expiry::end).reversed());
     try (BindingCursor rows = view.scan(new BindingSelector.All(List.of()), true, until)) {
       while (rows.next()) {
         long end = rows.row().nextEnd(from);
@@ -173,17 +165,8 @@ final class LeaseExpiryTracker {
           view.binding(key).ifPresent(binding -> reportBinding(binding, from, until, listener));
           end = rows.row().nextEnd(until);
         }
-        if (end < horizon) {
-          found.add(new Expiry(end, key));
-          if (found.size() > capacity) {
-            horizon = found.remove().end();
-          }
-        }
+        enqueue(end, key);
       }
-    }
-    synchronized (this) {
-      queue.addAll(found);
-      nextScanAt = Math.min(nextScanAt, horizon);
     }
   }
 }

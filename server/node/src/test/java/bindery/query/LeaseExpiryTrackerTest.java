@@ -4,6 +4,7 @@ import static bindery.query.QueryStoreFixture.NOW;
 import static bindery.query.QueryStoreFixture.address;
 import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.model.DhcpTime;
 import bindery.store.StoreView;
@@ -79,5 +80,23 @@ final class LeaseExpiryTrackerTest {
     reportExpiredAt(NOW + 100);
 
     assertThat(reported).hasSize(CLIENTS);
+  }
+
+  @Test
+  void reportExpired_earlyScanWhileTheQueueIsFull_reportsEachOnce() {
+    store.feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 40, 40)));
+    reportExpiredAt(NOW + 10);
+    try (ChangeDispatcher dispatcher = new ChangeDispatcher(new SubscriptionIndex(), tracker)) {
+      store.changes().addListener(dispatcher);
+      dispatcher.start(0);
+      store.feed(exchange(7, "a").addLeases(address("2001:db8:a::7", 15, 15)));
+      await().until(() -> dispatcher.reachedMillis() > 0);
+    }
+
+    reportExpiredAt(NOW + 20);
+    reportExpiredAt(NOW + 50);
+    assertThat(reported).hasSize(2);
+    reportExpiredAt(NOW + 100);
+    assertThat(reported).hasSize(CLIENTS + 1);
   }
 }

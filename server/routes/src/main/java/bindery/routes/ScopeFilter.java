@@ -5,6 +5,7 @@ import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.model.LineLimit;
 import bindery.model.OptionCode;
 import bindery.wire.ClientData;
 import bindery.wire.DhcpOption;
@@ -12,11 +13,14 @@ import bindery.wire.QueryKey;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines which of a relay's links or relay-IDs a binding belongs to, for the subscription to
@@ -27,10 +31,13 @@ import java.util.function.Supplier;
  * (else its /64), and of every link-address that a bulk answer for the link contained.
  */
 final class ScopeFilter {
-  private static final int LEARNED_MAX = 65_536;
+  static final int LEARNED_MAX = 65_536;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ScopeFilter.class);
   private static final int LINK_LENGTH = 64;
 
   private final Supplier<InterfaceSnapshot> interfaces;
+  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   @GuardedBy("this") private final Map<Ipv6Address, QuerySubject> learned = new HashMap<>();
 
@@ -63,8 +70,19 @@ final class ScopeFilter {
   /** Learns from a binding that a bulk answer contained. */
   synchronized void learn(QuerySubject subject, ClientData data) {
     Optional<RelayHop> nearest = data.relayData().flatMap(RelayData::nearest);
-    if (subject.isLink() && nearest.isPresent() && learned.size() < LEARNED_MAX) {
-      learned.put(nearest.get().linkAddress(), subject);
+    if (!subject.isLink() || nearest.isEmpty()) {
+      return;
+    }
+    Ipv6Address address = nearest.get().linkAddress();
+    if (learned.size() < LEARNED_MAX || learned.containsKey(address)) {
+      learned.put(address, subject);
+    } else if (!links.longestMatch(address).values().contains(subject) && warningLimit.admits()) {
+      LOG.warn(
+          "event=too_many_link_addresses the clients of this relay have more than {} link-addresses;"
+              + " a shared subscription can lose the routes for further ones, such as {}, until the"
+              + " next bulk query; select the clients with --relay",
+          LEARNED_MAX,
+          address);
     }
   }
 

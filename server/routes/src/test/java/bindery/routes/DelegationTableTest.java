@@ -176,6 +176,19 @@ final class DelegationTableTest {
   }
 
   @Test
+  void prefix_beyondTheLimitOfSkippedOnes_isStillReported() {
+    for (int i = 0; i < relay.plan.capacity() + DelegationTable.SKIPPED_MAX; i++) {
+      table.onChange(A, on(A, 1, "3fff:1:%x::/56".formatted(i)));
+    }
+    assertThat(table.takeUnreported()).isNotEmpty();
+
+    table.onChange(A, on(A, 1, P));
+
+    assertThat(table.skippedCount()).isEqualTo(DelegationTable.SKIPPED_MAX);
+    assertThat(table.takeUnreported()).singleElement().asString().contains(P, "--routes-max");
+  }
+
+  @Test
   void interfaces_thatChange_changeRoutesWithoutAQuery() {
     relay.host = RouteSamples.host();
     round(A, on(A, 1, P));

@@ -217,4 +217,16 @@ final class IpRoutesTest {
   void count_onThisHost_isReadable() throws IOException {
     assertThat(new IpRoutes(IpCommand.DEFAULT, 154).count()).isNotNegative();
   }
+
+  @Test
+  void change_beyondTheLineLimit_leavesTheRestForTheNextProcess() throws IOException {
+    RoutePlan plan = plan();
+    for (int i = 0; i < IpRoutes.LINES_MAX + 3; i++) {
+      plan.put(route("3fff:" + Integer.toHexString(i) + "::/56 via fe80::1 dev eth1"), 7_200);
+    }
+
+    assertThat(shell("cat > /dev/null").change(plan::takeChanges)).isEmpty();
+
+    assertThat(plan.takeChanges(10)).hasSize(3);
+  }
 }

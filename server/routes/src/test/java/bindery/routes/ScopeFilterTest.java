@@ -8,8 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.model.Duid;
 import bindery.wire.ClientData;
 import bindery.wire.MessageBuilder;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests which bindings of the shared subscription belong to a relay. */
 final class ScopeFilterTest {
@@ -58,5 +62,33 @@ final class ScopeFilterTest {
     assertThat(filter.subjectOf(from(OTHER, hop("::", "2001:db8:d::2").option(9, inner))))
         .contains(QuerySubject.ofRelay(id));
     assertThat(filter.subjectOf(from(OTHER, hop("2001:db8:b::1", "fe80::1")))).isEmpty();
+  }
+
+  @Test
+  void learn_beyondTheLimit_warnsOnce_andStillMovesKnownAddresses() {
+    QuerySubject otherLink = RouteSamples.link("2001:db8:b::1");
+    ClientData known = from(OTHER, hop("fd00::1", "fe80::1"));
+    Logger logger = (Logger) LoggerFactory.getLogger(ScopeFilter.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      for (int i = 0; i < ScopeFilter.LEARNED_MAX; i++) {
+        filter.learn(LINK, from(OTHER, hop("fd00::" + Integer.toHexString(i), "fe80::1")));
+      }
+      filter.learn(otherLink, known);
+      assertThat(filter.subjectOf(known)).contains(otherLink);
+      assertThat(log.list).isEmpty();
+
+      filter.learn(LINK, from(OTHER, hop("fd01::1", "fe80::1")));
+      filter.learn(LINK, from(OTHER, hop("fd01::2", "fe80::1")));
+
+      assertThat(log.list)
+          .singleElement()
+          .asString()
+          .startsWith("[WARN] event=too_many_link_addresses");
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 }

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -259,5 +260,32 @@ final class AnswerMergeTest {
             "2001:db8::3 CLIENT",
             "2001:db8::4 END",
             "2001:db8::5 END");
+  }
+
+  @Test
+  void merge_moreLeasesThanFitInAMessage_splitsTheBinding() throws IOException {
+    CollectedLeases answer =
+        new CollectedLeases(
+            0, directory, CollectedLeases.BYTES_MAX, Clock.fixed(NOW, ZoneOffset.UTC), IGNORE);
+    answers.add(answer);
+    receive(
+        answer,
+        data(
+            ANN,
+            10,
+            IntStream.rangeClosed(1, 2_400)
+                .mapToObj(i -> address("2001:db8::" + i, 100))
+                .toArray(LeaseOption[]::new)));
+    List<Integer> sizes = new ArrayList<>();
+
+    long conflicts =
+        MergedBindings.merge(
+            answers,
+            directory,
+            CollectedLeases.BYTES_MAX,
+            (origin, data) -> sizes.add(data.leases().size()));
+
+    assertThat(conflicts).isZero();
+    assertThat(sizes).containsExactly(2_335, 65);
   }
 }

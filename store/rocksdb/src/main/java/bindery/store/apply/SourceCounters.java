@@ -2,6 +2,7 @@ package bindery.store.apply;
 
 import bindery.log.v1.Alive;
 import bindery.model.LeaseKey;
+import bindery.store.model.EntryLimits;
 import bindery.store.model.LinkHint;
 import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
@@ -20,7 +21,7 @@ import java.util.OptionalLong;
  */
 final class SourceCounters {
   private static final int SKEW_SAMPLES_MAX = 8;
-  private static final int FEEDERS_MAX = 64;
+  private static final int FEEDERS_MAX = EntryLimits.STANDARD.feeders();
 
   private long puts;
   private long relayedPuts;

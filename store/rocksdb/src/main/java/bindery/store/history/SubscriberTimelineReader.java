@@ -93,7 +93,9 @@ public final class SubscriberTimelineReader {
       while (!clients.isEmpty() && hasRoom() && index.next()) {
         onRow.run();
         HistoryEntry late = HistoryEntry.decode(timeline.record(index.copyKey()));
-        if (clients.contains(Bytes.wrap(late.record().getLate().getClient().toByteArray()))) {
+        // A full set may lack this client.
+        if (clients.size() >= LEASES_MAX
+            || clients.contains(Bytes.wrap(late.record().getLate().getClient().toByteArray()))) {
           leases.addAll(late.leases());
         }
       }

@@ -221,6 +221,18 @@ final class LineRulesTest {
         .isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 17_000})
+  void put_afterAnEnd_isStored_andGetsRelayDataBackUpToTheLimit(int bytes) {
+    upgrade();
+    kea.send(direct(A, 99_000).relayed("x".repeat(bytes)).put(FIRST));
+    assertThat(bindingOf(FIRST).relayData().size()).isGreaterThan(bytes);
+    kea.send(direct(A, 99_000).fromKea().end(FIRST));
+    kea.send(direct(A, 99_090).fromKea().put(FIRST));
+
+    assertThat(bindingOf(FIRST).relayData().isEmpty()).isEqualTo(bytes > 16 << 10);
+  }
+
   @Test
   void put_ofAnotherClientOrDirectAfterAnEnd_getsNoLine() {
     upgrade();

@@ -10,6 +10,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.model.EntryLimits;
 import bindery.store.model.LeaseConflict;
 import bindery.store.model.SourceObservation;
 import java.nio.file.Path;
@@ -307,5 +308,15 @@ final class SourceObserverTest {
         kea.group(sequence, put(ALICE).item())
             .setSourceClockMillis((ApplyFixture.START + ApplyFixture.NOW) * 1_000 + skewMillis);
     assertThat(store.group(group).hasRefusal()).isFalse();
+  }
+
+  @Test
+  void heartbeat_ofTheOldestOfAllFeeders_stillCounts() {
+    kea.send(alive(0, true));
+    for (int i = 1; i < EntryLimits.STANDARD.feeders(); i++) {
+      store.feed("kea", "feeder" + i).send(alive(0, false));
+    }
+
+    assertThat(observed("kea").isUnreported()).isTrue();
   }
 }
