@@ -88,8 +88,8 @@ final class CompactionGuard extends AbstractEventListener {
 
   // After a timeout the compaction runs, and fails on the damage.
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+    long pollsMax = WAIT_MAX.dividedBy(POLL_INTERVAL);
+    for (long polls = 0; polls < pollsMax && !condition.getAsBoolean(); polls++) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
