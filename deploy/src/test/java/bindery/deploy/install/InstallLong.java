@@ -7,7 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests installing and upgrading from the Debian package and from the tar, by following
- * docs/install.md, docs/kea.md, docs/pilot.md and docs/operate.md.
+ * docs/install.md, docs/kea.md, docs/pilot.md, docs/keep-pilot.md and docs/operate.md.
  */
 final class InstallLong {
   private static final Path DOCS = Path.of("..", "docs");
@@ -25,7 +25,8 @@ final class InstallLong {
   }
 
   @Test
-  void pilotPage_fromTheDebianPackage_answersOneRouter(@TempDir Path directory) throws Exception {
+  void pilotPage_fromTheDebianPackage_answersOneRouterAndMovesToACluster(@TempDir Path directory)
+      throws Exception {
     NamespaceRunner.run(
         PilotRun.class,
         MINUTES_MAX,

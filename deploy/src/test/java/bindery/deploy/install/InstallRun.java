@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -31,34 +29,26 @@ final class InstallRun {
   private static final String ROUTES = "/root/bindery-routes.deb";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  // Replaces scp, since no sshd runs here: scp FILE... root@HOST:DIR.
-  private static final String SCP =
-      """
-      #!/bin/sh
-      set -eu
-      for to in "$@"; do :; done
-      host=${to#root@}
-      while [ $# -gt 1 ]; do cp "$1" "/machines/${host%%:*}${host#*:}"; shift; done
-      """;
+  private final GuideMachines machines;
 
-  private static final Map<String, String> ADDRESSES = new LinkedHashMap<>();
-
-  static {
-    ADDRESSES.put("n1", "10.0.0.1");
-    ADDRESSES.put("n2", "10.0.0.2");
-    ADDRESSES.put("n3", "10.0.0.3");
-    ADDRESSES.put("kea1", "10.0.0.5");
-    ADDRESSES.put("admin", "10.0.0.9");
+  private InstallRun(Path directory, Path packages) throws IOException {
+    Path deb = find(packages, "bindery_.*");
+    Path tar = PackageInstaller.builtTar();
+    Path next = UpgradePackageBuilder.build(deb, Files.createDirectory(directory.resolve("next")));
+    Map<String, Path> files =
+        Map.of(
+            "/root/" + tar.getFileName(),
+            tar,
+            ROUTES,
+            find(packages, "bindery-routes_.*"),
+            NEXT,
+            next);
+    machines = new GuideMachines(Path.of("/"), directory, deb, files);
   }
 
-  private final Map<String, SystemdContainer> machines = new LinkedHashMap<>();
-
-  private InstallRun() {}
-
   public static void main(String[] arguments) throws Exception {
-    InstallRun run = new InstallRun();
+    InstallRun run = new InstallRun(Path.of(arguments[0]), Path.of(arguments[2]));
     Path docs = Path.of(arguments[1]);
-    run.boot(Path.of(arguments[0]), Path.of(arguments[2]));
     List<DocCommands.Step> guide = DocCommands.read(docs.resolve("install.md"));
     String output = String.join("", run.runGuide(guide));
     // answered on both ports, 547 and 5473
@@ -66,7 +56,7 @@ final class InstallRun {
     run.checkKeaGuide(docs.resolve("kea.md"));
     run.feedTestBinding();
     run.checkSystemdService(DocCommands.read(docs.resolve("operate.md")));
-    BackupHost backups = new BackupHost(run.machine("admin"));
+    BackupHost backups = new BackupHost(run.machines.get("admin"));
     backups.followGuide(DocCommands.read(docs.resolve("operate.md")));
     backups.checkRotationAndFailure();
     run.checkReinstall();
@@ -75,40 +65,6 @@ final class InstallRun {
     run.checkRelayPackage();
     run.checkKeaFeeders(backups);
     run.checkPurge();
-  }
-
-  private void boot(Path directory, Path packages) throws IOException {
-    Path deb = find(packages, "bindery_.*");
-    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
-    ADDRESSES.forEach((name, address) -> hosts.append(address + " " + name + "\n"));
-    SystemdContainer.prepareNetwork();
-    Map<String, Path> bindMounts = new HashMap<>();
-    // The guide names the amd64 package, whatever this host's architecture.
-    bindMounts.put("/root/" + deb.getFileName().toString().replace("_arm64", "_amd64"), deb);
-    Path tar = PackageInstaller.builtTar();
-    bindMounts.put("/root/" + tar.getFileName(), tar);
-    bindMounts.put(ROUTES, find(packages, "bindery-routes_.*"));
-    bindMounts.put(
-        NEXT, UpgradePackageBuilder.build(deb, Files.createDirectory(directory.resolve("next"))));
-    for (Map.Entry<String, String> entry : ADDRESSES.entrySet()) {
-      String name = entry.getKey();
-      SystemdContainer machine =
-          SystemdContainer.boot(
-              Path.of("/"),
-              directory.resolve(name),
-              name,
-              entry.getValue(),
-              hosts.toString(),
-              bindMounts);
-      machines.put(name, machine);
-      bindMounts.put(
-          // for the last machine, admin, whose scp needs them
-          "/machines/" + name, machine.root());
-    }
-    SystemdContainer admin = machine("admin");
-    Path scp = admin.root().resolve("usr/local/bin/scp");
-    Files.writeString(scp, SCP);
-    assertThat(scp.toFile().setExecutable(true)).isTrue();
   }
 
   static Path find(Path packages, String name) throws IOException {
@@ -120,18 +76,6 @@ final class InstallRun {
     }
   }
 
-  private SystemdContainer machine(String name) {
-    SystemdContainer machine = machines.get(name);
-    if (machine == null) {
-      throw new AssertionError("no machine " + name + " (expected one of " + machines.keySet());
-    }
-    return machine;
-  }
-
-  private List<SystemdContainer> nodes() {
-    return List.of(machine("n1"), machine("n2"), machine("n3"));
-  }
-
   // Runs the guide's steps and returns their output.
   private List<String> runGuide(List<DocCommands.Step> page) {
     List<String> outputs = new ArrayList<>();
@@ -141,10 +85,10 @@ final class InstallRun {
       }
       List<SystemdContainer> targets =
           switch (step.target()) {
-            case "deb" -> List.of(machine("n1"), machine("n2"), machine("admin"));
-            case "tar" -> List.of(machine("n3"), machine("kea1"));
-            case "nodes" -> nodes();
-            default -> List.of(machine(step.target()));
+            case "deb" -> List.of(machines.get("n1"), machines.get("n2"), machines.get("admin"));
+            case "tar" -> List.of(machines.get("n3"), machines.get("kea1"));
+            case "nodes" -> machines.nodes();
+            default -> List.of(machines.get(step.target()));
           };
       if (step.commands().strip().endsWith("\nbindery status")) {
         // As the guide says, repeat it until all nodes are ready.
@@ -163,12 +107,12 @@ final class InstallRun {
 
   // Feeds the cluster from Kea, then undoes that as the guide says.
   private void checkKeaGuide(Path page) throws IOException {
-    SystemdContainer kea = machine("kea1");
-    new KeaGuide(machine("admin"), kea).follow(page);
+    SystemdContainer kea = machines.get("kea1");
+    new KeaGuide(machines.get("admin"), kea).follow(page);
     kea.runChecked(
         "systemctl disable --now bindery-kea-ha@kea1 && systemctl stop kea-dhcp6-server");
     admin("bindery source remove kea1 --server n1", "alice");
-    await().atMost(TIMEOUT).until(() -> query(machine("n1")).contains("0 bindings"));
+    await().atMost(TIMEOUT).until(() -> query(machines.get("n1")).contains("0 bindings"));
     admin("bindery link delete kea1/1 --server n1", "alice");
   }
 
@@ -188,7 +132,7 @@ final class InstallRun {
 
   // Tests how systemd handles a node that runs, is killed, restarts and stops.
   private void checkSystemdService(List<DocCommands.Step> operate) {
-    SystemdContainer node = machine("n1");
+    SystemdContainer node = machines.get("n1");
     operate.stream()
         .filter(step -> step.target().equals("systemd"))
         .forEach(
@@ -234,7 +178,7 @@ final class InstallRun {
   }
 
   private void checkReinstall() {
-    SystemdContainer node = machine("n1");
+    SystemdContainer node = machines.get("n1");
     String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
     String before = property(node, "MainPID");
     node.runChecked("dpkg -i bindery_*_amd64.deb");
@@ -248,12 +192,12 @@ final class InstallRun {
 
   // Upgrades one node at a time while the cluster is fed and queried.
   private void checkRollingUpgrade(DocCommands.Step tarUpgrade) {
-    SystemdContainer first = machine("n1");
+    SystemdContainer first = machines.get("n1");
     String options = "BINDERY_JAVA_OPTS=-Xmx600m";
     first.runChecked("echo '" + options + "' >> /etc/default/bindery && systemctl restart bindery");
     assertThat(commandLine(first)).contains("-Xmx600m");
     int fedCount = 0;
-    for (SystemdContainer node : nodes()) {
+    for (SystemdContainer node : machines.nodes()) {
       String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
       String before = property(node, "MainPID");
       if (node.name().equals("n3")) {
@@ -268,7 +212,7 @@ final class InstallRun {
 
       String added = "3fff:0:%d00::/56".formatted(2 + fedCount);
       feed(added, 1_764_000_002 + fedCount++);
-      for (SystemdContainer queried : nodes()) {
+      for (SystemdContainer queried : machines.nodes()) {
         await().atMost(TIMEOUT).until(() -> query(queried).contains(added));
       }
     }
@@ -303,7 +247,8 @@ final class InstallRun {
   }
 
   private void admin(String command, String principal) {
-    machine("admin")
+    machines
+        .get("admin")
         .runChecked(
             "cd edge-north/bindery-ca && export BINDERY_CA=ca.crt BINDERY_CERT=%s.crt BINDERY_KEY=%s.key\n"
                     .formatted(principal, principal)
@@ -323,35 +268,36 @@ final class InstallRun {
 
   // Installs the relay package beside the main one.
   private void checkRelayPackage() {
-    RelayHost relay = new RelayHost(machine("admin"));
+    RelayHost relay = new RelayHost(machines.get("admin"));
     relay.installAndCheck(ROUTES, "10.0.0.1,10.0.0.2,10.0.0.3", PREFIX);
     relay.purge();
   }
 
   // Tests the Kea feeder services and the backup timer, before and after an upgrade.
   private void checkKeaFeeders(BackupHost backups) {
-    KeaHost kea = new KeaHost(machine("admin"));
+    KeaHost kea = new KeaHost(machines.get("admin"));
     kea.start();
     kea.addLease("3fff:0:a00::");
-    await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:a00::/56"));
+    await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains("3fff:0:a00::/56"));
     kea.checkSystemdServices();
     kea.checkWatchdog();
     kea.checkUpgrade(NEXT);
     backups.checkTimerIsActive();
     kea.addLease("3fff:0:b00::");
-    await().atMost(TIMEOUT).until(() -> query(machine("n2")).contains("3fff:0:b00::/56"));
+    await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains("3fff:0:b00::/56"));
     kea.checkPurge();
     backups.checkPurged();
   }
 
   private void checkPurge() {
-    SystemdContainer node = machine("n1");
+    SystemdContainer node = machines.get("n1");
     node.runChecked("dpkg --purge bindery");
     assertThat(node.run("pgrep -u bindery").exit()).isEqualTo(1);
     assertThat(node.run("command -v bindery").exit()).isNotZero();
     node.runChecked("test ! -e /etc/bindery/bindery.yaml && test -e /etc/bindery/tls/n1.key");
     assertThat(node.runChecked("ls /var/lib/bindery")).isNotBlank();
+    assertThat(node.runChecked("find /etc/systemd/system -name 'bindery*'")).isEmpty();
     // The other nodes keep answering.
-    assertThat(query(machine("n2"))).contains(PREFIX);
+    assertThat(query(machines.get("n2"))).contains(PREFIX);
   }
 }

@@ -102,6 +102,7 @@ final class KeaHost {
 
   /** Tests how systemd handles feeders that are reloaded, killed, misconfigured and stopped. */
   void checkSystemdServices() {
+    assertThat(property(FEEDERS.get(0), "Before")).contains("kea-dhcp6.service");
     await()
         .atMost(TIMEOUT)
         .untilAsserted(

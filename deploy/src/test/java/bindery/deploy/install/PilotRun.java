@@ -14,15 +14,19 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /**
- * Follows docs/pilot.md from the Debian package, on Debian 13 with Kea's default configuration:
- * {@code PilotRun DIR DOCS PACKAGES}. This process is the router.
+ * Follows docs/pilot.md and docs/keep-pilot.md from the Debian package, on Debian 13 with Kea's
+ * default configuration: {@code PilotRun DIR DOCS PACKAGES}. This process is the router.
  */
 final class PilotRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String AS_OPERATOR = ". ~/edge-north/alice.env\n";
+  private static final String IA_HEADER = "00000001" + "0".repeat(16); // IAID, T1 and T2
   private static final String LINK = "2001:db8:1::1";
   private static final String ROUTER = "2001:db8:ff::7";
   private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
@@ -40,24 +44,28 @@ final class PilotRun {
       systemctl start kea-dhcp6-server
       """;
 
-  private PilotRun() {}
+  private final GuideMachines machines;
+  private final SystemdContainer kea;
+  private final Path docs;
+
+  private PilotRun(GuideMachines machines, Path docs) {
+    this.machines = machines;
+    this.docs = docs;
+    kea = machines.get("kea1");
+  }
 
   public static void main(String[] arguments) throws Exception {
     Path deb = InstallRun.find(Path.of(arguments[2]), "bindery_.*");
-    SystemdContainer.prepareNetwork();
+    GuideMachines machines = new GuideMachines(DEBIAN_13, Path.of(arguments[0]), deb, Map.of());
     SystemCommands.run("ip address add " + ROUTER + "/64 dev lan nodad");
-    SystemdContainer kea =
-        SystemdContainer.boot(
-            DEBIAN_13,
-            Path.of(arguments[0], "kea1"),
-            "kea1",
-            "10.0.0.5",
-            "127.0.0.1 localhost\n::1 localhost\n10.0.0.5 kea1\n",
-            Map.of("/root/" + deb.getFileName(), deb));
+    new PilotRun(machines, Path.of(arguments[1])).followPilotPage();
+  }
+
+  private void followPilotPage() throws IOException {
     kea.runChecked(KEA_SETUP);
     grantPrefix(1);
 
-    Path page = Path.of(arguments[1], "pilot.md");
+    Path page = docs.resolve("pilot.md");
     for (DocCommands.Step step : DocCommands.read(page)) {
       String commands = step.commands();
       if (commands.startsWith("kea-dhcp6 -t")) {
@@ -68,6 +76,8 @@ final class PilotRun {
         queryAsRouter();
         assertThat(kea.runChecked("bindery relay list")).contains("stored for 1 of 2 bindings");
         assertThat(kea.runChecked("bindery status")).containsPattern("warnings +0");
+      } else if (commands.contains("rm -r")) {
+        checkMoveToCluster();
       }
       // This Kea has no lease_query hook to compare with.
       if (!step.target().equals("build") && !commands.contains("--diff")) {
@@ -77,6 +87,74 @@ final class PilotRun {
     kea.runChecked(
         "test -s query.pcap && test ! -e /var/lib/bindery && systemctl is-active kea-dhcp6-server");
     assertThat(kea.run("pgrep java").output()).isEmpty();
+  }
+
+  // After the release, only the pilot's history can name the holder.
+  private void checkMoveToCluster() throws IOException {
+    String history = "bindery lease history 2001:db8:8::1 --at @";
+    long held =
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                () -> Instant.now().getEpochSecond(), time -> kea.run(history + time).exit() == 0);
+    releaseFirstPrefix();
+    await().atMost(TIMEOUT).until(() -> kea.run("bindery lease find 2001:db8:8::1").exit() == 4);
+
+    followMovePage();
+
+    SystemdContainer admin = machines.get("admin");
+    for (SystemdContainer node : machines.nodes()) {
+      assertThat(admin.runChecked(AS_OPERATOR + history + held + " --server " + node.name()))
+          .contains(duid(1));
+      assertThat(
+              admin.runChecked(
+                  AS_OPERATOR + "bindery query link " + LINK + " --tls --server " + node.name()))
+          .contains(duid(2), duid(3))
+          .doesNotContain(duid(1));
+    }
+    assertThat(admin.runChecked(AS_OPERATOR + "bindery member list")).doesNotContain("learner");
+  }
+
+  private void followMovePage() throws IOException {
+    runBlocks(
+        "install.md",
+        "./bindery_",
+        "bindery cert ca",
+        "node --check",
+        "cat > ~/edge-north/alice.env");
+    for (DocCommands.Step step : DocCommands.read(docs.resolve("keep-pilot.md"))) {
+      if (step.commands().contains("enable --now bindery-kea-csv")) {
+        grantPrefix(3); // while no feeder runs
+        runBlocks("kea.md", "scp ca.crt", "BINDERY_SERVER=");
+      }
+      if (step.target().equals("repeat")) {
+        KeaGuide.runStep(machines.get("admin"), step);
+      } else {
+        runOnce(step);
+      }
+    }
+  }
+
+  /** Runs the first block of a page that contains each text. */
+  private void runBlocks(String page, String... texts) throws IOException {
+    List<DocCommands.Step> steps = DocCommands.read(docs.resolve(page));
+    for (String text : texts) {
+      runOnce(
+          steps.stream().filter(step -> step.commands().contains(text)).findFirst().orElseThrow());
+    }
+  }
+
+  private void runOnce(DocCommands.Step step) {
+    List<String> names =
+        switch (step.target()) {
+          case "deb" -> List.of("n1", "n2", "n3", "admin");
+          case "nodes" -> List.of("n1", "n2", "n3");
+          case "joining" -> List.of("n2", "n3");
+          case "kea" -> List.of("kea1");
+          default -> List.of(step.target());
+        };
+    names.parallelStream()
+        .forEach(name -> step.assertOutput(machines.get(name).runChecked(step.commands())));
   }
 
   private static void queryAsRouter() throws IOException {
@@ -93,14 +171,28 @@ final class PilotRun {
 
   // A Rebind needs no server DUID, and Kea grants a new prefix for it.
   private static void grantPrefix(int client) throws IOException {
-    String rebind =
-        "06000001"
-            + "0001000a0003000102005e2000%02x".formatted(client)
-            + "0019000c00000001"
-            + "0".repeat(16);
-    byte[] message = HexFormat.of().parseHex(rebind);
+    relay(client, "06000001" + option(1, duid(client)) + option(25, IA_HEADER));
+  }
+
+  private void releaseFirstPrefix() throws IOException {
+    String server = kea.runChecked("cat /var/lib/kea/kea-dhcp6-serverid").strip().replace(":", "");
+    String prefix = option(26, "0".repeat(16) + "40" + "20010db80008" + "0".repeat(20));
+    relay(1, "08000002" + option(1, duid(1)) + option(2, server) + option(25, IA_HEADER + prefix));
+  }
+
+  private static String duid(int client) {
+    return "0003000102005e2000%02x".formatted(client);
+  }
+
+  private static String option(int code, String hex) {
+    return "%04x%04x%s".formatted(code, hex.length() / 2, hex);
+  }
+
+  /** Relays a client's message to Kea, and waits for the reply. */
+  private static void relay(int client, String hex) throws IOException {
+    byte[] message = HexFormat.of().parseHex(hex);
     ByteBuffer relayed =
-        ByteBuffer.allocate(128)
+        ByteBuffer.allocate(256)
             .put((byte) 12)
             .put((byte) 0)
             .put(InetAddress.getByName(LINK).getAddress())

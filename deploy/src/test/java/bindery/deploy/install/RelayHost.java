@@ -64,6 +64,8 @@ final class RelayHost {
     machine.runChecked("dpkg --purge " + SERVICE);
     machine.runChecked(
         "test ! -e /etc/default/bindery-routes && test ! -e /var/lib/bindery-routes");
+    assertThat(machine.runChecked("find /etc/systemd/system -name bindery-routes.service"))
+        .isEmpty();
     assertThat(machine.run("command -v " + SERVICE).exit()).isNotZero();
   }
 }
