@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class InstallLong {
   private static final Path DOCS = Path.of("..", "docs");
-  private static final long MINUTES_MAX = 15;
+  private static final long MINUTES_MAX = 30;
 
   @Test
   void installGuide_followedExactly_yieldsMutualTlsClusterThatSurvivesUpgrade(

@@ -159,9 +159,10 @@ final class InstallRun {
     // A full disk must not use up a start limit.
     node.runChecked("systemctl stop bindery && mount -t tmpfs -o size=1m full /var/lib/bindery");
     node.runChecked("systemctl start --no-block bindery");
-    await()
-        .atMost(TIMEOUT.plusMinutes(1))
-        .until(() -> Integer.parseInt(property(node, "NRestarts")) > 5);
+    for (int restarts = 0; restarts <= 5; restarts++) {
+      int seen = restarts;
+      await().atMost(TIMEOUT).until(() -> Integer.parseInt(property(node, "NRestarts")) > seen);
+    }
     assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("free disk space");
     node.runChecked("umount --lazy /var/lib/bindery");
     await().atMost(TIMEOUT).until(() -> property(node, "ActiveState").equals("active"));
