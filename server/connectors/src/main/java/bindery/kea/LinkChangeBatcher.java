@@ -6,7 +6,6 @@ import bindery.v1.ChangeLinksRequest;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.LinkChange;
 import bindery.v1.PutLinkRequest;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,32 +19,27 @@ final class LinkChangeBatcher {
 
   private LinkChangeBatcher() {}
 
-  static List<Batch> batch(List<Change> changes) {
-    List<Batch> batches = new ArrayList<>();
-    // expected version for each link's next change
-    Map<String, Long> versions = new HashMap<>();
+  /**
+   * Packs as many of the first changes as fit, and at least one.
+   *
+   * @param versions the current versions of the links that this import has already changed
+   */
+  static Batch next(List<Change> changes, Map<String, Long> versions) {
+    Map<String, Long> versionsInBatch = new HashMap<>();
     ChangeLinksRequest.Builder request = ChangeLinksRequest.newBuilder();
     long bytes = 0;
-    int first = 0;
-    for (int i = 0; i < changes.size(); i++) {
-      Change change = changes.get(i);
-      int changeBytes = change.link().getSerializedSize() + CHANGE_OVERHEAD_BYTES;
-      if (bytes + changeBytes > LinkClient.CHANGE_BYTES_MAX && i > first) {
-        batches.add(new Batch(request.build(), changes.subList(first, i)));
-        request.clear();
-        bytes = 0;
-        first = i;
+    for (Change change : changes) {
+      bytes += change.link().getSerializedSize() + CHANGE_OVERHEAD_BYTES;
+      if (bytes > LinkClient.CHANGE_BYTES_MAX && request.getChangesCount() > 0) {
+        break;
       }
-      bytes += changeBytes;
       String name = change.link().getName();
-      long version = versions.getOrDefault(name, change.storedVersion());
-      versions.put(name, version + 1);
+      long version =
+          versionsInBatch.getOrDefault(name, versions.getOrDefault(name, change.storedVersion()));
+      versionsInBatch.put(name, version + 1);
       request.addChanges(toProto(change, version));
     }
-    if (request.getChangesCount() > 0) {
-      batches.add(new Batch(request.build(), changes.subList(first, changes.size())));
-    }
-    return batches;
+    return new Batch(request.build(), changes.subList(0, request.getChangesCount()));
   }
 
   private static LinkChange toProto(Change change, long version) {

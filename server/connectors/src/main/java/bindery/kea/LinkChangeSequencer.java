@@ -83,7 +83,8 @@ final class LinkChangeSequencer {
     }
     expanded.subnetIds.clear();
     expanded.subnetIds.addAll(draft.after.subnetIds);
-    return expanded;
+    // Most links need no intermediate state, and can share the memory.
+    return expanded.equals(draft.after) ? draft.after : expanded;
   }
 
   private long allocatePlaceholder() {

@@ -9,22 +9,27 @@ import bindery.v1.SourceInterfaceId;
 import bindery.v1.SourceSubnet;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Holds the prefixes, pools, aliases, interface-ids and subnet ids of a link, keeping one source's
  * subnet ids separate from those of other sources. Mutable and not thread-safe.
  */
 final class LinkContents {
-  final Set<Ipv6Prefix> prefixes = new TreeSet<>();
-  final Set<Ipv6Prefix> pools = new TreeSet<>();
-  final Set<Ipv6Address> aliases = new TreeSet<>();
-  final Set<Long> subnetIds = new TreeSet<>();
-  final Set<SourceSubnet> otherSourceSubnets = new HashSet<>();
-  final Set<SourceInterfaceId> interfaceIds = new HashSet<>();
+  private static final Comparator<SourceSubnet> SUBNET_ORDER =
+      Comparator.comparing(SourceSubnet::getSource).thenComparing(SourceSubnet::getSubnetId);
+  private static final Comparator<SourceInterfaceId> INTERFACE_ID_ORDER =
+      Comparator.comparing(SourceInterfaceId::getSource)
+          .thenComparing(
+              SourceInterfaceId::getInterfaceId, ByteString.unsignedLexicographicalComparator());
+
+  final Set<Ipv6Prefix> prefixes = new SortedArraySet<>(Comparator.naturalOrder());
+  final Set<Ipv6Prefix> pools = new SortedArraySet<>(Comparator.naturalOrder());
+  final Set<Ipv6Address> aliases = new SortedArraySet<>(Comparator.naturalOrder());
+  final Set<Long> subnetIds = new SortedArraySet<>(Comparator.naturalOrder());
+  final Set<SourceSubnet> otherSourceSubnets = new SortedArraySet<>(SUBNET_ORDER);
+  final Set<SourceInterfaceId> interfaceIds = new SortedArraySet<>(INTERFACE_ID_ORDER);
 
   static LinkContents of(Link link, String source) {
     LinkContents contents = new LinkContents();
@@ -95,19 +100,10 @@ final class LinkContents {
     prefixes.forEach(prefix -> link.addPrefixes(toProto(prefix)));
     pools.forEach(pool -> link.addPools(toProto(pool)));
     aliases.forEach(alias -> link.addAliases(ByteString.copyFrom(alias.toArray())));
-    otherSourceSubnets.stream()
-        .sorted(
-            Comparator.comparing(SourceSubnet::getSource).thenComparing(SourceSubnet::getSubnetId))
-        .forEach(link::addSubnets);
+    otherSourceSubnets.forEach(link::addSubnets);
     subnetIds.forEach(
         id -> link.addSubnets(SourceSubnet.newBuilder().setSource(source).setSubnetId(id)));
-    interfaceIds.stream()
-        .sorted(
-            Comparator.comparing(SourceInterfaceId::getSource)
-                .thenComparing(
-                    SourceInterfaceId::getInterfaceId,
-                    ByteString.unsignedLexicographicalComparator()))
-        .forEach(link::addInterfaceIds);
+    interfaceIds.forEach(link::addInterfaceIds);
     return link.build();
   }
 

@@ -34,6 +34,13 @@ public final class LinkImporter {
       "importing links one at a time, because this certificate is restricted to certain sources or"
           + " the node is an older version; if one link is refused, the others are still imported";
 
+  /** A larger import is only summarized. */
+  private static final int LISTED_CHANGES_MAX = 100;
+
+  private static final int PLANS_MAX = 10;
+  private static final int REFUSALS_MAX = 1_000;
+  private static final int BATCH_CHANGES_MAX = 8_192;
+
   private final LinkClient client;
   private final Consumer<String> listener;
   private final boolean isAtomic;
@@ -44,7 +51,8 @@ public final class LinkImporter {
    * refuses one.
    *
    * @param listener receives {@code new NAME}, {@code changed NAME} or {@code deleted NAME} after
-   *     each change, so that progress is known if a later call fails
+   *     each change, so that progress is known if a later call fails; nothing if there are more
+   *     than 100 changes
    */
   public LinkImporter(LinkClient client, Consumer<String> listener) {
     this(client, listener, false);
@@ -138,38 +146,30 @@ public final class LinkImporter {
 
   private Result apply(List<KeaLink> links, boolean isComplete, String source)
       throws ApiException, InterruptedException {
-    ImportRun run = new ImportRun();
-    LinkMergePlanner.Plan plan = run.plan(links, isComplete, source);
-    try {
-      if (run.applyInBatches(plan)) {
-        return run.result(plan);
-      }
+    ImportRun run = new ImportRun(links, isComplete, source);
+    run.replan();
+    if (!run.applyInBatches()) {
       if (isAtomic) {
         listener.accept(NOT_ATOMIC_NOTICE);
       }
-    } catch (ApiException e) {
-      if (e.kind() != ApiException.Kind.REFUSED && e.kind() != ApiException.Kind.UNKNOWN_OUTCOME) {
-        throw e;
-      }
-      // The HA partner may have imported first; plan again to merge with its link.
-      LinkMergePlanner.Plan previous = plan;
-      plan = run.plan(links, isComplete, source);
-      if (isAtomic && plan.equals(previous)) {
-        throw e;
-      }
-      if (isAtomic && run.applyInBatches(plan)) {
-        return run.result(plan);
+      run.applySkippingRefused();
+      if (!run.refused.isEmpty()) {
+        run.replan();
+        run.applySkippingRefused();
       }
     }
-    run.applyIndividually(plan);
-    if (!run.refused.isEmpty()) {
-      plan = run.plan(links, isComplete, source);
-      run.applyIndividually(plan);
-    }
-    return run.result(plan);
+    return run.result();
   }
 
   private final class ImportRun {
+    private static final LinkMergePlanner.Plan NO_PLAN =
+        new LinkMergePlanner.Plan(List.of(), List.of());
+
+    private final List<KeaLink> links;
+    private final boolean isComplete;
+    private final String source;
+    private LinkMergePlanner.Plan plan = NO_PLAN;
+    private boolean isSummarized;
     private final Set<String> added = new LinkedHashSet<>();
     private final Set<String> changed = new LinkedHashSet<>();
     private final Set<String> deleted = new LinkedHashSet<>();
@@ -180,12 +180,24 @@ public final class LinkImporter {
     private long job;
     private List<String> kept = List.of();
 
-    LinkMergePlanner.Plan plan(List<KeaLink> links, boolean isComplete, String source)
-        throws ApiException, InterruptedException {
+    ImportRun(List<KeaLink> links, boolean isComplete, String source) {
+      this.links = links;
+      this.isComplete = isComplete;
+      this.source = source;
+    }
+
+    void replan() throws ApiException, InterruptedException {
+      plan = NO_PLAN; // frees its memory for the next one
+      plan = computePlan();
+      versions.clear();
+      isSummarized |= plan.changes().size() > LISTED_CHANGES_MAX;
+    }
+
+    private LinkMergePlanner.Plan computePlan() throws ApiException, InterruptedException {
       List<Link> stored = client.list().getLinksList();
       LinkMergePlanner.Plan full = LinkMergePlanner.plan(links, isComplete, source, stored);
       kept = List.of();
-      if (isAtomic || full.changes().isEmpty()) {
+      if (isAtomic || full.changes().stream().allMatch(change -> change.storedVersion() == 0)) {
         return full;
       }
       Map<String, Link> planned = full.finalLinks();
@@ -215,39 +227,111 @@ public final class LinkImporter {
     /**
      * Applies the changes atomically, or in several requests if they exceed the size limit of one.
      *
-     * @return false if the cluster does not support batches
+     * @return false if the cluster does not support batches, or refuses one of a feeder
      */
-    boolean applyInBatches(LinkMergePlanner.Plan plan) throws ApiException, InterruptedException {
-      for (LinkChangeBatcher.Batch batch : LinkChangeBatcher.batch(plan.changes())) {
-        Optional<ChangeLinksResponse> response = client.change(batch.request());
-        if (response.isEmpty()) {
+    boolean applyInBatches() throws ApiException, InterruptedException {
+      for (int attempt = 1; ; attempt++) {
+        Optional<ApiException> refusal = Optional.empty();
+        try {
+          if (sendAll()) {
+            return true;
+          }
+        } catch (ApiException e) {
+          if (e.kind() != ApiException.Kind.REFUSED
+              && e.kind() != ApiException.Kind.UNKNOWN_OUTCOME) {
+            throw e;
+          }
+          refusal = Optional.of(e);
+        }
+        // The HA partner may have imported first; plan again to merge with its links.
+        int previous = plan.hashCode();
+        replan();
+        if (plan.hashCode() == previous || attempt == PLANS_MAX) {
+          if (isAtomic && refusal.isPresent()) {
+            throw refusal.get();
+          }
           return false;
         }
-        moved += response.get().getBindingsMoved();
-        for (LinkMergePlanner.Change change : batch.changes()) {
-          recordChange(change, 0, response.get().getJob());
+      }
+    }
+
+    private boolean sendAll() throws ApiException, InterruptedException {
+      List<LinkMergePlanner.Change> changes = plan.changes();
+      int next = 0;
+      while (next < changes.size()) {
+        int count = sendBatch(changes.subList(next, changes.size()));
+        if (count == 0) {
+          return false;
         }
+        next += count;
       }
       return true;
     }
 
-    /** Applies the changes one at a time, skipping those already refused in identical form. */
-    void applyIndividually(LinkMergePlanner.Plan plan) throws ApiException, InterruptedException {
+    /** Returns how many of the first changes one request has applied; 0 if it is not supported. */
+    private int sendBatch(List<LinkMergePlanner.Change> changes)
+        throws ApiException, InterruptedException {
+      LinkChangeBatcher.Batch batch = LinkChangeBatcher.next(changes, versions);
+      Optional<ChangeLinksResponse> response = client.change(batch.request());
+      if (response.isEmpty()) {
+        return 0;
+      }
+      moved += response.get().getBindingsMoved();
+      for (LinkMergePlanner.Change change : batch.changes()) {
+        versions.merge(
+            change.link().getName(), change.storedVersion() + 1, (last, first) -> last + 1);
+        recordChange(change, 0, response.get().getJob());
+      }
+      return batch.changes().size();
+    }
+
+    /**
+     * Applies the changes that the cluster accepts, skipping those already refused in identical
+     * form. Batches grow while they succeed, and shrink to a single change around a refused one.
+     */
+    void applySkippingRefused() throws ApiException, InterruptedException {
       Map<LinkMergePlanner.Change, String> previous = refused;
       refused = new LinkedHashMap<>();
-      versions.clear();
       reasons.clear();
+      // Later changes to a link depend on the refused one.
       Set<String> blockedLinks = new HashSet<>();
-      for (LinkMergePlanner.Change change : plan.changes()) {
-        // Later changes to a link depend on the refused one.
-        if (!blockedLinks.contains(change.link().getName())) {
+      List<LinkMergePlanner.Change> changes = plan.changes();
+      int next = 0;
+      int size = 1;
+      while (next < changes.size() && refused.size() < REFUSALS_MAX) {
+        List<LinkMergePlanner.Change> batch =
+            changes.subList(next, changes.size()).stream()
+                .limit(size)
+                .takeWhile(change -> !blockedLinks.contains(change.link().getName()))
+                .toList();
+        int applied = 0;
+        if (batch.size() > 1) {
+          applied = sendUnlessRefused(batch);
+        } else if (batch.size() == 1) {
+          LinkMergePlanner.Change change = batch.get(0);
           String reason =
               previous.containsKey(change) ? previous.get(change) : applyIndividually(change);
-          if (!reason.isEmpty()) {
+          if (reason.isEmpty()) {
+            applied = 1;
+          } else {
             refused.put(change, reason);
             blockedLinks.add(change.link().getName());
           }
         }
+        next += batch.size() > 1 ? applied : 1;
+        size = applied > 0 ? Math.min(2 * size, BATCH_CHANGES_MAX) : Math.max(1, batch.size() / 4);
+      }
+    }
+
+    private int sendUnlessRefused(List<LinkMergePlanner.Change> changes)
+        throws ApiException, InterruptedException {
+      try {
+        return sendBatch(changes);
+      } catch (ApiException e) {
+        if (e.kind() != ApiException.Kind.REFUSED) {
+          throw e;
+        }
+        return 0;
       }
     }
 
@@ -299,12 +383,12 @@ public final class LinkImporter {
     }
 
     private void notifyOnce(String prefix, String name, Set<String> names) {
-      if (names.add(name)) {
+      if (names.add(name) && !isSummarized) {
         listener.accept(prefix + name);
       }
     }
 
-    Result result(LinkMergePlanner.Plan plan) {
+    Result result() {
       changed.removeAll(deleted);
       long unchanged =
           plan.unchanged().stream()

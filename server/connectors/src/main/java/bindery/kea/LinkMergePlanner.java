@@ -39,10 +39,20 @@ public final class LinkMergePlanner {
   private final Map<Ipv6Prefix, List<LinkDraft>> byPool = new HashMap<>();
   private final Map<Long, LinkDraft> bySubnet = new HashMap<>();
 
-  private LinkMergePlanner(String source, List<Link> stored) {
+  // The import cannot change these links, so only their names are kept.
+  private final Set<String> unrelatedNames = new HashSet<>();
+
+  private LinkMergePlanner(String source, List<Link> stored, List<KeaLink> configured) {
     this.source = source;
+    Set<Ipv6Prefix> prefixes = new HashSet<>();
+    configured.forEach(link -> prefixes.addAll(link.prefixes()));
     for (Link link : stored) {
       LinkDraft draft = new LinkDraft(link, source);
+      if (draft.before.subnetIds.isEmpty()
+          && draft.before.prefixes.stream().noneMatch(prefixes::contains)) {
+        unrelatedNames.add(draft.name);
+        continue;
+      }
       drafts.put(draft.name, draft);
       draft.before.prefixes.forEach(prefix -> bucket(byPrefix, prefix).add(draft));
       draft.before.pools.forEach(pool -> bucket(byPool, pool).add(draft));
@@ -51,7 +61,7 @@ public final class LinkMergePlanner {
   }
 
   private static List<LinkDraft> bucket(Map<Ipv6Prefix, List<LinkDraft>> index, Ipv6Prefix key) {
-    return index.computeIfAbsent(key, absent -> new ArrayList<>());
+    return index.computeIfAbsent(key, absent -> new ArrayList<>(1));
   }
 
   /**
@@ -94,7 +104,7 @@ public final class LinkMergePlanner {
   /** Plans an import in which the stored links named in {@code kept} lose only what moves. */
   static Plan plan(
       List<KeaLink> links, boolean isComplete, String source, List<Link> stored, Set<String> kept) {
-    LinkMergePlanner merge = new LinkMergePlanner(source, stored);
+    LinkMergePlanner merge = new LinkMergePlanner(source, stored, links);
     merge.drafts.values().forEach(draft -> draft.isKept = kept.contains(draft.name));
     Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
     targets.forEach(merge::removeFromOtherLinks);
@@ -149,7 +159,7 @@ public final class LinkMergePlanner {
 
   private Stream<LinkDraft> candidates(KeaLink link) {
     return link.prefixes().stream()
-        .flatMap(prefix -> bucket(byPrefix, prefix).stream())
+        .flatMap(prefix -> byPrefix.getOrDefault(prefix, List.of()).stream())
         .distinct()
         .filter(draft -> !draft.isClaimed);
   }
@@ -175,7 +185,8 @@ public final class LinkMergePlanner {
         Stream.concat(
                 Stream.of(link.name(), qualifiedName),
                 link.prefixes().stream().map(prefix -> source + "/" + prefix))
-            .filter(candidate -> !drafts.containsKey(candidate))
+            .filter(
+                candidate -> !drafts.containsKey(candidate) && !unrelatedNames.contains(candidate))
             .findFirst()
             .orElse(link.name());
     LinkDraft draft = new LinkDraft(Link.newBuilder().setName(name).build(), source);

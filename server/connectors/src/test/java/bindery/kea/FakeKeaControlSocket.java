@@ -51,8 +51,9 @@ final class FakeKeaControlSocket implements AutoCloseable {
         boolean isConfiguration = commands.get(commands.size() - 1).contains("config-get");
         String text = isConfiguration && !preset.isEmpty() ? preset : response;
         // Send in pieces, like a long response.
-        for (int i = 0; i < text.length(); i += 10) {
-          String piece = text.substring(i, Math.min(text.length(), i + 10));
+        int step = Math.max(10, text.length() / 100);
+        for (int i = 0; i < text.length(); i += step) {
+          String piece = text.substring(i, Math.min(text.length(), i + step));
           connection.write(ByteBuffer.wrap(piece.getBytes(StandardCharsets.UTF_8)));
         }
         if (text.isEmpty()) {

@@ -1,12 +1,21 @@
 package bindery.feed;
 
 import bindery.log.v1.Link;
+import bindery.log.v1.Prefix;
 import bindery.log.v1.SourceInterfaceId;
 import bindery.log.v1.SourceSubnet;
+import bindery.model.Ipv6Prefix;
+import bindery.model.PrefixCover;
+import bindery.store.model.Topology;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,42 +27,68 @@ import org.jspecify.annotations.Nullable;
  * would take leases from there. Existing ranges are not checked, so an operator can allow an
  * overlap by putting the link once.
  *
- * <p>Each change needs a read barrier and a check of all links. It is conditional on the link's
- * version and, from level 2, on the last change of any link, so the node repeats both after a
- * concurrent change.
+ * <p>Each request needs a read barrier and an index of all links. It is conditional on the link's
+ * version and, from level 2, on the last change of any link. One instance can check a series of
+ * puts, because an allowed put never changes the ranges of another source.
  */
 final class FeederLinkPolicy {
-  private FeederLinkPolicy() {}
+  private final Set<String> sources;
+  private final Map<Ipv6Prefix, String> foreignLinkNames = new HashMap<>();
+  private final PrefixCover foreignRanges;
+  // A pool that several links already share does not determine a lease's link either way.
+  private final Set<Prefix> sharedPools = new HashSet<>();
+
+  /** Creates the policy for a feeder of these sources, given all existing links. */
+  FeederLinkPolicy(Set<String> sources, List<Link> links) {
+    this.sources = sources;
+    Set<Prefix> pools = new HashSet<>();
+    for (Link link : links) {
+      for (Prefix pool : Set.copyOf(link.getPoolsList())) {
+        if (!pools.add(pool)) {
+          sharedPools.add(pool);
+        }
+      }
+      if (isUsedByOthers(sources, link)) {
+        Stream.concat(prefixesAndAliases(link), link.getPoolsList().stream().map(Topology::of))
+            .forEach(range -> foreignLinkNames.putIfAbsent(range, link.getName()));
+      }
+    }
+    foreignRanges = new PrefixCover(foreignLinkNames.keySet());
+  }
 
   /**
    * Returns why the link may not be put; empty if it may.
    *
-   * @param links all existing links
+   * @param existing the current link of that name, or null
    */
-  static Optional<String> findViolation(Set<String> sources, List<Link> links, Link updated) {
-    Link existing =
-        links.stream()
-            .filter(link -> link.getName().equals(updated.getName()))
-            .findFirst()
-            .orElse(null);
-    Optional<String> violation = checkOwnership(sources, existing, updated);
-    return violation.isPresent() ? violation : checkOverlap(sources, links, existing, updated);
+  Optional<String> findViolation(@Nullable Link existing, Link updated) {
+    return checkOwnership(sources, existing, updated)
+        .or(() -> checkOverlap(existing == null ? Link.getDefaultInstance() : existing, updated));
   }
 
-  private static Optional<String> checkOverlap(
-      Set<String> sources, List<Link> links, @Nullable Link existing, Link updated) {
-    AddedLinkRanges added =
-        new AddedLinkRanges(
-            existing == null ? Link.getDefaultInstance() : existing, updated, links);
-    if (added.isEmpty()) {
-      return Optional.empty();
+  private Optional<String> checkOverlap(Link existing, Link updated) {
+    Set<Ipv6Prefix> added =
+        prefixesAndAliases(updated).collect(Collectors.toCollection(TreeSet::new));
+    prefixesAndAliases(existing).forEach(added::remove);
+    Set<Prefix> existingPools = Set.copyOf(existing.getPoolsList());
+    updated.getPoolsList().stream()
+        .filter(pool -> !existingPools.contains(pool) && !sharedPools.contains(pool))
+        .forEach(pool -> added.add(Topology.of(pool)));
+    for (Ipv6Prefix ours : added) {
+      Ipv6Prefix theirs = foreignRanges.overlapping(ours);
+      if (theirs != null) {
+        return Optional.of(
+            "would gain %s, which overlaps %s of link %s"
+                .formatted(ours, theirs, foreignLinkNames.get(theirs)));
+      }
     }
-    return links.stream()
-        .filter(link -> !link.getName().equals(updated.getName()) && isUsedByOthers(sources, link))
-        .map(added::findOverlap)
-        .flatMap(Optional::stream)
-        .findFirst()
-        .map(overlap -> "would gain " + overlap);
+    return Optional.empty();
+  }
+
+  private static Stream<Ipv6Prefix> prefixesAndAliases(Link link) {
+    return Stream.concat(
+        link.getPrefixesList().stream().map(Topology::of),
+        link.getAliasesList().stream().map(alias -> new Ipv6Prefix(Topology.of(alias), 128)));
   }
 
   private static Optional<String> checkOwnership(

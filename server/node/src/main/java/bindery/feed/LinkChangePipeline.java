@@ -106,6 +106,14 @@ final class LinkChangePipeline {
     }
   }
 
+  /** Returns the status of a call that failed after some of its changes were applied. */
+  static Status partlyApplied(Status cause, int applied, int total) {
+    return (cause.getCode() == Status.Code.UNAVAILABLE ? Status.UNAVAILABLE : Status.ABORTED)
+        .withDescription(
+            "%s; applied %s of %s, with no rollback"
+                .formatted(cause.getDescription(), applied, Plural.of(total, "link change")));
+  }
+
   private void finishIfDone() {
     Status status;
     ChangeLinksResponse reply;
@@ -119,15 +127,7 @@ final class LinkChangePipeline {
       status = failure;
       reply = summary.build();
       if (status != null) {
-        status =
-            (status.getCode() == Status.Code.UNAVAILABLE ? Status.UNAVAILABLE : Status.ABORTED)
-                .withDescription(
-                    status.getDescription()
-                        + "; applied "
-                        + appliedCount
-                        + " of "
-                        + Plural.of(changes.size(), "link change")
-                        + ", with no rollback");
+        status = partlyApplied(status, appliedCount, changes.size());
       }
     }
     if (status == null) {

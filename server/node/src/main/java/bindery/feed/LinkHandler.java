@@ -149,7 +149,8 @@ public final class LinkHandler {
       PutLink.Builder put, long version, Topology topology, Set<String> sources, ApiCaller caller) {
     String name = put.getLink().getName();
     Optional<String> violation =
-        FeederLinkPolicy.findViolation(sources, topology.links(), put.getLink());
+        new FeederLinkPolicy(sources, topology.links())
+            .findViolation(topology.byName(name).orElse(null), put.getLink());
     if (violation.isPresent()) {
       return Optional.of(
           caller.deny(

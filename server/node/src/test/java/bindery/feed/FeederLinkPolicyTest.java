@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,9 @@ final class FeederLinkPolicyTest {
 
   /** Returns why the feeder may not put link a. */
   private static Optional<String> violation(String put, Link... existing) {
-    return FeederLinkPolicy.findViolation(OWN, List.of(existing), link("a", put));
+    Link current =
+        Stream.of(existing).filter(link -> link.getName().equals("a")).findFirst().orElse(null);
+    return new FeederLinkPolicy(OWN, List.of(existing)).findViolation(current, link("a", put));
   }
 
   @Test

@@ -31,6 +31,27 @@ final class LinkImportTest {
   }
 
   @Test
+  void apply_thousandsOfLinksAndAnInvalidOne_takesFewEntriesAndLines(@TempDir Path directory)
+      throws Exception {
+    List<KeaLink> links =
+        IntStream.rangeClosed(1, 10_000)
+            .mapToObj(i -> link(i == 50 ? "no name" : "kea/" + i, i))
+            .toList();
+    List<String> messages = new ArrayList<>();
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory);
+        ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
+      LinkClient client = new LinkClient(servers, Duration.ofSeconds(60));
+
+      LinkImporter.Result result = new LinkImporter(client, messages::add).apply(links, "kea");
+
+      assertThat(result.summary()).isEqualTo("9999 new, 0 changed, 0 unchanged, 1 refused");
+      assertThat(messages).isEmpty();
+      assertThat(client.list().getLinksCount()).isEqualTo(9_999);
+      assertThat(client.list().getRevision()).isLessThan(1_000);
+    }
+  }
+
+  @Test
   void apply_manyLinksOrAnInvalidOne_isAllOrNothing(@TempDir Path directory) throws Exception {
     List<KeaLink> links =
         new ArrayList<>(IntStream.rangeClosed(1, 500).mapToObj(i -> link("kea/" + i, i)).toList());

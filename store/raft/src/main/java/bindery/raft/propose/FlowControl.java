@@ -167,7 +167,7 @@ public final class FlowControl implements AutoCloseable {
   private static long costBytes(Command command) {
     return switch (command.getKindCase()) {
       case APPLY -> command.getSerializedSize();
-      case STEP, PUT_LINK, DELETE_LINK -> JOB_STEP_BYTES;
+      case STEP, PUT_LINK, DELETE_LINK, CHANGE_LINKS -> JOB_STEP_BYTES;
       default -> 0;
     };
   }

@@ -1,12 +1,15 @@
 package bindery.store.apply;
 
+import bindery.log.v1.ChangeLinks;
 import bindery.log.v1.DeleteLink;
 import bindery.log.v1.Link;
+import bindery.log.v1.LinkChange;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PrefixCover;
 import bindery.store.model.LevelRules;
+import bindery.store.model.LinkEditor;
 import bindery.store.model.LinkRules;
 import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.model.Topology;
@@ -24,7 +27,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and applies a command that creates, replaces or deletes a link, and determines which
+ * Validates and applies a command that creates, replaces or deletes links, and determines which
  * links need re-homing. The link changes immediately; a job then moves the affected leases.
  */
 final class LinkChangeApplier {
@@ -39,18 +42,21 @@ final class LinkChangeApplier {
   }
 
   /**
-   * Holds the link that was put or deleted.
+   * The effect of a command.
    *
-   * @param after the new topology
-   * @param affected links that leases may leave or move to; may be empty
+   * @param link the link that was put or deleted; empty for a batch
+   * @param changed the ids of the links that were put or deleted, in ascending order
+   * @param affected the links that may lose or gain leases; empty if none may
    */
-  record Change(Link link, Topology after, Set<Integer> affected) {}
+  record Change(Link link, Topology after, Set<Integer> changed, Set<Integer> affected) {}
 
   Change put(PutLink request, RowBatch batch) throws RefusedException {
     Link requested = request.getLink();
     Link existing = before.byName(requested.getName()).orElse(null);
     LinkRules.checkPut(request, existing);
-    checkLinksChanged(request);
+    if (request.hasExpectedLinksChanged()) {
+      checkLinksChanged(request.getExpectedLinksChanged(), "link " + requested.getName());
+    }
     checkWellFormed(requested);
     LinkRules.checkSubnets(
         requested, subnet -> before.bySubnet(subnet.getSource(), subnet.getSubnetId()));
@@ -67,25 +73,64 @@ final class LinkChangeApplier {
     return buildChange(existing, existing, null);
   }
 
+  /** Applies all changes or none. Unless every link stays the same, all links are affected. */
+  Change changeAll(ChangeLinks request, RowBatch batch) throws RefusedException {
+    if (!rules.changesLinksInBatches()) {
+      throw new RefusedException(
+          Refusal.Code.NOT_SUPPORTED,
+          "the cluster's level is too low for a batch of links; run bindery upgrade finalize");
+    }
+    if (request.hasExpectedLinksChanged()) {
+      checkLinksChanged(request.getExpectedLinksChanged(), "the links");
+    }
+    LinkEditor editor =
+        new LinkEditor(
+            before.links(), (int) MetaRowCodec.readNumber(reader, MetaKey.LINK_ID), rules);
+    Set<Integer> written = new TreeSet<>();
+    for (LinkChange change : request.getChangesList()) {
+      if (change.hasPut()) {
+        checkWellFormed(change.getPut().getLink());
+      }
+      written.add(editor.apply(change).getId());
+    }
+    batch.put(MetaKey.LINK_ID, editor.lastId());
+    Topology after = Topology.of(editor.links());
+    Set<Integer> changed = new TreeSet<>();
+    for (int id : written) {
+      Link link = after.byId(id).orElse(null);
+      if (link == null) {
+        batch.delete(ColumnFamily.LINK, Keys.link(id));
+      } else {
+        batch.put(ColumnFamily.LINK, Keys.link(id), MetaRowCodec.encodeMessage(link));
+      }
+      Link existing = before.byId(id).orElse(null);
+      if (link == null || existing == null || !isSame(existing, link)) {
+        changed.add(id);
+      }
+    }
+    Set<Integer> affected = new TreeSet<>(changed);
+    if (!changed.isEmpty()) {
+      before.links().forEach(link -> affected.add(link.getId()));
+    }
+    return new Change(Link.getDefaultInstance(), after, changed, affected);
+  }
+
   private Change buildChange(Link subject, @Nullable Link existing, @Nullable Link link) {
     List<Link> links = new ArrayList<>(before.links());
     links.removeIf(other -> other.getId() == subject.getId());
     if (link != null) {
       links.add(link);
     }
-    return new Change(subject, Topology.of(links), affectedLinks(existing, link));
+    return new Change(
+        subject, Topology.of(links), Set.of(subject.getId()), affectedLinks(existing, link));
   }
 
-  private void checkLinksChanged(PutLink request) throws RefusedException {
-    boolean hasExpectation = request.hasExpectedLinksChanged() && rules.checksLinksChanged();
-    if (hasExpectation
-        && MetaRowCodec.readNumber(reader, MetaKey.LINKS_CHANGED)
-            != request.getExpectedLinksChanged()) {
+  private void checkLinksChanged(long expected, String subject) throws RefusedException {
+    if (rules.checksLinksChanged()
+        && MetaRowCodec.readNumber(reader, MetaKey.LINKS_CHANGED) != expected) {
       throw new RefusedException(
           Refusal.Code.VERSION_MISMATCH,
-          "cannot save link "
-              + request.getLink().getName()
-              + ": another link was changed at the same time; try again");
+          "cannot save " + subject + ": another link was changed at the same time; try again");
     }
   }
 
@@ -112,7 +157,7 @@ final class LinkChangeApplier {
           String.format(
               "cannot save link %s: all links together would have %s prefixes, pools, aliases and"
                   + " subnets (expected at most %s)",
-              link.getName(), total, rules.limits().linkParts()));
+              link.getName(), total, rules.linkPartsMax()));
     }
   }
 

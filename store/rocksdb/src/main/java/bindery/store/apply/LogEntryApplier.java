@@ -135,7 +135,7 @@ public final class LogEntryApplier {
             new FeedEntryApplier(reader, position, command.getProposedAtMillis(), time, rules)
                 .apply(command.getApply(), batch, writeBatch)
                 .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
-        case PUT_LINK, DELETE_LINK -> changeLink(command);
+        case PUT_LINK, DELETE_LINK, CHANGE_LINKS -> changeLink(command);
         case SET_CLUSTER -> setCluster(command.getSetCluster());
         case BARRIER -> {}
         case STEP -> step(command.getStep());
@@ -204,18 +204,21 @@ public final class LogEntryApplier {
       Topology before = reader.topology();
       LinkChangeApplier changes = new LinkChangeApplier(reader, before, rules);
       LinkChangeApplier.Change change =
-          command.hasPutLink()
-              ? changes.put(command.getPutLink(), batch)
-              : changes.delete(command.getDeleteLink(), batch);
+          switch (command.getKindCase()) {
+            case PUT_LINK -> changes.put(command.getPutLink(), batch);
+            case DELETE_LINK -> changes.delete(command.getDeleteLink(), batch);
+            default -> changes.changeAll(command.getChangeLinks(), batch);
+          };
       reader.database().topologyCache().put(position.index(), change.after());
       LinkResult.Builder linkResult = LinkResult.newBuilder().setLink(change.link());
-      int id = change.link().getId();
       JobCommandApplier jobApplier =
           new JobCommandApplier(reader, change.after(), jobLimits, rules, time);
-      Link after = command.hasPutLink() ? change.link() : null;
-      before.byId(id).ifPresent(former -> jobApplier.history().linkChanged(former, after));
+      for (int id : change.changed()) {
+        Link after = change.after().byId(id).orElse(null);
+        before.byId(id).ifPresent(former -> jobApplier.history().linkChanged(former, after));
+      }
       if (!change.affected().isEmpty()) {
-        StepResult step = jobApplier.startRehoming(change.affected(), Set.of(id));
+        StepResult step = jobApplier.startRehoming(change.affected(), change.changed());
         linkResult
             .setBindingsMoved(step.getChanged())
             .setJob(step.getDone() ? 0 : jobApplier.startedJobId());

@@ -15,7 +15,8 @@ import bindery.model.UpdateLimits;
  * @param partBytes the size at which an entry writes its batch and continues with a new one
  * @param sources the maximum number of sources
  * @param feeders the maximum number of feeders per source
- * @param linkParts the maximum total of prefixes, pools, aliases and subnets of all links
+ * @param linkParts the maximum total of prefixes, pools, aliases and subnets of all links; see
+ *     {@link LevelRules#linkPartsMax}
  */
 public record EntryLimits(
     int ids,

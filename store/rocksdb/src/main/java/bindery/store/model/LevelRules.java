@@ -201,6 +201,16 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
+  /** One entry can change many links. */
+  public boolean changesLinksInBatches() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** Returns the limit on the parts of all links, which is three times as high with batches. */
+  public long linkPartsMax() {
+    return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);
+  }
+
   /** The interface-ids of links select a lease's link before the link-address does. */
   public boolean matchesInterfaceIds() {
     return level >= LEVEL_OF_LINES;

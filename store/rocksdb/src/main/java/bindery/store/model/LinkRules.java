@@ -88,7 +88,7 @@ public final class LinkRules {
   public static boolean exceedsLimit(
       Link link, @Nullable Link existing, long total, LevelRules rules) {
     return (existing == null || countParts(link, rules) > countParts(existing, rules))
-        && total > rules.limits().linkParts();
+        && total > rules.linkPartsMax();
   }
 
   /** Counts the prefixes, pools, aliases, subnets and interface-ids of a link; 0 for null. */

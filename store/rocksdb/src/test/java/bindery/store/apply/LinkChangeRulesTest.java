@@ -3,6 +3,7 @@ package bindery.store.apply;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.ChangeLinks;
 import bindery.log.v1.Command;
 import bindery.log.v1.DeleteLink;
 import bindery.log.v1.Link;
@@ -62,6 +63,43 @@ class LinkChangeRulesTest {
 
   private void assertOn(int link, LeaseKey... leases) {
     assertThat(store.binding(link, ALICE).orElseThrow().leases()).containsOnlyKeys(leases);
+  }
+
+  private Result changeLinks(String deleted, Link.Builder... links) {
+    ChangeLinks.Builder batch = ChangeLinks.newBuilder();
+    for (Link.Builder link : links) {
+      batch.addChangesBuilder().getPutBuilder().setLink(link);
+    }
+    batch.addChangesBuilder().getDeleteBuilder().setName(deleted);
+    return store.apply(Command.newBuilder().setChangeLinks(batch));
+  }
+
+  @Test
+  void batch_fromLevel8_appliesAllChangesOrNone() {
+    int old = store.addLink("old", "2001:db8::/32");
+    feed.send(alice(10).put(LEASE));
+    feed.send(alice(11).put(FAR));
+    Link.Builder near = ApplyFixture.link("near", "2001:db8:1::/64");
+    Link.Builder far = ApplyFixture.link("far", "2001:db8:2::/64");
+    store.apply(ApplyFixture.level(7));
+    assertThat(changeLinks("old", near, far).getRefusal().getCode())
+        .isEqualTo(Refusal.Code.NOT_SUPPORTED);
+    store.apply(ApplyFixture.level(8));
+    assertThat(changeLinks("missing", near, far).getRefusal().getCode())
+        .isEqualTo(Refusal.Code.NOT_FOUND);
+    assertOn(old, LEASE, FAR);
+
+    assertThat(changeLinks("old", near, far, near).hasRefusal()).isFalse();
+
+    store.restart();
+    assertOn(old + 1, LEASE);
+    assertOn(old + 2, FAR);
+    try (StoreView view = store.view()) {
+      assertThat(view.topology().links())
+          .extracting(link -> link.getName() + " " + link.getVersion())
+          .containsExactly("far 1", "near 2");
+    }
+    assertThat(store.addLink("next", "2001:db8:3::/64")).isEqualTo(old + 3);
   }
 
   @Test
