@@ -21,17 +21,21 @@ public final class CoverageSupport {
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
   private final StatusReader cluster;
-  private volatile boolean isSupported;
+  private volatile int level;
 
   public CoverageSupport(StatusReader cluster) {
     this.cluster = cluster;
   }
 
+  /** Returns the level that was last fetched; 0 if none was. */
+  public int level() {
+    return level;
+  }
+
   /** Fetches the cluster's level, which may block, and returns when to do so again. */
   public Duration refresh() throws InterruptedException {
     try {
-      int level = cluster.status().getLevel();
-      isSupported = level >= LEVEL;
+      level = cluster.status().getLevel();
       return level == 0 ? RETRY_DELAY : REFRESH_INTERVAL;
     } catch (ApiException e) {
       LOG.debug("cannot fetch the cluster's level: {}", e.getMessage());
@@ -46,7 +50,7 @@ public final class CoverageSupport {
   public Optional<Item> item(Instant start, Instant end) {
     long since = start.getEpochSecond();
     long until = end.getEpochSecond();
-    return isSupported && since <= until
+    return level >= LEVEL && since <= until
         ? Optional.of(
             Item.newBuilder()
                 .setCoverage(Coverage.newBuilder().setSince(since).setUntil(until))

@@ -365,7 +365,7 @@ public final class FeedTracker {
         stale += staleLines;
         accepted += lines - staleLines;
       }
-      case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> accepted += lines;
+      case ACCEPTED, OUTCOME_UNSPECIFIED, UNRECOGNIZED -> accepted += lines;
     }
   }
 

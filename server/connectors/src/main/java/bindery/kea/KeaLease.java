@@ -100,6 +100,11 @@ public record KeaLease(
     return state == STATE_EXPIRED && valid > 0;
   }
 
+  /** Returns whether the lease has ended and no longer names its client. */
+  public boolean endsAnyClient() {
+    return state == STATE_DECLINED || (!isHeld() && NO_CLIENT.contains(duid));
+  }
+
   /** Returns whether Kea has the lease assigned to a client, whatever its expiry time is. */
   public boolean isHeld() {
     return (state == STATE_HELD || state == STATE_REGISTERED) && valid > 0;
@@ -115,8 +120,7 @@ public record KeaLease(
 
   /** Like {@link #toExchange()}, and states whether Kea has no later version of the lease. */
   Exchange toExchange(boolean isCurrent) throws MalformedLeaseException {
-    boolean noClient = NO_CLIENT.contains(duid);
-    if (state == STATE_DECLINED || (noClient && !isHeld())) {
+    if (endsAnyClient()) {
       return exchangeWithoutClient()
           .setCurrent(isCurrent)
           .addLeases(endUpdate(EndReason.DECLINED, state == STATE_DECLINED))

@@ -5,6 +5,7 @@ import bindery.v1.Ack;
 import bindery.v1.AdminGrpc;
 import bindery.v1.Alive;
 import bindery.v1.Batch;
+import bindery.v1.Conflict;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.DeleteLinkResponse;
 import bindery.v1.EndSync;
@@ -319,14 +320,19 @@ public final class FakeCluster implements AutoCloseable {
       }
       lastSequence = sequence;
       items.add(batch.getItems(i));
+      Optional<Conflict> conflict = leases.conflictOf(batch.getItems(i).getExchange());
       Outcome outcome = apply(batch.getItems(i));
+      if (conflict.isPresent()) {
+        ack.addResultsBuilder()
+            .setSequence(sequence)
+            .setOutcome(Outcome.ACCEPTED)
+            .addConflicts(conflict.get());
+      }
       if (outcome != Outcome.OUTCOME_UNSPECIFIED) {
         ItemResult.Builder result = ack.addResultsBuilder().setSequence(sequence);
         result.setOutcome(outcome);
         if (outcome == Outcome.REJECTED) {
           reject(batch.getItems(i), result);
-        } else if (level >= 7) {
-          result.setNewerCltt(leases.newerCltt(batch.getItems(i).getExchange()));
         }
       }
     }

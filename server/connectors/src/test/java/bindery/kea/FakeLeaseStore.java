@@ -1,11 +1,14 @@
 package bindery.kea;
 
+import bindery.v1.Conflict;
 import bindery.v1.Exchange;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -77,10 +80,21 @@ final class FakeLeaseStore {
     return Outcome.OUTCOME_UNSPECIFIED;
   }
 
-  /** Returns the CLT of the active lease if a copy is older than that, and otherwise 0. */
-  long newerCltt(Exchange exchange) {
-    long stored = active.getOrDefault(number(exchange), 0L);
-    return exchange.getCopy() && stored > exchange.getCltt() ? stored : 0;
+  /** Returns the only conflict that this store reports: an end with the CLT of the grant. */
+  Optional<Conflict> conflictOf(Exchange exchange) {
+    if (!exchange.getReportConflicts()
+        || exchange.getLeases(0).getOperation() != Operation.END
+        || active.getOrDefault(number(exchange), 0L) != exchange.getCltt()) {
+      return Optional.empty();
+    }
+    LeaseUpdate lease = exchange.getLeases(0);
+    return Optional.of(
+        Conflict.newBuilder()
+            .setKind(lease.getKind())
+            .setAddress(lease.getAddress())
+            .setVersion(1)
+            .setCltt(exchange.getCltt())
+            .build());
   }
 
   private static int number(Exchange exchange) {

@@ -11,8 +11,11 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.UpdateLimits;
 import bindery.raft.Replica;
+import bindery.v1.Conflict;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
+import bindery.v1.ItemResult;
+import bindery.v1.ItemResult.Outcome;
 import bindery.v1.ItemWarning;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
@@ -75,6 +78,39 @@ public final class ItemMapper {
     }
   }
 
+  /** Converts the result of an applied item to the form that the feeder gets. */
+  public static ItemResult mapResult(long sequence, bindery.log.v1.ItemResult logResult) {
+    RejectReason reason = RejectReason.forNumber(logResult.getReason());
+    return ItemResult.newBuilder()
+        .setSequence(sequence)
+        .setOutcome(
+            switch (logResult.getOutcome()) {
+              case REJECTED -> Outcome.REJECTED;
+              case ACCEPTED -> Outcome.ACCEPTED;
+              case STALE -> Outcome.STALE;
+              case SEEN_BEFORE -> Outcome.SEEN_BEFORE;
+              case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> Outcome.OUTCOME_UNSPECIFIED;
+            })
+        .setReason(reason == null ? RejectReason.REJECT_REASON_UNSPECIFIED : reason)
+        .setMessage(logResult.getMessage())
+        .addAllStaleLeases(logResult.getStaleLeasesList())
+        .setNewerCltt(logResult.getNewerCltt())
+        .addAllConflicts(logResult.getConflictsList().stream().map(ItemMapper::conflict).toList())
+        .build();
+  }
+
+  private static Conflict conflict(bindery.log.v1.Conflict conflict) {
+    return Conflict.newBuilder()
+        .setKindValue(conflict.getKind())
+        .setAddress(conflict.getAddress())
+        .setPrefixLength(conflict.getPrefixLength())
+        .setVersion(conflict.getVersion())
+        .setClient(conflict.getClient())
+        .setCltt(conflict.getCltt())
+        .setSuccessor(conflict.getSuccessor())
+        .build();
+  }
+
   private static Item mapKind(bindery.v1.Item input, IgnoredParts ignored)
       throws InvalidItemException {
     Item.Builder item = Item.newBuilder();
@@ -127,6 +163,7 @@ public final class ItemMapper {
             .setRelaysUnknown(input.getRelaysUnknown())
             .setOneLeasePerAddress(input.getOneLeasePerAddress())
             .setCurrent(input.getCurrent())
+            .setReportConflicts(input.getReportConflicts())
             .setSpace(input.getSpace())
             .setHardwareAddress(hardwareAddress(input.getHardwareAddress(), ignored));
     if (input.hasSubnetId()) {

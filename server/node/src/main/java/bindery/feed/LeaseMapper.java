@@ -44,6 +44,9 @@ final class LeaseMapper {
       throw TimestampRange.outOfRange(granted, key + " granted");
     }
     lease.setGranted(granted);
+    if (update.hasExpectedVersion()) {
+      lease.setExpectedVersion(update.getExpectedVersion());
+    }
     switch (update.getOperation()) {
       case PUT -> put(update, key, lease).setHostname(hostname(update, ignored));
       case END ->

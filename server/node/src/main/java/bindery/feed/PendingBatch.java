@@ -4,9 +4,7 @@ import bindery.feed.BatchSegment.Commit;
 import bindery.log.v1.Item;
 import bindery.v1.Ack;
 import bindery.v1.ItemResult;
-import bindery.v1.ItemResult.Outcome;
 import bindery.v1.ItemWarning;
-import bindery.v1.RejectReason;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,30 +42,13 @@ final class PendingBatch {
       if (index >= 0 && index < segment.items().size()) {
         // A rejection by this node takes precedence, even if the sequence number was seen before.
         results.putIfAbsent(
-            segment.firstSequence() + index, result(segment.firstSequence() + index, logResult));
+            segment.firstSequence() + index,
+            ItemMapper.mapResult(segment.firstSequence() + index, logResult));
       }
     }
     unchanged += segment.items().stream().filter(Item::hasUnchanged).count();
     segmentsLeft--;
     return segmentsLeft == 0;
-  }
-
-  private static ItemResult result(long sequence, bindery.log.v1.ItemResult logResult) {
-    RejectReason reason = RejectReason.forNumber(logResult.getReason());
-    return ItemResult.newBuilder()
-        .setSequence(sequence)
-        .setOutcome(
-            switch (logResult.getOutcome()) {
-              case REJECTED -> Outcome.REJECTED;
-              case STALE -> Outcome.STALE;
-              case SEEN_BEFORE -> Outcome.SEEN_BEFORE;
-              case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> Outcome.OUTCOME_UNSPECIFIED;
-            })
-        .setReason(reason == null ? RejectReason.REJECT_REASON_UNSPECIFIED : reason)
-        .setMessage(logResult.getMessage())
-        .addAllStaleLeases(logResult.getStaleLeasesList())
-        .setNewerCltt(logResult.getNewerCltt())
-        .build();
   }
 
   Ack toAck() {

@@ -1,5 +1,7 @@
 package bindery.kea.ha;
 
+import bindery.feeder.FeedStream;
+import bindery.kea.MalformedLeaseException;
 import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import java.util.List;
@@ -33,4 +35,14 @@ interface ClusterFeed {
       throws SyncAbortedException, InterruptedException;
 
   void awaitSyncItems(long syncGeneration) throws SyncAbortedException, InterruptedException;
+
+  /** Returns the item, or throws if it is too large to be sent. */
+  static Item checkSize(Item item) throws MalformedLeaseException {
+    int size = item.getSerializedSize();
+    if (size > FeedStream.ITEM_BYTES_MAX) {
+      throw new MalformedLeaseException(
+          "the lease and its relay data are too large: " + size + " bytes");
+    }
+    return item;
+  }
 }

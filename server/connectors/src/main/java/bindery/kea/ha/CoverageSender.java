@@ -64,11 +64,15 @@ final class CoverageSender {
     return !since.equals(Instant.EPOCH);
   }
 
-  /** Confirms the time before a poll that reached every server. May block to fetch the level. */
-  void confirm(Instant pollTime) throws InterruptedException {
+  /** Fetches the cluster's level if that is due, which may block. */
+  void refreshLevel() throws InterruptedException {
     if (scheduler.nanoTime() - refreshNanos >= 0) {
       refreshNanos = scheduler.nanoTime() + support.refresh().toNanos();
     }
+  }
+
+  /** Confirms the time before a poll that reached every server. */
+  void confirm(Instant pollTime) {
     if (isUnbroken()) {
       if (pollTime.isBefore(since)) {
         since = pollTime; // the clock was set back

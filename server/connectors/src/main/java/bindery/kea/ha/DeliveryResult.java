@@ -1,5 +1,7 @@
 package bindery.kea.ha;
 
+import bindery.v1.Conflict;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -10,23 +12,23 @@ import java.util.Set;
  * @param rejects the reason for each rejected item
  * @param stale items for which the cluster already had data at least as new
  * @param overLimit rejected items whose client exceeds a cluster limit
- * @param newerCltt the highest CLT, in seconds since 1970, of a later grant that made a copy stale;
- *     0 if there is none, or the cluster is below level 7
+ * @param conflicts the leases to compare with Kea
  */
 record DeliveryResult(
     State state,
     Map<Integer, String> rejects,
     Set<Integer> stale,
     Set<Integer> overLimit,
-    long newerCltt) {
+    List<Conflict> conflicts) {
   DeliveryResult {
     rejects = Map.copyOf(rejects);
     stale = Set.copyOf(stale);
     overLimit = Set.copyOf(overLimit);
+    conflicts = List.copyOf(conflicts);
   }
 
   static DeliveryResult of(State state) {
-    return new DeliveryResult(state, Map.of(), Set.of(), Set.of(), 0);
+    return new DeliveryResult(state, Map.of(), Set.of(), Set.of(), List.of());
   }
 
   /** Returns whether every item was committed and was new to the cluster. */

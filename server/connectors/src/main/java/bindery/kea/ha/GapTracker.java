@@ -96,6 +96,13 @@ final class GapTracker implements AutoCloseable {
     open(reason, scheduler.instant());
   }
 
+  /** Opens a gap for a lasting cause, which must not make a failed reconciliation retry sooner. */
+  synchronized void openIfClosed(String reason) {
+    if (current == null) {
+      open(reason);
+    }
+  }
+
   /** Opens a gap that starts at an earlier time, unless one is open. */
   synchronized void open(String reason, Instant since) {
     causeCount++;

@@ -4,14 +4,12 @@ import bindery.base.Plural;
 import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedStream;
 import bindery.kea.MalformedLeaseException;
-import bindery.kea.ha.DeliveryResult.State;
 import bindery.model.Ipv6Address;
 import bindery.model.LineLimit;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
-import bindery.v1.LeaseUpdate.Operation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -58,8 +56,7 @@ final class HaCommandHandler {
   private final ClusterFeed feed;
   private final CommitWaitPolicy commitWait;
   private final ArrivalDelay arrivalDelay;
-  private final ReorderDetector reorderDetector;
-  private final LeaseRollbackDetector rollbackDetector;
+  private final ConflictQueue conflicts;
   private final UnreportedLeaseDetector unreported;
   private final GapTracker gaps;
   private final HaMetrics metrics;
@@ -70,40 +67,35 @@ final class HaCommandHandler {
   private final long startedMillis;
 
   HaCommandHandler(
+      HaContext context,
       ClusterFeed feed,
-      CommitWaitPolicy commitWait,
-      ArrivalDelay arrivalDelay,
-      LeaseTrackers trackers,
-      GapTracker gaps,
-      HaMetrics metrics,
-      String peerName,
-      InstantSource clock) {
+      ConflictQueue conflicts,
+      UnreportedLeaseDetector unreported,
+      String peerName) {
     this.feed = feed;
-    this.commitWait = commitWait;
-    this.arrivalDelay = arrivalDelay;
-    reorderDetector = trackers.reorderDetector();
-    rollbackDetector = trackers.rollbackDetector();
-    unreported = trackers.unreported();
-    this.gaps = gaps;
-    this.metrics = metrics;
+    this.conflicts = conflicts;
+    this.unreported = unreported;
     this.peerName = peerName;
-    this.clock = clock;
+    commitWait = context.commitWait();
+    arrivalDelay = context.arrivalDelay();
+    gaps = context.gaps();
+    metrics = context.metrics();
+    clock = context.scheduler();
     startedMillis = clock.millis();
   }
 
   /**
    * Executes a command; completes within the feed's commit timeout.
    *
-   * @param connectionId identifies the connection within the endpoint
    * @return one element of the response array, as JSON text
    */
-  CompletableFuture<String> handle(JsonNode request, long connectionId) {
+  CompletableFuture<String> handle(JsonNode request) {
     String command = request.path("command").asText("");
     boolean isKnown = COMMANDS.contains(command);
     metrics.countRequest(isKnown ? command : "other");
     JsonNode arguments = request.path("arguments");
     return switch (command) {
-      case "lease6-bulk-apply" -> bulkApply(arguments, connectionId);
+      case "lease6-bulk-apply" -> bulkApply(arguments);
       case "list-commands" -> completedResult(OK, "", MAPPER.valueToTree(COMMANDS));
       case "status-get" -> completedResult(OK, "", status());
       case "ha-heartbeat" -> completedResult(OK, "HA peer status returned.", heartbeat());
@@ -113,7 +105,7 @@ final class HaCommandHandler {
     };
   }
 
-  private CompletableFuture<String> bulkApply(JsonNode arguments, long connectionId) {
+  private CompletableFuture<String> bulkApply(JsonNode arguments) {
     BulkApplyRequest update;
     try {
       update = BulkApplyRequest.parse(arguments);
@@ -130,8 +122,8 @@ final class HaCommandHandler {
     update.exchanges().forEach(arrivalDelay::record);
     List<Item> items =
         update.exchanges().stream()
-            .map(rollbackDetector::recordUpdate)
             .map(arrivalDelay::withEndTimes)
+            .map(exchange -> exchange.toBuilder().setReportConflicts(true))
             .map(exchange -> Item.newBuilder().setExchange(exchange).build())
             .toList();
     if (items.stream().anyMatch(item -> item.getSerializedSize() > FeedStream.ITEM_BYTES_MAX)) {
@@ -145,11 +137,7 @@ final class HaCommandHandler {
       LOG.warn("event=kea_request_refused {}", problem);
       return completedResult(ERROR, problem, null);
     }
-    // Record twice: before submitting, to catch a recheck in progress, and after, so that the
-    // result of a recheck is always fed after the update that triggered it.
-    update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
     CompletableFuture<DeliveryResult> delivery = feed.submit(items);
-    update.exchanges().forEach(exchange -> reorderDetector.recordUpdate(exchange, connectionId));
     metrics.countLeases(REJECTED, update.invalidLeases().size());
     CompletableFuture<DeliveryResult> handled =
         delivery.thenApply(result -> onDelivered(items, result));
@@ -169,9 +157,6 @@ final class HaCommandHandler {
 
   // Kea may have had its response long before.
   private DeliveryResult onDelivered(List<Item> items, DeliveryResult result) {
-    if (result.state() != State.NOT_TAKEN) {
-      items.forEach(item -> rollbackDetector.save(item.getExchange()));
-    }
     result
         .rejects()
         .forEach(
@@ -181,7 +166,7 @@ final class HaCommandHandler {
                 metrics.countLeases(REJECTED, 1);
               }
             });
-    result.stale().forEach(index -> onStale(items.get(index).getExchange()));
+    result.conflicts().forEach(conflicts::offer);
     return result;
   }
 
@@ -239,22 +224,6 @@ final class HaCommandHandler {
 
   private static String summary(int leases) {
     return "Bulk apply of " + leases + " IPv6 leases completed.";
-  }
-
-  // A stale grant means that a newer one is stored, unless Kea's clock was set back. A stale end
-  // may leave a lease that no client holds.
-  private void onStale(Exchange exchange) {
-    boolean isEnd =
-        exchange.getLeasesList().stream().allMatch(lease -> lease.getOperation() == Operation.END);
-    if (!isEnd) {
-      exchange.getLeasesList().stream()
-          .map(LeaseRollbackDetector::keyOf)
-          .forEach(rollbackDetector::recheckIfAhead);
-    } else if (!rollbackDetector.addStaleEnd(exchange)) {
-      gaps.open(
-          "too many leases are waiting for a recheck with Kea after the cluster ignored their"
-              + " removal as stale");
-    }
   }
 
   private static ObjectNode failure(String type, String address, String reason) {

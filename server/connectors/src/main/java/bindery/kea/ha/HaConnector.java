@@ -14,6 +14,7 @@ import bindery.kea.KeaConfigMonitor;
 import bindery.kea.KeaLinkSync;
 import bindery.kea.LinkImporter;
 import bindery.model.LineLimit;
+import bindery.v1.Finding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -40,7 +41,7 @@ public final class HaConnector implements AutoCloseable {
   public static final Duration CLOSE_TIMEOUT =
       HaFeed.CLOSE_TIMEOUT
           .plus(HttpListener.CLOSE_TIMEOUT.multipliedBy(2)) // once to stop listening, once to close
-          .plusSeconds(2L * AsyncFileWriter.CLOSE_TIMEOUT_SECONDS);
+          .plusSeconds(AsyncFileWriter.CLOSE_TIMEOUT_SECONDS);
 
   private static final Logger LOG = LoggerFactory.getLogger(HaConnector.class);
 
@@ -56,7 +57,7 @@ public final class HaConnector implements AutoCloseable {
   private final HaEndpoint endpoint;
   private final PrometheusRegistry registry;
   private final GapTracker gaps;
-  private final LeaseTrackers trackers;
+  private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
   @GuardedBy("this") private boolean isClosed;
@@ -68,7 +69,7 @@ public final class HaConnector implements AutoCloseable {
       HaEndpoint endpoint,
       PrometheusRegistry registry,
       GapTracker gaps,
-      LeaseTrackers trackers,
+      UnreportedLeaseDetector unreported,
       ReconciliationReporter reporter) {
     this.feed = feed;
     this.maintenanceLoop = maintenanceLoop;
@@ -76,7 +77,7 @@ public final class HaConnector implements AutoCloseable {
     this.endpoint = endpoint;
     this.registry = registry;
     this.gaps = gaps;
-    this.trackers = trackers;
+    this.unreported = unreported;
     this.reporter = reporter;
   }
 
@@ -149,7 +150,6 @@ public final class HaConnector implements AutoCloseable {
         HaEngine.create(
             options, limits, context, keaClients, feed, admin, reporter::report, linkSync::isDone);
     HaMaintenanceLoop maintenanceLoop = engine.loop();
-    LeaseTrackers trackers = engine.trackers();
     feed.start();
     HaEndpoint endpoint;
     try {
@@ -162,7 +162,6 @@ public final class HaConnector implements AutoCloseable {
               gaps);
     } catch (IOException | RuntimeException e) {
       feed.close();
-      trackers.close();
       gaps.close();
       throw e;
     }
@@ -176,7 +175,7 @@ public final class HaConnector implements AutoCloseable {
     maintenanceLoop.start();
     linkSync.start();
     return new HaConnector(
-        feed, maintenanceLoop, linkSync, endpoint, registry, gaps, trackers, reporter);
+        feed, maintenanceLoop, linkSync, endpoint, registry, gaps, engine.unreported(), reporter);
   }
 
   KeaLinkSync links() {
@@ -192,11 +191,11 @@ public final class HaConnector implements AutoCloseable {
     return HaEndpoint.start(
         options.listen(),
         options.security().serverTls(),
-        connectionId ->
+        () ->
             new HaEndpoint.Handlers(
                 new KeaRequestFilter(
                     validator, options.security().requiredCredentials(), refusalLogLimit, gaps),
-                new HaHttpHandler(commands, pages::find, refusalLogLimit, gaps, connectionId)),
+                new HaHttpHandler(commands, pages::find, refusalLogLimit, gaps)),
         gaps);
   }
 
@@ -214,6 +213,11 @@ public final class HaConnector implements AutoCloseable {
                     change)),
         line -> LOG.info("event=kea_links {}", line),
         System::nanoTime);
+  }
+
+  /** Reconciles every minute while a check of Kea shows that updates do not arrive. */
+  void onFindings(List<Finding> findings) {
+    unreported.setSuspected(findings.stream().anyMatch(Finding::getMissesUpdates));
   }
 
   /** Starts a reconciliation as soon as possible, without waiting for it. Thread-safe. */
@@ -272,7 +276,6 @@ public final class HaConnector implements AutoCloseable {
     linkSync.close();
     feed.close(); // before the endpoint, so that Kea gets its responses
     endpoint.close();
-    trackers.close();
     gaps.close();
   }
 }

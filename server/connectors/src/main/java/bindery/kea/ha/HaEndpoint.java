@@ -15,8 +15,6 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +41,16 @@ final class HaEndpoint implements AutoCloseable {
    * Starts listening.
    *
    * @param tls null for plain HTTP
-   * @param handlers creates the handlers for a connection id
+   * @param handlers creates the handlers of one connection
    * @param gaps notified when a connection or an oversized request is refused
    * @throws IOException if the address cannot be bound
    */
   static HaEndpoint start(
       InetSocketAddress address,
       @Nullable Supplier<SslContext> tls,
-      LongFunction<Handlers> handlers,
+      Supplier<Handlers> handlers,
       GapTracker gaps)
       throws IOException {
-    AtomicLong connectionIds = new AtomicLong();
     try {
       return new HaEndpoint(
           HttpListener.start(
@@ -69,7 +66,7 @@ final class HaEndpoint implements AutoCloseable {
                 if (tls != null) {
                   pipeline.addLast(tls.get().newHandler(pipeline.channel().alloc()));
                 }
-                Handlers connectionHandlers = handlers.apply(connectionIds.incrementAndGet());
+                Handlers connectionHandlers = handlers.get();
                 pipeline
                     .addLast(new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0, TimeUnit.SECONDS))
                     .addLast(new HttpServerCodec())

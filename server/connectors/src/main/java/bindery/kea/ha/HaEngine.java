@@ -11,7 +11,8 @@ import java.util.function.ObjLongConsumer;
  * Assembles the parts of the HA connector that decide what to feed. They reach Kea, the cluster and
  * the clocks only through interfaces, so {@link HaConnector} and the simulation run the same code.
  */
-record HaEngine(HaCommandHandler commands, HaMaintenanceLoop loop, LeaseTrackers trackers) {
+record HaEngine(
+    HaCommandHandler commands, HaMaintenanceLoop loop, UnreportedLeaseDetector unreported) {
 
   /**
    * Creates the parts without starting the loop.
@@ -32,52 +33,39 @@ record HaEngine(HaCommandHandler commands, HaMaintenanceLoop loop, LeaseTrackers
     HaMetrics metrics = context.metrics();
     GapTracker gaps = context.gaps();
     KeaClock clock = context.keaClock();
-    LeaseTrackers trackers =
-        LeaseTrackers.open(options, limits, gaps, metrics, scheduler::nanoTime);
+    ConflictQueue conflicts = new ConflictQueue(limits.conflicts(), context);
+    CoverageSupport level = new CoverageSupport(cluster);
+    UnreportedLeaseDetector unreported =
+        new UnreportedLeaseDetector(scheduler::nanoTime, options.reconcileEvery(), metrics);
+    UnsyncedServerTracker unsynced = new UnsyncedServerTracker(options.stateDirectory());
     KeaServerMonitor monitor =
         new KeaServerMonitor(
-            new KeaServerPoller(servers, trackers.unsyncedServers(), scheduler),
-            gaps,
-            metrics,
-            clock,
-            scheduler);
+            new KeaServerPoller(servers, unsynced, scheduler), gaps, metrics, clock, scheduler);
+    LeaseCorrector corrector =
+        new LeaseCorrector(context, conflicts, feed, unsynced, level::level, options.pageLeases());
     return new HaEngine(
-        new HaCommandHandler(
-            feed,
-            context.commitWait(),
-            context.arrivalDelay(),
-            trackers,
-            gaps,
-            metrics,
-            options.feeder(),
-            scheduler),
+        new HaCommandHandler(context, feed, conflicts, unreported, options.feeder()),
         new HaMaintenanceLoop(
             monitor,
-            new HeartbeatSender(
-                feed, gaps, trackers.unreported(), new HeartbeatInterval(cluster), scheduler),
+            new HeartbeatSender(feed, gaps, unreported, new HeartbeatInterval(cluster), scheduler),
             new CoverageSender(
-                feed,
-                gaps,
-                trackers.unreported(),
-                context.arrivalDelay(),
-                new CoverageSupport(cluster),
-                clock,
-                scheduler),
-            new LeaseRechecker(trackers, feed, gaps, metrics, clock),
+                feed, gaps, unreported, context.arrivalDelay(), level, clock, scheduler),
+            corrector,
             new KeaReconciler(
+                context,
                 feed,
                 options.pageLeases(),
-                limits.ended(),
-                clock,
                 monitor,
-                onReconciled,
-                trackers,
-                scheduler),
+                conflicts,
+                corrector,
+                unreported,
+                unsynced,
+                onReconciled),
             gaps,
             feed,
             options.reconcileEvery(),
             isReady,
             scheduler),
-        trackers);
+        unreported);
   }
 }

@@ -46,7 +46,6 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final Function<String, Optional<PageResponse>> pages;
   private final LineLimit refusalLogLimit;
   private final GapTracker gaps;
-  private final long connectionId;
 
   // Accessed only on the event loop.
   private final Deque<Supplier<CompletableFuture<FullHttpResponse>>> waiting = new ArrayDeque<>();
@@ -63,13 +62,11 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       HaCommandHandler commands,
       Function<String, Optional<PageResponse>> pages,
       LineLimit refusalLogLimit,
-      GapTracker gaps,
-      long connectionId) {
+      GapTracker gaps) {
     this.commands = commands;
     this.pages = pages;
     this.refusalLogLimit = refusalLogLimit;
     this.gaps = gaps;
-    this.connectionId = connectionId;
   }
 
   @Override
@@ -146,7 +143,7 @@ final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private CompletableFuture<String> handleCommand(byte[] body) {
     try {
       JsonNode request = MAPPER.readTree(JsonText.decodeUtf8(body));
-      return commands.handle(request == null ? MAPPER.createObjectNode() : request, connectionId);
+      return commands.handle(request == null ? MAPPER.createObjectNode() : request);
     } catch (JsonProcessingException e) {
       return refuse("not JSON: " + JsonText.describeError(e));
     } catch (CharacterCodingException e) {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the HA connector's periodic work on one thread: polls the Kea servers every ten seconds, and
- * starts heartbeats, lease rechecks and reconciliations when they are due or requested. Closing
+ * starts heartbeats, corrections and reconciliations when they are due or requested. Closing
  * interrupts the thread without waiting for it.
  */
 final class HaMaintenanceLoop implements AutoCloseable {
@@ -28,7 +28,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
   private final KeaServerMonitor monitor;
   private final HeartbeatSender heartbeats;
   private final CoverageSender coverage;
-  private final LeaseRechecker rechecker;
+  private final LeaseCorrector corrector;
   private final KeaReconciler reconciler;
   private final GapTracker gaps;
   private final ClusterFeed feed;
@@ -58,7 +58,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
       KeaServerMonitor monitor,
       HeartbeatSender heartbeats,
       CoverageSender coverage,
-      LeaseRechecker rechecker,
+      LeaseCorrector corrector,
       KeaReconciler reconciler,
       GapTracker gaps,
       ClusterFeed feed,
@@ -69,7 +69,7 @@ final class HaMaintenanceLoop implements AutoCloseable {
     this.monitor = monitor;
     this.heartbeats = heartbeats;
     this.coverage = coverage;
-    this.rechecker = rechecker;
+    this.corrector = corrector;
     this.reconciler = reconciler;
     this.gaps = gaps;
     this.feed = feed;
@@ -145,7 +145,11 @@ final class HaMaintenanceLoop implements AutoCloseable {
     if (pollResult.active() != null) {
       heartbeats.sendIfDue(polls);
     }
-    rechecker.run(pollResult);
+    coverage.refreshLevel();
+    if (corrector.checkLevel()) {
+      requestReconciliation(); // finds the conflicts that the older level did not report
+    }
+    corrector.run(pollResult);
     if (polls && pollResult.incompleteReasons().isEmpty()) {
       coverage.confirm(pollTime);
     }

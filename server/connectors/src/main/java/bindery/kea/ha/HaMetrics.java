@@ -62,8 +62,7 @@ final class HaMetrics {
     rechecks =
         counter(
             "bindery_kea_rechecks",
-            "Leases queried individually from Kea because their updates may have arrived out of"
-                + " order or been rolled back.");
+            "Lookups of single leases in Kea, because the cluster may have a wrong version.");
     unreported =
         counter(
             "bindery_kea_unreported_leases",

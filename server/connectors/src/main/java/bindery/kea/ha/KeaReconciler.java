@@ -1,22 +1,19 @@
 package bindery.kea.ha;
 
 import bindery.base.Plural;
-import bindery.feeder.FeedStream;
 import bindery.feeder.OversizedClientMarker;
 import bindery.kea.InvalidClientException;
 import bindery.kea.KeaLease;
-import bindery.kea.LeaseJsonParser;
 import bindery.kea.MalformedLeaseException;
 import bindery.kea.ha.KeaServerPoller.PollResult;
-import bindery.model.LeaseKey;
+import bindery.v1.Conflict;
 import bindery.v1.EndSync;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,31 +28,26 @@ import org.slf4j.LoggerFactory;
  * Resyncs the cluster with Kea by reading all leases page by page and feeding the held ones as
  * copies, so that the sweep removes the others. A held lease is fed even if it seems to have
  * expired, because Kea's clock may be wrong. {@link KeaServerPoller} decides which servers are
- * read. Updates that arrive meanwhile count as part of the resync, and Kea keeps serving. Not
- * thread-safe.
+ * read. A copy that loses to a different stored lease becomes a conflict for {@link
+ * LeaseCorrector}. Updates that arrive meanwhile count as part of the resync, and Kea keeps
+ * serving. Not thread-safe.
  */
 final class KeaReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(KeaReconciler.class);
-  private static final int PAGES_MAX = 1_000_000;
   private static final int LOGGED_FAILURES_MAX = 20;
   private static final int MARKERS_MAX = 100_000;
 
-  private final Scheduler scheduler;
+  private final HaContext context;
   private final ClusterFeed feed;
   private final int pageLeases;
-  private final int endedMax;
-  private final InstantSource keaClock;
   private final KeaServerMonitor monitor;
-  private final ObjLongConsumer<Outcome> reporter;
-  private final ReorderDetector reorderDetector;
-  private final LeaseRollbackDetector rollbackDetector;
+  private final ConflictQueue conflicts;
+  private final LeaseCorrector corrector;
   private final UnreportedLeaseDetector unreported;
   private final UnsyncedServerTracker unsyncedServers;
-  private final StaleLeaseProbe staleProbe;
-  private final RecentGrantTracker recentGrants;
+  private final ObjLongConsumer<Outcome> reporter;
   private long longestLifetimeSeconds;
-  // Whether the leases of one server are all that the source has.
-  private boolean isOnlyServer;
+
   // Counted by the feed's thread as the acknowledgements arrive.
   private final AtomicLong updatedLeases = new AtomicLong();
 
@@ -63,30 +55,27 @@ final class KeaReconciler {
    * Creates a reconciler.
    *
    * @param pageLeases leases per request; Kea serves no clients while it reads a page
-   * @param endedMax the number of ended leases to buffer until all servers are read
+   * @param reporter receives each outcome, and how many leases were added or changed
    */
   KeaReconciler(
+      HaContext context,
       ClusterFeed feed,
       int pageLeases,
-      int endedMax,
-      InstantSource keaClock,
       KeaServerMonitor monitor,
-      ObjLongConsumer<Outcome> reporter,
-      LeaseTrackers trackers,
-      Scheduler scheduler) {
-    this.scheduler = scheduler;
+      ConflictQueue conflicts,
+      LeaseCorrector corrector,
+      UnreportedLeaseDetector unreported,
+      UnsyncedServerTracker unsyncedServers,
+      ObjLongConsumer<Outcome> reporter) {
+    this.context = context;
     this.feed = feed;
     this.pageLeases = pageLeases;
-    this.endedMax = endedMax;
-    this.keaClock = keaClock;
     this.monitor = monitor;
+    this.conflicts = conflicts;
+    this.corrector = corrector;
+    this.unreported = unreported;
+    this.unsyncedServers = unsyncedServers;
     this.reporter = reporter;
-    reorderDetector = trackers.reorderDetector();
-    rollbackDetector = trackers.rollbackDetector();
-    unreported = trackers.unreported();
-    unsyncedServers = trackers.unsyncedServers();
-    staleProbe = trackers.staleProbe();
-    recentGrants = trackers.recentGrants();
   }
 
   /** Counts the leases that could not be fed and logs the first few. */
@@ -106,8 +95,9 @@ final class KeaReconciler {
       }
     }
 
-    void recordRejects(String address, Exchange copy, DeliveryResult delivery) {
+    void recordRejects(KeaLease lease, Exchange copy, DeliveryResult delivery) {
       for (String reason : delivery.rejects().values()) {
+        String address = addressOf(lease);
         if (!delivery.overLimit().isEmpty() && markers.offer(OversizedClientMarker.marker(copy))) {
           skip(address, reason);
         } else {
@@ -123,6 +113,14 @@ final class KeaReconciler {
                 + " reconciliation with Kea removes no leases",
             subject,
             reason);
+      }
+    }
+
+    void addMalformed(String address, MalformedLeaseException cause) {
+      if (cause instanceof InvalidClientException) {
+        skip(address, String.valueOf(cause.getMessage()));
+      } else {
+        add(address, String.valueOf(cause.getMessage()));
       }
     }
 
@@ -167,49 +165,41 @@ final class KeaReconciler {
    *     the cluster
    */
   Outcome run(PollResult pollResult, boolean isAfterGap) throws InterruptedException {
-    long startNanos = scheduler.nanoTime();
+    long startNanos = context.scheduler().nanoTime();
     Failures failures = new Failures();
     List<String> serverSummaries = new ArrayList<>();
     List<String> incompleteReasons = pollResult.incompleteReasons();
     longestLifetimeSeconds = 0;
-    isOnlyServer = pollResult.toRead().size() == 1 && incompleteReasons.isEmpty();
     updatedLeases.set(0);
-    unreported.begin(keaClock.instant().getEpochSecond(), isAfterGap);
-    rollbackDetector.begin();
-    recentGrants.begin();
-    staleProbe.begin(pollResult.clockAheadSeconds(), scheduler.millis() / 1_000);
+    unreported.begin(keaNow(), isAfterGap);
     boolean isFinished = false;
     try {
       long generation = feed.awaitStream();
       put(generation, ClusterFeed.BEGIN_SYNC, failures);
-      EndedLeaseBuffer ended = new EndedLeaseBuffer(endedMax);
+      // A grant that the other feeder commits before the resync begins must be in the pages.
+      feed.awaitSyncItems(generation);
+      LeaseScan scan = new LeaseScan(pollResult.toRead(), pageLeases, failures::addMalformed);
+      Map<KeaServer, Long> activeLeases = feedAll(scan, pollResult, generation, failures);
       for (KeaServer kea : pollResult.toRead()) {
-        try {
-          boolean isNewServer = staleProbe.needsProbe(kea);
-          long result =
-              readPages(kea, lease -> feedLease(lease, isNewServer, generation, failures, ended));
-          serverSummaries.add(kea.uri() + ": " + Plural.of(result, "active lease"));
-        } catch (IOException e) {
+        IOException failure = scan.failures().get(kea);
+        if (failure == null) {
+          serverSummaries.add(
+              kea.uri() + ": " + Plural.of(activeLeases.getOrDefault(kea, 0L), "active lease"));
+        } else {
           LOG.warn(
               "event=kea_reconcile_broken {}; cannot read all leases of this Kea server, so"
                   + " this reconciliation removes no leases and will be retried",
-              e.getMessage());
-          incompleteReasons.add(String.valueOf(e.getMessage()));
+              failure.getMessage());
+          incompleteReasons.add(String.valueOf(failure.getMessage()));
         }
-      }
-      if (incompleteReasons.isEmpty() && serverSummaries.size() > 1) {
-        feedEndedLeases(pollResult.toRead(), ended, generation, incompleteReasons);
       }
       feed.awaitSyncItems(generation);
       for (Item marker : failures.markers) {
         put(generation, marker, failures);
       }
       feed.awaitSyncItems(generation);
-      if (incompleteReasons.isEmpty() && staleProbe.hasSuspects()) {
-        probeStaleLeases(pollResult.toRead(), generation, incompleteReasons);
-      }
-      if (incompleteReasons.isEmpty() && !isOnlyServer) {
-        feedBackdatedLeases(pollResult, generation, incompleteReasons);
+      if (incompleteReasons.isEmpty() && !pollResult.isStillComplete()) {
+        incompleteReasons.add("a Kea server that was stopped may have started");
       }
       boolean isIncomplete = !incompleteReasons.isEmpty() || failures.count() > 0;
       EndSync end = EndSync.newBuilder().setIncomplete(isIncomplete).build();
@@ -229,14 +219,10 @@ final class KeaReconciler {
       outcome = failures.count() > 0 ? Outcome.REFUSED : Outcome.WHOLE;
     }
     if (outcome == Outcome.WHOLE) {
-      reorderDetector.onReconciled();
-      rollbackDetector.onReconciled();
-      staleProbe.end(pollResult.toRead());
       unsyncedServers.setLongestLifetime(longestLifetimeSeconds);
-      recentGrants.end();
       unreported.end();
     }
-    long millis = (scheduler.nanoTime() - startNanos) / 1_000_000;
+    long millis = (context.scheduler().nanoTime() - startNanos) / 1_000_000;
     log(
         outcome,
         String.join("; ", serverSummaries),
@@ -282,247 +268,98 @@ final class KeaReconciler {
     }
   }
 
-  private interface LeaseVisitor {
-    /** Processes a lease and returns whether to count it as active. */
-    boolean visit(JsonNode lease) throws SyncAbortedException, InterruptedException;
+  private long keaNow() {
+    return context.keaClock().instant().getEpochSecond();
   }
 
-  private long readPages(KeaServer kea, LeaseVisitor visitor)
-      throws IOException, SyncAbortedException, InterruptedException {
-    long held = 0;
-    String from = KeaServer.FIRST_PAGE;
-    for (int page = 0; page < PAGES_MAX; page++) {
-      monitor.refreshClockIfDue();
-      List<JsonNode> leases = kea.fetchPage(from, pageLeases);
-      for (JsonNode lease : leases) {
-        held += visitor.visit(lease) ? 1 : 0;
-      }
-      if (leases.size() < pageLeases) {
-        return held;
-      }
-      String last = leases.get(leases.size() - 1).path("ip-address").asText("");
-      if (last.isEmpty() || last.equals(from)) {
-        throw new IOException(
-            kea.uri()
-                + ": cannot continue reading leases, because the page after "
-                + from
-                + " does not end with a new address");
-      }
-      from = last;
-    }
-    throw new IOException(
-        "%s: Kea returned more than %s pages of leases (increase --page, or kea-ha.page on a node)"
-            .formatted(kea.uri(), PAGES_MAX));
+  private static String addressOf(KeaLease lease) {
+    return lease.key().prefix().address().toString();
   }
 
-  private void feedEndedLeases(
-      List<KeaServer> servers,
-      EndedLeaseBuffer ended,
-      long generation,
-      List<String> incompleteReasons)
+  /** Feeds each address once, and returns the number of active leases on each server. */
+  private Map<KeaServer, Long> feedAll(
+      LeaseScan scan, PollResult poll, long generation, Failures failures)
       throws SyncAbortedException, InterruptedException {
-    if (!ended.hasOverflowed()) {
-      for (Item item : ended.items()) {
-        putEnd(generation, item);
-      }
-      return;
-    }
-    for (KeaServer kea : servers) {
-      try {
-        readPages(kea, lease -> feedIfEnded(lease, generation));
-      } catch (IOException e) {
-        incompleteReasons.add(String.valueOf(e.getMessage()));
-      }
-    }
-  }
-
-  private void probeStaleLeases(
-      List<KeaServer> servers, long generation, List<String> incompleteReasons)
-      throws SyncAbortedException, InterruptedException {
-    long now = keaClock.instant().getEpochSecond();
-    for (KeaServer kea : servers) {
-      try {
-        readPages(kea, this::recordSecondRead);
-      } catch (IOException e) {
-        incompleteReasons.add(String.valueOf(e.getMessage()));
-      }
-    }
-    for (Map.Entry<LeaseKey, Item> probe : staleProbe.secondProbes().entrySet()) {
-      feed.putSyncItem(
-          generation,
-          probe.getValue(),
-          result -> {
-            if (!result.stale().isEmpty()) {
-              // One server's clock may be ahead of the other's.
-              long cltt = probe.getValue().getExchange().getCltt();
-              rollbackDetector.recordStale(probe.getKey(), Math.max(now, cltt));
-            }
-          });
-    }
-    feed.awaitSyncItems(generation);
-  }
-
-  // No single server of a pair has the current state. Without it, the sweep would remove the lease.
-  private void feedBackdatedLeases(
-      PollResult pollResult, long generation, List<String> incompleteReasons)
-      throws SyncAbortedException, InterruptedException {
-    try {
-      for (LeaseKey key : rollbackDetector.rolledBackLeases()) {
-        KeaLease newest = LeaseRechecker.fetchNewest(pollResult, key);
-        if (newest != null && isActive(newest)) {
-          Exchange.Builder copy = newest.toExchange().toBuilder().setCopy(true).setCurrent(true);
-          feed.putSyncItem(generation, Item.newBuilder().setExchange(copy).build(), result -> {});
+    Map<KeaServer, Long> activeLeases = new HashMap<>();
+    boolean isComplete = poll.incompleteReasons().isEmpty();
+    long count = 0;
+    for (LeaseVersions versions = scan.next(); versions != null; versions = scan.next()) {
+      long now = keaNow();
+      versions
+          .byServer()
+          .forEach(
+              (kea, lease) -> activeLeases.merge(kea, lease.isActive(now) ? 1L : 0L, Long::sum));
+      isComplete &= scan.failures().isEmpty();
+      Optional<KeaLease> held = versions.held();
+      if (held.isPresent()) {
+        // The only server's state needs no lookups to overrule the cluster. Without corrections,
+        // the flag at least makes the cluster count a pair's differences.
+        boolean isCurrent = isComplete && (poll.toRead().size() == 1 || corrector.isUnsupported());
+        feedCopy(held.get(), isComplete, isCurrent, generation, failures);
+      } else if (versions.byServer().size() < poll.toRead().size()) {
+        for (KeaLease end : versions.ends().toList()) {
+          feedEnd(end, generation);
         }
       }
-    } catch (IOException | MalformedLeaseException e) {
-      incompleteReasons.add(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private boolean recordSecondRead(JsonNode lease) {
-    try {
-      KeaLease parsed = LeaseJsonParser.parse(lease);
-      if (isActive(parsed)) {
-        staleProbe.recordActive(parsed.toExchange());
-        rollbackDetector.recordFound(parsed.key(), parsed.cltt());
+      if (++count % pageLeases == 0) {
+        monitor.refreshClockIfDue();
+        corrector.makeRoom(poll);
       }
-    } catch (MalformedLeaseException e) {
-      // already logged in the first pass
-      LOG.debug(
-          "event=kea_lease_refused {}; skipping this malformed lease from Kea", e.getMessage());
     }
-    return false;
+    return activeLeases;
   }
 
-  private boolean feedIfEnded(JsonNode lease, long generation)
+  private void feedCopy(
+      KeaLease lease, boolean isComplete, boolean isCurrent, long generation, Failures failures)
       throws SyncAbortedException, InterruptedException {
+    longestLifetimeSeconds = Math.max(longestLifetimeSeconds, lease.valid());
+    // The cluster decides whether a lease has expired. But if it seems so, it must not replace a
+    // newer grant: an old lease file would then end all leases, without the sweep limit.
+    boolean isActive = lease.isActive(keaNow());
     try {
-      KeaLease parsed = LeaseJsonParser.parse(lease);
-      Optional<Item> end = EndedLeaseBuffer.toEndItem(parsed);
-      if (end.isPresent()) {
-        putEnd(generation, end.get());
-      }
-    } catch (MalformedLeaseException e) {
-      // already logged in the first pass
-      LOG.debug(
-          "event=kea_lease_refused {}; skipping this malformed lease from Kea", e.getMessage());
-    }
-    return false;
-  }
-
-  private void putEnd(long generation, Item end) throws SyncAbortedException, InterruptedException {
-    feed.putSyncItem(
-        generation,
-        end,
-        result -> {
-          if (result.isAllNew()) { // an end that the cluster refused changed nothing
-            rollbackDetector.recordEnd(end.getExchange());
-          }
-        });
-  }
-
-  private boolean isActive(KeaLease lease) {
-    return lease.isActive(keaClock.instant().getEpochSecond());
-  }
-
-  // Only held leases may be fed as copies; the resync removes the others. For a server that is
-  // read for the first time, also probe whether the cluster accepts its leases.
-  private boolean feedLease(
-      JsonNode lease,
-      boolean isNewServer,
-      long generation,
-      Failures failures,
-      EndedLeaseBuffer ended)
-      throws SyncAbortedException, InterruptedException {
-    String address = lease.path("ip-address").asText("a lease without ip-address");
-    try {
-      KeaLease parsed = LeaseJsonParser.parse(lease);
-      if (!parsed.isHeld()) {
-        ended.add(parsed);
-        return false;
-      }
-      longestLifetimeSeconds = Math.max(longestLifetimeSeconds, parsed.valid());
-      Exchange held = parsed.toExchange();
-      if (!isActive(parsed)) {
-        // The cluster decides whether it has expired. It must not replace a newer grant: an old
-        // lease file would then end all leases, without the sweep limit.
-        Item copy = Item.newBuilder().setExchange(held.toBuilder().setCopy(true)).build();
-        if (checkSize(copy, address, failures)) {
-          feed.putSyncItem(
-              generation, copy, result -> failures.recordRejects(address, held, result));
-        }
-        return false;
-      }
-      rollbackDetector.recordFound(parsed.key(), parsed.cltt());
-      if (rollbackDetector.isFromEndOfEarlierRun(parsed.cltt())) {
-        reorderDetector.requeue(held);
-      }
-      long now = keaClock.instant().getEpochSecond();
-      boolean isResentAsUpdate =
-          recentGrants.recordRead(parsed.key(), parsed.cltt(), now)
-              && unreported.hasUnreportedLeases();
-      boolean isCopy = !isResentAsUpdate && !reorderDetector.isUnresolved(held);
-      Item item =
-          Item.newBuilder()
-              .setExchange(held.toBuilder().setCopy(isCopy).setCurrent(isCopy && isOnlyServer))
+      Exchange copy =
+          lease.toExchange().toBuilder()
+              .setCopy(true)
+              .setCurrent(isCurrent && isActive)
+              .setReportConflicts(isActive)
               .build();
-      if (!checkSize(item, address, failures)) {
-        return false;
-      }
       feed.putSyncItem(
           generation,
-          item,
+          ClusterFeed.checkSize(Item.newBuilder().setExchange(copy).build()),
           result -> {
-            failures.recordRejects(address, held, result);
-            if (isCopy && result.isAllNew()) {
+            failures.recordRejects(lease, copy, result);
+            queueConflicts(result, isComplete ? Long.MAX_VALUE : lease.cltt());
+            if (isActive && result.isAllNew()) {
               updatedLeases.incrementAndGet();
-              unreported.recordNewLease(address, parsed.cltt());
-            }
-            // A lease from a clock that is ahead is followed by older ones once that is corrected.
-            boolean isAhead = LeaseRollbackDetector.isAhead(parsed.cltt());
-            if (isAhead && parsed.cltt() > now && result.isAllNew()) {
-              // The clock is already corrected, so this copy may have replaced a renewal.
-              rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
-              rollbackDetector.recheckIfAhead(parsed.key());
-            } else if (!item.getExchange().getCurrent() && (result.isAllNew() || isAhead)) {
-              rollbackDetector.recordCopy(parsed.key(), parsed.cltt());
-            }
-            if (isNewServer
-                && result.newerCltt() > 0
-                && rollbackDetector.recordStored(parsed.key(), result.newerCltt())) {
-              staleProbe.addSuspect(parsed.key(), held.getClient());
+              unreported.recordNewLease(addressOf(lease), lease.cltt());
             }
           });
-      if (isNewServer && staleProbe.isClockAhead()) {
-        staleProbe.addSuspect(parsed.key(), held.getClient());
-      } else if (isNewServer) {
-        feed.putSyncItem(
-            generation,
-            StaleLeaseProbe.seenItem(held, parsed.key()),
-            result -> {
-              if (!result.stale().isEmpty()) {
-                staleProbe.addSuspect(parsed.key(), held.getClient());
-              }
-            });
-      }
-      return true;
-    } catch (InvalidClientException e) {
-      failures.skip(address, String.valueOf(e.getMessage()));
-      return false;
     } catch (MalformedLeaseException e) {
-      failures.add(address, String.valueOf(e.getMessage()));
-      return false;
+      failures.addMalformed(addressOf(lease), e);
     }
   }
 
-  /** Returns whether the item can be sent, and otherwise records a failure. */
-  private static boolean checkSize(Item item, String address, Failures failures) {
-    int size = item.getSerializedSize();
-    if (size > FeedStream.ITEM_BYTES_MAX) {
-      failures.add(address, "the lease and its relay data are too large: " + size + " bytes");
-      return false;
+  // The sweep usually removes an ended lease. But if the scan returns the versions apart, the
+  // partner's older copy would keep it.
+  private void feedEnd(KeaLease end, long generation)
+      throws SyncAbortedException, InterruptedException {
+    try {
+      feed.putSyncItem(
+          generation,
+          LeaseCorrector.toCorrection(end.toRemoval(), 0),
+          result -> queueConflicts(result, end.cltt()));
+    } catch (MalformedLeaseException e) {
+      LOG.debug("event=kea_lease_refused {}; skipping this ended lease from Kea", e.getMessage());
     }
-    return true;
+  }
+
+  // A newer stored lease is left to a complete reconciliation and its sweep.
+  private void queueConflicts(DeliveryResult result, long newestCltt) {
+    for (Conflict conflict : result.conflicts()) {
+      if (conflict.getCltt() <= newestCltt) {
+        conflicts.add(conflict);
+      }
+    }
   }
 
   private void put(long generation, Item item, Failures failures)

@@ -46,7 +46,6 @@ final class KeaServerPoller {
   private static final String BACKUP = "backup";
   // Kea reports both its clock and its uptime in whole seconds.
   private static final long ROUNDING_SECONDS = 2;
-  private static final long SKEW_SECONDS_MIN = 5;
 
   private final Scheduler scheduler;
   private final List<KeaServer> servers;
@@ -76,8 +75,7 @@ final class KeaServerPoller {
    * @param changes events since the last poll that may have lost updates, which Kea queues in
    *     memory and sends only once
    * @param clocks the clocks of the servers in {@code toRead}
-   * @param clockAheadSeconds the most seconds that a server's clock is ahead of this host's; 0 if
-   *     negligible
+   * @param stopped the servers that refuse connections
    */
   record PollResult(
       @Nullable ActiveServer active,
@@ -86,7 +84,7 @@ final class KeaServerPoller {
       List<String> inactiveReasons,
       List<String> changes,
       List<KeaClock.Reading> clocks,
-      long clockAheadSeconds) {
+      List<KeaServer> stopped) {
     /** Returns the reasons why reading the servers may not find all leases; empty if it will. */
     List<String> incompleteReasons() {
       List<String> incompleteReasons = new ArrayList<>(unreachable.values());
@@ -97,8 +95,16 @@ final class KeaServerPoller {
       return incompleteReasons;
     }
 
+    /**
+     * Returns whether {@code toRead} has all leases, and no other server has started. May block.
+     */
+    boolean isStillComplete() {
+      return incompleteReasons().isEmpty()
+          && stopped.stream().allMatch(KeaServer::refusesConnections);
+    }
+
     static final PollResult NONE =
-        new PollResult(null, List.of(), Map.of(), List.of(), List.of(), List.of(), 0);
+        new PollResult(null, List.of(), Map.of(), List.of(), List.of(), List.of(), List.of());
   }
 
   private record ProbeResult(
@@ -221,10 +227,10 @@ final class KeaServerPoller {
                 + ", whose URL must be added to --kea (kea-ha.urls on a node)");
       }
     }
-    long clockAheadSeconds =
-        results.stream().mapToLong(KeaServerPoller::clockAheadSeconds).max().orElse(0);
+    List<KeaServer> stopped =
+        results.stream().filter(ProbeResult::refusesConnections).map(ProbeResult::server).toList();
     return new PollResult(
-        first, toRead, unreachable, inactiveReasons, changes, clocksOf(results), clockAheadSeconds);
+        first, toRead, unreachable, inactiveReasons, changes, clocksOf(results), stopped);
   }
 
   /** Reads only the clocks of these servers, and leaves other changes to the next poll. Blocks. */
@@ -246,13 +252,6 @@ final class KeaServerPoller {
 
   private static boolean isBackup(HaStatus status) {
     return status.states().stream().allMatch(BACKUP::equals);
-  }
-
-  private static long clockAheadSeconds(ProbeResult result) {
-    HaStatus status = result.status();
-    long clockAheadSeconds =
-        status == null ? 0 : status.clock().getEpochSecond() - result.receivedMillis() / 1_000;
-    return clockAheadSeconds < SKEW_SECONDS_MIN ? 0 : clockAheadSeconds;
   }
 
   // Empty until every configured server has reported its name.

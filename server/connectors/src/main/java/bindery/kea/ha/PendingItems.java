@@ -2,9 +2,13 @@ package bindery.kea.ha;
 
 import bindery.feeder.LostAckProbe;
 import bindery.feeder.OversizedClientMarker;
+import bindery.v1.Conflict;
+import bindery.v1.Exchange;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
+import bindery.v1.LeaseUpdate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +29,7 @@ final class PendingItems {
   private final Map<Integer, String> rejects = new HashMap<>();
   private final Set<Integer> stale = new HashSet<>();
   private final Set<Integer> overLimit = new HashSet<>();
-  private long newerCltt;
+  private final List<Conflict> conflicts = new ArrayList<>();
   private boolean isSeenBefore;
 
   PendingItems(List<Item> items, long firstSequence, long lastSequence, boolean isSyncItem) {
@@ -60,15 +64,31 @@ final class PendingItems {
       }
     } else if (result.getOutcome() == Outcome.STALE) {
       stale.add(index);
-      newerCltt = Math.max(newerCltt, result.getNewerCltt());
     } else if (result.getOutcome() == Outcome.SEEN_BEFORE) {
       isSeenBefore = true;
+      assumeConflicts(items.get(index).getExchange());
+    }
+    conflicts.addAll(result.getConflictsList());
+  }
+
+  // The real conflicts were in the lost acknowledgement. A correction with version 0 gets them
+  // again.
+  private void assumeConflicts(Exchange exchange) {
+    for (LeaseUpdate lease : exchange.getLeasesList()) {
+      conflicts.add(
+          Conflict.newBuilder()
+              .setKind(lease.getKind())
+              .setAddress(lease.getAddress())
+              .setPrefixLength(lease.getPrefixLength())
+              .setClient(exchange.getClient())
+              .setCltt(exchange.getCltt())
+              .build());
     }
   }
 
   void completeAsCommitted() {
     delivery.complete(
-        new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit, newerCltt));
+        new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit, conflicts));
   }
 
   /** Returns a probe for a resync item whose acknowledgement was lost, if one is needed. */

@@ -47,6 +47,8 @@ final class UnreportedLeaseDetector {
 
   @GuardedBy("this") private Duration startupInterval = SHORT_INTERVAL;
 
+  @GuardedBy("this") private boolean isSuspected;
+
   UnreportedLeaseDetector(LongSupplier nanoClock, Duration configuredInterval, HaMetrics metrics) {
     this.nanoClock = nanoClock;
     this.configuredInterval = configuredInterval;
@@ -106,13 +108,18 @@ final class UnreportedLeaseDetector {
     startupInterval = Backoff.longer(startupInterval, configuredInterval);
   }
 
+  /** Sets whether a check of Kea shows that updates do not arrive, before a lease proves it. */
+  synchronized void setSuspected(boolean suspected) {
+    isSuspected = suspected;
+  }
+
   synchronized boolean hasUnreportedLeases() {
     return lastDetectedNanos != null;
   }
 
   synchronized Duration interval() {
     Duration interval =
-        lastDetectedNanos != null
+        lastDetectedNanos != null || isSuspected
             ? SHORT_INTERVAL
             : lastReportNanos == null ? startupInterval : configuredInterval;
     return interval.compareTo(configuredInterval) < 0 ? interval : configuredInterval;

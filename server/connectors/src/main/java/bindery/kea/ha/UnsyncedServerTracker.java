@@ -100,6 +100,13 @@ final class UnsyncedServerTracker {
         seconds == 0 ? DhcpTime.INFINITY : Math.max(seconds, LIFETIME_SECONDS_MIN);
   }
 
+  /** Returns whether a server may have served alone since a time, in seconds since 1970. */
+  boolean hasAnyServedAloneSince(long time) {
+    // The file lags by up to one interval, and the second allows for a server's clock being ahead.
+    return lastServedAlone.values().stream()
+        .anyMatch(served -> served + 2 * WRITE_INTERVAL_SECONDS >= time);
+  }
+
   private void write(long now) {
     writtenAt = now;
     StringBuilder lines = new StringBuilder();

@@ -43,7 +43,7 @@ final class HaCommitWaitTest {
 
   // The first reconciliation follows the first reading of the configuration.
   private void connect(CommitWait option) throws IOException {
-    fixture.connect(kea.uri(), option, new TrackingLimits(99, 99, 99, 99, 99, 99, 99, WINDOW));
+    fixture.connect(kea.uri(), option, new TrackingLimits(99, WINDOW));
     fixture.awaitNoGap();
   }
 
@@ -120,27 +120,6 @@ final class HaCommitWaitTest {
             });
 
     await().untilAsserted(() -> assertThat(cluster.activeLeases()).hasSize(granted.get()));
-  }
-
-  @Test
-  void restart_updateLostInTheSecondOfACommittedOne_isSentAsAnUpdate() throws IOException {
-    connect(CommitWait.NEVER);
-    ObjectNode lease = lease(1);
-    grant(lease);
-    await().until(() -> fixture.leaseCount("committed") == 1);
-    fixture.disconnect();
-    // Kea changes the lease within the same second, and the feeder is gone before the commit.
-    kea.leases.put(FakeKeaHaServer.address(1), lease.deepCopy().put("hostname", "changed"));
-
-    connect(CommitWait.NEVER);
-
-    await()
-        .untilAsserted(
-            () ->
-                assertThat(cluster.items())
-                    .filteredOn(item -> item.hasExchange() && !item.getExchange().getCopy())
-                    .anyMatch(
-                        item -> item.getExchange().getLeases(0).getHostname().equals("changed")));
   }
 
   @ParameterizedTest

@@ -67,11 +67,6 @@ final class HaConnectorFixture implements AutoCloseable {
     connect(options(directory, keaUrls, reconcileEvery, credentials), TrackingLimits.DEFAULT);
   }
 
-  /** Starts a connector with the given memory limits. */
-  void connect(List<URI> keaUrls, TrackingLimits limits) throws IOException {
-    connect(options(directory, keaUrls, LONG_INTERVAL, Optional.empty()), limits);
-  }
-
   void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits) throws IOException {
     connect(
         options(directory, List.of(keaUrl), LONG_INTERVAL, Optional.empty(), commitWait), limits);

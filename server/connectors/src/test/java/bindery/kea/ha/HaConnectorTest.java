@@ -310,10 +310,10 @@ class HaConnectorTest {
   void updates_sameSecondOnTwoConnections_triggerRecheck() throws Exception {
     connectAndReconcile();
     ObjectNode lease = FakeKeaHaServer.lease(9);
+    kea.leases.put(FakeKeaHaServer.address(9), lease);
     fixture.post("", HaConnectorFixture.bulkApply(List.of(), List.of(lease)));
     // arrived out of order: Kea holds the lease
     fixture.post("", HaConnectorFixture.bulkApply(List.of(lease), List.of()));
-    kea.leases.put(FakeKeaHaServer.address(9), lease);
     await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
   }
 

@@ -5,20 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.v1.Alive;
 import bindery.v1.EndSync;
-import bindery.v1.Item;
-import bindery.v1.LeaseUpdate.Operation;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HA connector with a Kea pair that goes through partitions, failures and restarts. */
 class HaPairTest extends HaPairTestBase {
@@ -118,29 +112,6 @@ class HaPairTest extends HaPairTestBase {
         .contains("bindery_kea_unreported_leases");
   }
 
-  // The client may have moved to another relay later in that second.
-  @Test
-  void lease_unreportedAndReadJustAfterGrant_isResentAsUpdate() throws Exception {
-    // always recent
-    addLease(first, lease(200, 0).put("cltt", Instant.now().getEpochSecond() + 3_600));
-    addLease(first, lease(201, 100));
-    leases_grantedWithoutUpdates_areFlaggedAsUnreported();
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> sentAsUpdates().contains(200));
-    assertThat(sentAsUpdates()).doesNotContain(201);
-  }
-
-  // Returns the numbers of the leases sent as updates.
-  private Set<Integer> sentAsUpdates() {
-    return cluster.items().stream()
-        .filter(Item::hasExchange)
-        .map(Item::getExchange)
-        .filter(
-            exchange ->
-                !exchange.getCopy() && exchange.getLeases(0).getOperation() == Operation.PUT)
-        .map(exchange -> exchange.getLeases(0).getAddress().byteAt(15) & 0xff)
-        .collect(Collectors.toSet());
-  }
-
   @Test
   void server_thatRefusesConnections_isNotServing() throws Exception {
     first.addLease(1);
@@ -196,9 +167,8 @@ class HaPairTest extends HaPairTestBase {
     assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2);
   }
 
-  @ParameterizedTest(name = "{0} are kept until all are read")
-  @ValueSource(ints = {200_000, 1})
-  void lease_activeOnOneAndEndedOnOther_isEndedInAnyOrder(int ended) throws Exception {
+  @Test
+  void lease_activeOnOneAndEndedOnOther_isEndedInAnyOrder() throws Exception {
     for (int number = 1; number <= 4; number++) {
       addLease(number % 2 == 0 ? first : second, lease(number, 100));
       int state = number <= 2 ? 3 : 2; // Kea 2 reclaims a released lease
@@ -213,10 +183,7 @@ class HaPairTest extends HaPairTestBase {
     // Granted again after it ended.
     addLease(first, lease(6, 100).put("state", 3).put("valid-lft", 0));
     addLease(second, lease(6, 50));
-    fixture.connect(
-        List.of(first.uri(), second.uri()),
-        new TrackingLimits(10, 10, ended, 10, 10, 10, 10, 1_000));
-    fixture.awaitNoGap();
+    connectAndReconcile();
     assertThat(cluster.activeLeases()).containsExactly(6);
   }
 

@@ -1,20 +1,19 @@
 package bindery.store.apply;
 
 import bindery.log.v1.Feeder;
-import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.ResyncDifferences;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
 import bindery.store.model.ServerClock;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,26 +55,33 @@ final class CurrentStateRule {
     return feeder.getDifferencesOrBuilder().getCount();
   }
 
-  /** Reconsiders a put or end of a current exchange that has lost by its CLT. */
-  void reconsider(LeaseDecision decision, DecodedExchange exchange) {
+  /** Reconsiders a put or end that has lost by its CLT. */
+  void reconsider(LeaseDecision decision, DecodedExchange exchange, LevelRules rules) {
+    boolean reportsConflicts = exchange.reportsConflicts() && rules.acceptsCorrections();
+    if (!exchange.isCurrent() && !(reportsConflicts && exchange.copy())) {
+      return;
+    }
     long until = differsUntil(decision, exchange);
     if (until <= time.second() + ServerClock.secondsAhead(feeder)) {
       return;
     }
-    List<LeaseRecord> rivals =
-        Stream.concat(
-                Stream.ofNullable(decision.existing),
-                decision.replaced.stream().map(LeaseDecision.Replaced::lease))
-            .toList();
+    List<LeaseRecord> rivals = decision.rivals();
     // Unlike a journal's row, a copy can be overtaken by an update between its reading and sending.
     boolean isChangedInResync =
         !feeder.getSyncOpen()
             || rivals.stream().anyMatch(this::isFromThisResync)
             || isFromThisResync(decision.tombstone);
-    if (mayOverrule(rivals, decision.tombstone) && !(exchange.copy() && isChangedInResync)) {
+    boolean isOvertaken =
+        exchange.copy()
+            ? isChangedInResync
+            : rules.keepsUpdatesDuringResync() && isChangedByOtherFeeder(decision);
+    boolean isOwn = isFromThisSource(decision);
+    if (exchange.isCurrent() && isOwn && mayOverrule() && !isOvertaken) {
       decision.applies = true;
       decision.overrules = true;
-    } else if (!isChangedInResync && hasPropagated(rivals, decision.tombstone)) {
+    } else if (!(reportsConflicts && isOwn)
+        && !isChangedInResync
+        && hasPropagated(rivals, decision.tombstone)) {
       ResyncDifferences.Builder differences = feeder.getDifferencesBuilder();
       differences
           .setCount(differences.getCount() + 1)
@@ -88,7 +94,7 @@ final class CurrentStateRule {
   }
 
   /** Returns until when the stored state would give other answers; 0 if it equals the update. */
-  private static long differsUntil(LeaseDecision decision, DecodedExchange exchange) {
+  static long differsUntil(LeaseDecision decision, DecodedExchange exchange) {
     DecodedLease update = decision.update;
     LeaseRecord stored = decision.existing;
     long storedEnd = stored == null ? 0 : stored.validEnd();
@@ -106,18 +112,36 @@ final class CurrentStateRule {
     return isEqual ? 0 : Math.max(end, storedEnd);
   }
 
-  private boolean mayOverrule(List<LeaseRecord> rivals, @Nullable Tombstone tombstone) {
-    boolean isOwnEnd = tombstone == null || tombstone.omittedBy() != null;
-    for (FeederOrBuilder other : source.getFeedersOrBuilderList()) {
-      if (other.hasCoverage() && other.getId() != feeder.getId()) {
-        return false;
-      }
-      isOwnEnd |= tombstone != null && tombstone.feeder() == other.getId();
-    }
+  private boolean mayOverrule() {
     // An import without a resync may be any old file.
     return (feeder.hasCoverage() || feeder.getSyncOpen())
-        && isOwnEnd
-        && rivals.stream().allMatch(lease -> lease.onlySource() == source.getId());
+        && source.getFeedersOrBuilderList().stream()
+            .noneMatch(other -> other.hasCoverage() && other.getId() != feeder.getId());
+  }
+
+  /** Returns false if another source holds the stored lease, or has reported its end. */
+  boolean isFromThisSource(LeaseDecision decision) {
+    Tombstone tombstone = decision.tombstone;
+    boolean isOwnEnd =
+        tombstone == null
+            || tombstone.omittedBy() != null
+            || source.getFeedersOrBuilderList().stream()
+                .anyMatch(each -> each.getId() == tombstone.feeder());
+    return isOwnEnd
+        && decision.rivals().stream().allMatch(lease -> lease.onlySource() == source.getId());
+  }
+
+  private boolean isChangedByOtherFeeder(LeaseDecision decision) {
+    Tombstone tombstone = decision.tombstone;
+    boolean isEnded =
+        tombstone != null
+            && tombstone.omittedBy() == null
+            && tombstone.feeder() != feeder.getId()
+            && isFromThisResync(tombstone);
+    return feeder.getSyncOpen()
+        && (isEnded
+            || decision.rivals().stream()
+                .anyMatch(lease -> lease.feeder() != feeder.getId() && isFromThisResync(lease)));
   }
 
   private boolean isFromThisResync(LeaseRecord lease) {

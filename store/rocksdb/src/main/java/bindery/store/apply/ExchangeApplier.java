@@ -82,7 +82,7 @@ final class ExchangeApplier {
     this.now = now;
   }
 
-  /** Applies an exchange, and returns null if it was accepted in full. */
+  /** Applies an exchange, and returns null if it was accepted in full and has no conflicts. */
   ItemResult.@Nullable Builder apply(
       ExchangePrefetcher prefetcher, int item, ItemOrigin origin, CurrentStateRule current) {
     try {
@@ -120,8 +120,8 @@ final class ExchangeApplier {
     resolveConflicts(exchange, decisions, resolver);
     Consumer<LeaseDecision> reconsider =
         decision -> {
-          if (!decision.applies && exchange.isCurrent() && rules.followsServerOrder()) {
-            current.reconsider(decision, exchange);
+          if (!decision.applies && rules.followsServerOrder()) {
+            current.reconsider(decision, exchange, rules);
           }
         };
     for (LeaseDecision decision : decisions) {
@@ -134,10 +134,14 @@ final class ExchangeApplier {
     if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
       ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
     }
+    CorrectionRule corrections = new CorrectionRule(overlay, exchange, resolver, current);
+    corrections.check(decisions, sizeCheck);
     chooseBindings(exchange, decisions, sizeCheck);
     sizeCheck.check(exchange, decisions);
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
-    return applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
+    ItemResult.Builder result =
+        applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
+    return corrections.addConflicts(result, decisions, marker);
   }
 
   private ItemResult.@Nullable Builder applyWithoutLeases(

@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import bindery.log.v1.Lease.Operation;
 import bindery.store.history.ClientLine;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
@@ -34,6 +35,9 @@ final class LeaseDecision {
   /** True if the update applies only because it is the server's current state. */
   boolean overrules;
 
+  /** True if the stored version decides whether the update applies; see {@link CorrectionRule}. */
+  boolean isCorrection;
+
   boolean createsBinding;
 
   LeaseDecision(DecodedLease update) {
@@ -46,7 +50,10 @@ final class LeaseDecision {
    * no journal.
    */
   long rank(DecodedExchange exchange) {
-    if (!overrules || exchange.copy()) {
+    if (isCorrection && existing != null && update.operation() == Operation.END) {
+      return Math.max(exchange.cltt(), existing.cltt()); // a copy of the ended lease must lose
+    }
+    if (!overrules || exchange.copy() || isCorrection) {
       return exchange.cltt();
     }
     long rank = exchange.cltt();
@@ -56,6 +63,11 @@ final class LeaseDecision {
     return Math.max(
         rank,
         existing != null ? existing.cltt() + 1 : tombstone != null ? tombstone.cltt() + 1 : 0);
+  }
+
+  /** Returns the stored leases that a put would replace. */
+  List<LeaseRecord> rivals() {
+    return existing != null ? List.of(existing) : replaced.stream().map(Replaced::lease).toList();
   }
 
   record Replaced(BindingRecord holder, LeaseRecord lease) {}

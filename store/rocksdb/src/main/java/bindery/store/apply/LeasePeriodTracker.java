@@ -148,8 +148,14 @@ final class LeasePeriodTracker {
   }
 
   // A change that only a resync finds was missed in spite of the feeder's confirmations.
+  // So was one that needs a correction.
   private long earliestChange(long lastKnown) {
-    return feeder.isLive() ? Math.max(lastKnown, feeder.coveredUntil() - 1) : lastKnown;
+    boolean isCorrection =
+        overlay.rules().acceptsCorrections()
+            && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
+    return feeder.isLive() && !isCorrection
+        ? Math.max(lastKnown, feeder.coveredUntil() - 1)
+        : lastKnown;
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.
@@ -218,7 +224,10 @@ final class LeasePeriodTracker {
     if (update.operation() == Operation.PUT && overlay.rules().recordsContradictions()) {
       recordContradiction(decision, source);
     }
-    if (!feeder.isLive() || exchange.copy() || update.operation() == Operation.SEEN) {
+    if (!feeder.isLive()
+        || exchange.copy()
+        || decision.isCorrection
+        || update.operation() == Operation.SEEN) {
       return;
     }
     LeaseRecord existing = decision.existing;

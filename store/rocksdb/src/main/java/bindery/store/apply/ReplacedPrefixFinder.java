@@ -46,7 +46,8 @@ final class ReplacedPrefixFinder {
     }
   }
 
-  private static List<LeaseDecision.Replaced> otherLengths(
+  /** Returns the source's stored prefixes that have this address and another length. */
+  static List<LeaseDecision.Replaced> otherLengths(
       LeaseKey put, int source, Overlay overlay, ExchangeSizeCheck sizeCheck)
       throws RejectedItemException {
     List<LeaseDecision.Replaced> found = new ArrayList<>(0);

@@ -139,7 +139,9 @@ public final class UnchangedDetector {
           long before = overlay.modifications() + samples + current.differences();
           ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
           if (before == overlay.modifications() + samples + current.differences()
-              && (outcome == null || outcome.getOutcome() == ItemResult.Outcome.STALE)) {
+              && (outcome == null
+                  || (outcome.getOutcome() == ItemResult.Outcome.STALE
+                      && outcome.getConflictsCount() == 0))) {
             result.set(
                 next, unchanged(outcome == null ? ItemResult.getDefaultInstance() : outcome));
           }

@@ -143,6 +143,16 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
+  /** A feeder can ask for conflicts, and correct a lease whose stored version is unchanged. */
+  public boolean acceptsCorrections() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** A server's current state never replaces what another feeder has written during the resync. */
+  public boolean keepsUpdatesDuringResync() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
   /** A copy of an older grant that has expired does not protect the stored lease from the sweep. */
   public boolean sweepsDespiteExpiredCopy() {
     return level >= LEVEL_OF_DOUBT;

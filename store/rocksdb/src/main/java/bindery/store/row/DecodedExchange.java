@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -50,6 +51,7 @@ public record DecodedExchange(
     boolean relaysUnknown,
     boolean hasOneLeasePerAddress,
     boolean isCurrent,
+    boolean reportsConflicts,
     List<DecodedLease> leases) {
 
   private static final int OPTION_DATA_MAX = 0xffff;
@@ -72,7 +74,8 @@ public record DecodedExchange(
       long poolId,
       String hostname,
       boolean isRegistered,
-      long endedAt) {
+      long endedAt,
+      OptionalLong expectedVersion) {
     public boolean isDecline() {
       return operation == Lease.Operation.END && reason == Lease.EndReason.DECLINED;
     }
@@ -174,6 +177,7 @@ public record DecodedExchange(
         message.getRelaysUnknown() && !message.getRelayed(),
         message.getOneLeasePerAddress(),
         message.getCurrent(),
+        message.getReportConflicts(),
         leases);
   }
 
@@ -206,7 +210,10 @@ public record DecodedExchange(
         lease.getPoolId(),
         lease.getHostname(),
         lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS,
-        lease.getEndedAt() == 0 ? 0 : DhcpTime.ofUnixSeconds(lease.getEndedAt()));
+        lease.getEndedAt() == 0 ? 0 : DhcpTime.ofUnixSeconds(lease.getEndedAt()),
+        lease.hasExpectedVersion()
+            ? OptionalLong.of(lease.getExpectedVersion())
+            : OptionalLong.empty());
   }
 
   private static Bytes bytes(ByteString value) {

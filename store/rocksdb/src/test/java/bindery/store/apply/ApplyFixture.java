@@ -322,6 +322,13 @@ public final class ApplyFixture implements AutoCloseable {
     }
   }
 
+  /** Returns the binding that has this lease, even if it has expired. */
+  public Optional<BindingRecord> bindingOf(LeaseKey lease) {
+    try (StoreView view = store.view()) {
+      return leaseRow(view, lease).map(LeaseOwnerRow::owner).flatMap(key -> binding(view, key));
+    }
+  }
+
   static Optional<BindingRecord> binding(StoreView view, BindingKey key) {
     PinnedSnapshot pinned = view.pin();
     try {

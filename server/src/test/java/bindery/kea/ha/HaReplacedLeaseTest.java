@@ -1,0 +1,55 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests prefixes that Kea deletes without an update, because a reservation has changed. */
+final class HaReplacedLeaseTest extends SimulatedPairTestBase {
+
+  HaReplacedLeaseTest(@TempDir Path directory) {
+    super(directory);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldCopyOfThePartner_doesNotKeepOrRestoreTheLease(boolean isReported) {
+    grant(lease(1, 100));
+    SimulatedLease reserved = lease(2, 0).withClient(1);
+    first.leases.remove(1);
+    bothHold(reserved);
+    if (isReported) {
+      report(reserved);
+    } else {
+      simulation.reconcile(0);
+    }
+    assertLeases(reserved);
+    simulation.startFeeder(1, true);
+    assertLeases(reserved);
+    assertThat(simulation.trace()).containsOnlyOnce("sets 1 to Simulated");
+  }
+
+  @Test
+  void clientWithTwoPrefixes_keepsBoth() {
+    SimulatedLease older = lease(1, 100);
+    SimulatedLease newer = lease(2, 0).withClient(1);
+    grant(older);
+    grant(newer);
+    assertLeases(older, newer);
+  }
+
+  @Test
+  void grantsOfPartitionedServers_areBothKept() {
+    simulation.servers.forEach(kea -> kea.unsentUpdates++);
+    SimulatedLease older = lease(1, 10);
+    SimulatedLease newer = lease(2, 0).withClient(1);
+    second.put(older);
+    bothHold(newer);
+    simulation.reconcile(0);
+    assertLeases(older, newer);
+  }
+}

@@ -1,0 +1,183 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Group;
+import bindery.v1.Item;
+import bindery.v1.ItemResult;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Runs one life of a feeder process: the real {@link HaEngine}, with a model of its feed stream.
+ * Items and their acknowledgements are delayed but stay in order, and a crash loses those in
+ * flight.
+ */
+final class SimulatedFeeder implements ClusterFeed {
+  private static final Duration WAIT = Duration.ofMillis(20);
+
+  private final HaSimulation simulation;
+  private final VirtualScheduler time;
+  private final HaContext context;
+  private final HaEngine engine;
+  private final Group session;
+  private long nextSequence = 1;
+  private long lastCommitMillis;
+  private int inFlight;
+  private int completeReconciliations;
+  private boolean isKilled;
+
+  SimulatedFeeder(HaSimulation simulation, HaOptions options, List<KeaServer> servers)
+      throws IOException {
+    this.simulation = simulation;
+    time = simulation.time;
+    context = HaContext.open(options, new PrometheusRegistry(), time);
+    session = simulation.cluster.open(options.feeder());
+    engine =
+        HaEngine.create(
+            options,
+            simulation.limits,
+            context,
+            servers,
+            this,
+            simulation.cluster::status,
+            (outcome, updated) ->
+                completeReconciliations += outcome == KeaReconciler.Outcome.WHOLE ? 1 : 0,
+            () -> true);
+    var unused = trySend(BEGIN_SYNC);
+    context.gaps().openAtStart();
+    time.schedule(0, this::tick);
+  }
+
+  private void tick() {
+    try {
+      checkAlive();
+      engine.loop().tick();
+      time.schedule(500, this::tick);
+    } catch (InterruptedException e) {
+      assertThat(isKilled).isTrue();
+    }
+  }
+
+  private void checkAlive() throws InterruptedException {
+    if (isKilled) {
+      throw new InterruptedException();
+    }
+  }
+
+  void kill() {
+    isKilled = true;
+    context.gaps().close();
+  }
+
+  HaEngine engine() {
+    return engine;
+  }
+
+  boolean hasGap() {
+    return context.gaps().currentGap().isPresent();
+  }
+
+  int completeReconciliations() {
+    return completeReconciliations;
+  }
+
+  /** Receives one request from Kea, with updated or with deleted leases. */
+  void receive(boolean isDeletion, SimulatedLease... leases) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("command", "lease6-bulk-apply");
+    request
+        .putObject("arguments")
+        .putArray(isDeletion ? "deleted-leases" : "leases")
+        .addAll(Stream.of(leases).map(SimulatedLease::toJson).toList());
+    if (!isKilled) {
+      assertThat(engine.commands().handle(request).join()).startsWith("{\"result\":0");
+    }
+  }
+
+  private CompletableFuture<DeliveryResult> send(List<Item> items, boolean isFromKea) {
+    PendingItems entry =
+        new PendingItems(items, nextSequence, nextSequence + items.size() - 1, !isFromKea);
+    Group.Builder group =
+        session.toBuilder()
+            .setFirstSequence(nextSequence)
+            .setSourceClockMillis(context.keaClock().knownMillis());
+    nextSequence += items.size();
+    inFlight++;
+    lastCommitMillis = Math.max(lastCommitMillis, time.millis() + simulation.commitDelayMillis());
+    time.schedule(
+        lastCommitMillis - time.millis(),
+        () -> {
+          if (!isKilled) {
+            List<ItemResult> results = simulation.commit(group, items, isFromKea);
+            time.schedule(WAIT.toMillis(), () -> acknowledge(entry, results));
+          }
+        });
+    return entry.delivery;
+  }
+
+  private void acknowledge(PendingItems entry, List<ItemResult> results) {
+    inFlight--;
+    PendingItems.assignResults(List.of(entry), results);
+    entry.completeAsCommitted();
+  }
+
+  private boolean isFull() {
+    return inFlight >= simulation.limits.queued();
+  }
+
+  @Override
+  public boolean trySend(Item item) {
+    return !isFull() && !send(List.of(item), false).isDone();
+  }
+
+  @Override
+  public CompletableFuture<DeliveryResult> submit(List<Item> items) {
+    if (isFull()) {
+      context.gaps().open("the feed is full");
+      return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
+    }
+    return send(items, true);
+  }
+
+  @Override
+  public CompletableFuture<DeliveryResult> limitWait(CompletableFuture<DeliveryResult> delivery) {
+    return delivery;
+  }
+
+  @Override
+  public boolean isLagging() {
+    return false;
+  }
+
+  @Override
+  public long awaitStream() {
+    return session.getSession();
+  }
+
+  @Override
+  public void putSyncItem(long generation, Item item, Consumer<DeliveryResult> onResult)
+      throws InterruptedException {
+    waitWhile(this::isFull);
+    var unused = send(List.of(item), false).thenAccept(onResult);
+  }
+
+  @Override
+  public void awaitSyncItems(long generation) throws InterruptedException {
+    waitWhile(() -> inFlight > 0);
+  }
+
+  private void waitWhile(BooleanSupplier condition) throws InterruptedException {
+    while (!isKilled && condition.getAsBoolean()) {
+      time.sleep(WAIT);
+    }
+    checkAlive();
+  }
+}

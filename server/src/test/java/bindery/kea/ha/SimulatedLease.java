@@ -1,0 +1,88 @@
+package bindery.kea.ha;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HexFormat;
+
+/**
+ * Describes one version of a delegated prefix in the simulation. All leases have the same IAID.
+ *
+ * @param number selects the prefix; 1..255
+ * @param cltt seconds since 1970
+ * @param line selects the remote-ID
+ */
+record SimulatedLease(int number, int client, long cltt, int line, State state) {
+  static final int LIFETIME_SECONDS = 86_400;
+
+  enum State {
+    HELD(0),
+    DECLINED(1),
+    RECLAIMED(2),
+    RELEASED(3);
+
+    private final int code;
+
+    State(int code) {
+      this.code = code;
+    }
+  }
+
+  static LeaseKey key(int number) {
+    return LeaseKey.ofPrefix(Ipv6Prefix.parse("3fff:" + Integer.toHexString(number) + "::/56"));
+  }
+
+  static int numberOf(Ipv6Address address) {
+    return address.toArray()[3] & 0xff;
+  }
+
+  boolean isHeld() {
+    return state == State.HELD;
+  }
+
+  SimulatedLease withState(State changed) {
+    return new SimulatedLease(number, client, cltt, line, changed);
+  }
+
+  SimulatedLease withClient(int changed) {
+    return new SimulatedLease(number, changed, cltt, line, state);
+  }
+
+  SimulatedLease withLine(int changed) {
+    return new SimulatedLease(number, client, cltt, changed, state);
+  }
+
+  JsonNode toJson() {
+    HexFormat hex = HexFormat.of();
+    int lifetime = state == State.RELEASED ? 0 : LIFETIME_SECONDS;
+    ObjectNode json =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("ip-address", key(number).prefix().address().toString())
+            .put("type", "IA_PD")
+            .put("prefix-len", 56)
+            .put("iaid", 1)
+            .put(
+                "duid",
+                state == State.DECLINED
+                    ? "00:00:00"
+                    : "00:03:00:01:02:00:00:00:00:" + hex.toHexDigits((byte) client))
+            .put("subnet-id", 1)
+            .put("cltt", cltt)
+            .put("preferred-lft", lifetime)
+            .put("valid-lft", lifetime)
+            .put("state", state.code);
+    json.putObject("user-context")
+        .putObject("ISC")
+        .putArray("relay-info")
+        .addObject()
+        .put("hop", 0)
+        .put("link", "2001:db8::1")
+        .put("peer", "fe80::1")
+        .put("options", "0x0025000500007ED9" + hex.toHexDigits((byte) line));
+    return json;
+  }
+}

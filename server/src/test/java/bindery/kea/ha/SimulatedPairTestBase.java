@@ -1,0 +1,76 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.store.model.LevelRules;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+
+/** Sets up a simulated Kea pair with two feeders that have reconciled, for scripted scenarios. */
+abstract class SimulatedPairTestBase {
+  final HaSimulation simulation;
+  final SimulatedKea first;
+  final SimulatedKea second;
+
+  SimulatedPairTestBase(Path directory, int level, TrackingLimits limits) {
+    simulation =
+        new HaSimulation(
+            new SimulatedCluster(directory.resolve("store"), level),
+            directory,
+            new Random(1),
+            limits,
+            2);
+    first = simulation.servers.get(0);
+    second = simulation.servers.get(1);
+    simulation.startFeeder(0, false);
+    simulation.startFeeder(1, false);
+    simulation.pass(20);
+  }
+
+  SimulatedPairTestBase(Path directory) {
+    this(directory, LevelRules.LEVEL_OF_DOUBT, TrackingLimits.DEFAULT);
+  }
+
+  @AfterEach
+  void close() {
+    simulation.cluster.close();
+  }
+
+  /** Returns a held lease whose client has the same number. */
+  SimulatedLease lease(int number, long ageSeconds) {
+    return new SimulatedLease(
+        number,
+        number,
+        simulation.time.instant().getEpochSecond() - ageSeconds,
+        1,
+        SimulatedLease.State.HELD);
+  }
+
+  void bothHold(SimulatedLease... leases) {
+    first.put(leases);
+    second.put(leases);
+  }
+
+  /** Sends an update to the first feeder, without changing a server. */
+  void report(SimulatedLease... leases) {
+    simulation.feeder(0).receive(false, leases);
+  }
+
+  void reportDeleted(SimulatedLease... leases) {
+    simulation.feeder(0).receive(true, leases);
+  }
+
+  /** Grants leases without any fault, and waits for the commit. */
+  void grant(SimulatedLease... leases) {
+    bothHold(leases);
+    report(leases);
+    simulation.pass(5);
+  }
+
+  /** Waits for pending corrections, and compares the cluster's leases. */
+  void assertLeases(SimulatedLease... expected) {
+    simulation.pass(40);
+    assertThat(simulation.leases()).as(simulation.trace()).containsExactly(expected);
+  }
+}
