@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class FindingReporter implements AutoCloseable {
 
   // Confined to the scheduler's thread.
   private List<Finding> findings = List.of();
+  private Consumer<List<Finding>> changeListener = unused -> {};
   private long dueNanos = System.nanoTime();
 
   /** Creates a reporter without starting it. The caller closes the servers. */
@@ -40,6 +42,11 @@ public final class FindingReporter implements AutoCloseable {
     cluster = new SourceClient(servers, CALL_TIMEOUT);
     this.source = source;
     this.feeder = feeder;
+  }
+
+  /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
+  public void onChange(Consumer<List<Finding>> listener) {
+    changeListener = listener;
   }
 
   public void start() {
@@ -53,6 +60,7 @@ public final class FindingReporter implements AutoCloseable {
       List<Finding> next = checker.check();
       if (!next.equals(findings)) {
         logChanges(next);
+        changeListener.accept(next);
         findings = next;
         dueNanos = System.nanoTime();
       }

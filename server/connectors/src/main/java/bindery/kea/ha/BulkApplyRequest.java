@@ -34,7 +34,12 @@ record BulkApplyRequest(
     return leaseCount - invalidLeases.size();
   }
 
-  /** An entry of {@code leases} or {@code deleted-leases} that is invalid, as Kea sent it. */
+  /**
+   * A lease that could not be parsed.
+   *
+   * @param isDeleted whether it was listed in {@code deleted-leases}
+   * @param address as Kea sent it
+   */
   record InvalidLease(boolean isDeleted, String type, String address, String reason) {}
 
   static BulkApplyRequest parse(JsonNode arguments) throws MalformedLeaseException {

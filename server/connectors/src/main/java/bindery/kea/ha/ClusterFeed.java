@@ -15,7 +15,10 @@ interface ClusterFeed {
   /** Queues an item without waiting; returns false if the window is full or no stream is open. */
   boolean trySend(Item item);
 
-  /** Queues items in order. Completes, without a timeout, once they are committed or fail. */
+  /**
+   * Queues items in order. The result completes when they are committed, or when they cannot be,
+   * however long that takes.
+   */
   CompletableFuture<DeliveryResult> submit(List<Item> items);
 
   /**
@@ -30,7 +33,11 @@ interface ClusterFeed {
   /** Waits for an open stream without a backlog and returns its generation, for use in a resync. */
   long awaitStream() throws InterruptedException;
 
-  /** Queues a resync item, blocking while too many are in flight. The callback must not block. */
+  /**
+   * Queues a resync item, blocking while too many are in flight.
+   *
+   * @param onResult receives the result; must not block
+   */
   void putSyncItem(long syncGeneration, Item item, Consumer<DeliveryResult> onResult)
       throws SyncAbortedException, InterruptedException;
 

@@ -183,7 +183,10 @@ final class GapTracker implements AutoCloseable {
     return next;
   }
 
-  /** Read this before a reconciliation and pass it to {@link #closeIfReconciled}. */
+  /**
+   * Returns the number of causes so far. Read it before a reconciliation and pass it to {@link
+   * #closeIfReconciled}.
+   */
   synchronized long causeCount() {
     return causeCount;
   }

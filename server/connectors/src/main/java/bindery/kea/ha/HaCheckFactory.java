@@ -24,6 +24,9 @@ public final class HaCheckFactory {
             Optional.of(options.stateDirectory().resolve("checks")),
             System::nanoTime);
     checker.reportLinkProblems(connector.links()::problems);
-    return new FindingReporter(checker, servers, options.source(), options.feeder());
+    FindingReporter reporter =
+        new FindingReporter(checker, servers, options.source(), options.feeder());
+    reporter.onChange(connector::onFindings);
+    return reporter;
   }
 }

@@ -8,7 +8,6 @@ import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -157,13 +156,13 @@ final class HaMetrics {
     gaps.inc();
   }
 
-  void recordReconciliation(KeaReconciler.Outcome outcome, Instant ended, long updated) {
+  void recordReconciliation(String outcome, boolean isComplete, Instant ended, long updated) {
     lastEnded.set(ended.toEpochMilli() / 1e3);
-    lastFailed.set(outcome == KeaReconciler.Outcome.WHOLE ? 0 : 1);
+    lastFailed.set(isComplete ? 0 : 1);
     lastCorrected.labelValues(UPDATED).set((double) updated);
     lastCorrected.labelValues(REMOVED).set(Double.NaN);
     corrected.labelValues(UPDATED).inc(updated);
-    reconciliations.labelValues(outcome.name().toLowerCase(Locale.ROOT)).inc();
+    reconciliations.labelValues(outcome).inc();
   }
 
   void recordRemoved(long count) {

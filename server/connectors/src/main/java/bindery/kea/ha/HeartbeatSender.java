@@ -38,7 +38,8 @@ final class HeartbeatSender {
   }
 
   /**
-   * Call only while Kea is serving. May block for a few seconds to fetch the interval.
+   * Sends a heartbeat if one is due. Call it only while Kea is serving. May block for a few seconds
+   * to fetch the interval.
    *
    * @param isAfterPoll sends in any case, because the batch carries the clock that the poll read
    */

@@ -33,7 +33,8 @@ final class KeaClock implements InstantSource {
   record Reading(Instant keaTime, long sentMillis, long receivedMillis) {}
 
   /**
-   * Takes the readings of all servers that responded. Without any, Kea's time becomes unknown.
+   * Sets the offset to that of the slowest server that responded. Without a reading, Kea's time
+   * becomes unknown.
    *
    * @return the offset that is furthest from this host's clock, in milliseconds; positive if that
    *     server is ahead

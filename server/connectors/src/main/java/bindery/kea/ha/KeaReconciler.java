@@ -129,7 +129,10 @@ final class KeaReconciler {
     }
   }
 
-  /** The names are metric labels. Leases are removed only for {@code WHOLE}. */
+  /**
+   * The result of a reconciliation. The names are metric labels. Leases are removed only for {@code
+   * WHOLE}.
+   */
   enum Outcome {
     /** Every lease was fed, so the cluster matches Kea. */
     WHOLE("complete"),

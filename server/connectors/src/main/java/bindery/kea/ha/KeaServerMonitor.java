@@ -48,7 +48,11 @@ final class KeaServerMonitor {
     return lastResult;
   }
 
-  /** Blocks to poll every server. Returns whether a failed reconciliation may now succeed. */
+  /**
+   * Polls every server, blocking until all have responded or failed.
+   *
+   * @return whether something changed, so that a failed reconciliation may now succeed
+   */
   boolean poll() throws InterruptedException {
     lastResult = poller.poll();
     long skewMillis = clock.update(lastResult.clocks());

@@ -40,7 +40,12 @@ public final class KeaTls {
     return builder.build();
   }
 
-  /** For requests to Kea. Without a CA, the JDK's trust store verifies Kea's certificate. */
+  /**
+   * Builds the context for requests to Kea.
+   *
+   * @param ca the CA that must have signed Kea's certificate; empty for the JDK's trust store
+   * @param identity the client certificate, if any
+   */
   public static SSLContext client(Optional<Path> ca, Optional<KeyPairFiles> identity)
       throws IOException {
     try {

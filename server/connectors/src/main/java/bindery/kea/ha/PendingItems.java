@@ -91,7 +91,10 @@ final class PendingItems {
         new DeliveryResult(DeliveryResult.State.COMMITTED, rejects, stale, overLimit, conflicts));
   }
 
-  /** Returns a probe for a resync item whose acknowledgement was lost, if one is needed. */
+  /**
+   * Returns the probe for a resync item whose acknowledgement was lost; empty if the outcome is
+   * known or does not matter.
+   */
   Optional<Item> probe() {
     return isSyncItem && isSeenBefore ? LostAckProbe.of(items.get(0)) : Optional.empty();
   }

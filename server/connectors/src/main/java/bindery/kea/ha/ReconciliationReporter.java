@@ -6,6 +6,7 @@ import bindery.v1.JobStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,11 +54,16 @@ final class ReconciliationReporter implements AutoCloseable {
     this.sweeps = sweeps;
   }
 
-  /** Reports a reconciliation's end, and how many leases were missing or old in the cluster. */
+  /**
+   * Reports a reconciliation that has just ended.
+   *
+   * @param updated the number of leases that the cluster lacked or had in an older state
+   */
   synchronized void report(Outcome outcome, long updated) {
     stopWaiting(); // a new sweep replaces the previous one
     Result result = new Result(outcome, Instant.now(), updated);
-    metrics.recordReconciliation(outcome, result.ended(), updated);
+    metrics.recordReconciliation(
+        outcome.name().toLowerCase(Locale.ROOT), outcome == Outcome.WHOLE, result.ended(), updated);
     if (outcome != Outcome.WHOLE) {
       metrics.recordRemoved(0);
       publish(result, "0", "");
