@@ -106,7 +106,7 @@ final class ArchitectureTest {
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
           "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
           "routes routes.command",
-          "kea kea.ha",
+          "kea kea.ha.options kea.ha.state kea.ha.server kea.ha.feed kea.ha.reconcile kea.ha.listener kea.ha",
           "node.config node",
           "cli.api cli.print cli.query cli.lookup cli.feed cli.admin cli.cert cli.node cli");
 

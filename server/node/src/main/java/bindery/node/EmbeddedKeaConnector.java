@@ -6,7 +6,7 @@ import bindery.apiclient.ServerList;
 import bindery.kea.FindingReporter;
 import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
-import bindery.kea.ha.HaOptions;
+import bindery.kea.ha.options.HaOptions;
 import bindery.model.HostPort;
 import bindery.node.config.NodeConfig;
 import io.prometheus.metrics.model.registry.MultiCollector;

@@ -24,7 +24,7 @@ import bindery.feed.SessionRegistry;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
 import bindery.kea.ha.HaConnector;
-import bindery.kea.ha.HaOptions;
+import bindery.kea.ha.options.HaOptions;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;

@@ -2,6 +2,11 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.ha.options.CommitWait;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.ha.options.TrackingLimits;
+import bindery.kea.ha.server.KeaServer;
 import bindery.log.v1.Group;
 import bindery.model.Ipv6Address;
 import bindery.v1.Item;

@@ -2,6 +2,13 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.ha.feed.ClusterFeed;
+import bindery.kea.ha.feed.DeliveryResult;
+import bindery.kea.ha.feed.PendingItems;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.reconcile.KeaReconciler;
+import bindery.kea.ha.server.KeaServer;
+import bindery.kea.ha.state.HaContext;
 import bindery.log.v1.Group;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;

@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
-import bindery.kea.ha.KeaHaClient.HaStatus;
+import bindery.kea.ha.server.KeaHaClient.HaStatus;
+import bindery.kea.ha.server.KeaServer;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -2,6 +2,7 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.ha.options.TrackingLimits;
 import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.Random;

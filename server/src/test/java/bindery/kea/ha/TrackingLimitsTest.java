@@ -2,6 +2,8 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.ha.options.TrackingLimits;
+import bindery.kea.ha.state.GapTracker;
 import bindery.store.model.LevelRules;
 import bindery.tls.CapturedLog;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import bindery.kea.ha.state.Scheduler;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.time.Instant;

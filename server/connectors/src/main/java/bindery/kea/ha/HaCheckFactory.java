@@ -4,6 +4,8 @@ import bindery.apiclient.ServerList;
 import bindery.kea.FindingReporter;
 import bindery.kea.HaPeerChecks;
 import bindery.kea.KeaChecker;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.state.HaMetrics;
 import java.util.Optional;
 
 /** Creates the checks of Kea that run beside an HA connector. */

@@ -32,7 +32,7 @@ import javax.net.ssl.SSLParameters;
  */
 public final class FakeKeaHaServer implements AutoCloseable {
   /** Kea's result for a command that peers may not send. */
-  static final int FORBIDDEN = 403;
+  public static final int FORBIDDEN = 403;
 
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -40,7 +40,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   final NavigableMap<String, ObjectNode> leases = new ConcurrentSkipListMap<>();
 
   /** The commands received, in order. */
-  final List<String> commands = new CopyOnWriteArrayList<>();
+  public final List<String> commands = new CopyOnWriteArrayList<>();
 
   private final URI uri;
   private volatile HttpServer server;
@@ -78,7 +78,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   }
 
   /** Listens for HTTPS and requires a client certificate, as Kea does by default. */
-  static FakeKeaHaServer https(SSLContext context) throws IOException {
+  public static FakeKeaHaServer https(SSLContext context) throws IOException {
     HttpsServer server =
         HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
     server.setHttpsConfigurator(
@@ -103,7 +103,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   }
 
   /** Sets the HA states, one per relationship. */
-  void setStates(String... newStates) {
+  public void setStates(String... newStates) {
     states = List.of(newStates);
   }
 
@@ -116,22 +116,22 @@ public final class FakeKeaHaServer implements AutoCloseable {
     unsent = updates;
   }
 
-  void pairWith(FakeKeaHaServer other) {
+  public void pairWith(FakeKeaHaServer other) {
     partner = "kea" + other.uri.getPort();
   }
 
   /** Sets whether every command fails. */
-  void setFailing(boolean failing) {
+  public void setFailing(boolean failing) {
     failsAllCommands = failing;
   }
 
   /** Stops the server, so that its port refuses connections. */
-  void stop() {
+  public void stop() {
     server.stop(0);
   }
 
   /** Starts the server again on the same port. */
-  void startAgain() throws IOException {
+  public void startAgain() throws IOException {
     startedMillis = System.currentTimeMillis();
     server = listen(uri.getPort());
   }
@@ -160,7 +160,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   }
 
   /** Returns an active lease whose address ends with the number. */
-  static ObjectNode lease(int number) {
+  public static ObjectNode lease(int number) {
     return MAPPER
         .createObjectNode()
         .put("ip-address", address(number))
@@ -177,7 +177,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
         .put("state", 0);
   }
 
-  static String address(int number) {
+  public static String address(int number) {
     return String.format("2001:db8::%04x", number);
   }
 
@@ -233,7 +233,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   }
 
   /** Refuses {@code lease6-get} with that result; 0 allows it. */
-  void refuseLeaseGet(int result) {
+  public void refuseLeaseGet(int result) {
     leaseRefusal = result;
   }
 

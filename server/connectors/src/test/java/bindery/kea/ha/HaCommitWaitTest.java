@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.kea.FakeCluster;
+import bindery.kea.ha.options.CommitWait;
+import bindery.kea.ha.options.TrackingLimits;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.kea.FakeCluster;
+import bindery.kea.ha.options.BasicAuthCredentials;
+import bindery.kea.ha.options.CommitWait;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.ha.options.TrackingLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,8 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Runs an HA connector against a fake cluster and sends it requests as Kea would. */
-final class HaConnectorFixture implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(60);
+public final class HaConnectorFixture implements AutoCloseable {
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** A reconciliation interval longer than any test. */
   static final Duration LONG_INTERVAL = Duration.ofHours(1);
@@ -43,11 +48,11 @@ final class HaConnectorFixture implements AutoCloseable {
   private final CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
   private @Nullable HaConnector started;
 
-  HaConnectorFixture(Path directory) throws IOException {
+  public HaConnectorFixture(Path directory) throws IOException {
     this.directory = directory;
   }
 
-  FakeCluster cluster() {
+  public FakeCluster cluster() {
     return cluster;
   }
 
@@ -108,7 +113,7 @@ final class HaConnectorFixture implements AutoCloseable {
   }
 
   /** Starts a connector and waits for its first reconciliation. */
-  void connectAndReconcile(List<URI> keaUrls) throws IOException {
+  public void connectAndReconcile(List<URI> keaUrls) throws IOException {
     connect(keaUrls, LONG_INTERVAL, Optional.empty());
     awaitNoGap();
   }
@@ -152,7 +157,7 @@ final class HaConnectorFixture implements AutoCloseable {
         .sum();
   }
 
-  Socket socket() throws IOException {
+  public Socket socket() throws IOException {
     InetSocketAddress address = connector().address();
     return new Socket(address.getAddress(), address.getPort());
   }
@@ -169,7 +174,7 @@ final class HaConnectorFixture implements AutoCloseable {
     assertThat(body(post("", bulkApply(deleted, updated))).path("result").asInt()).isZero();
   }
 
-  static String exchange(Socket socket, String headers, String body) throws IOException {
+  public static String exchange(Socket socket, String headers, String body) throws IOException {
     socket.setSoTimeout((int) TIMEOUT.toMillis());
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     String request =
@@ -197,7 +202,7 @@ final class HaConnectorFixture implements AutoCloseable {
   }
 
   /** Builds the {@code lease6-bulk-apply} request for one transaction. */
-  static String bulkApply(List<ObjectNode> deleted, List<ObjectNode> updated) {
+  public static String bulkApply(List<ObjectNode> deleted, List<ObjectNode> updated) {
     ObjectNode request = MAPPER.createObjectNode().put("command", "lease6-bulk-apply");
     ObjectNode arguments = request.putObject("arguments");
     arguments

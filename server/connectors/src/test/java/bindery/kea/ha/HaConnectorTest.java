@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.kea.FakeCluster;
+import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.model.DhcpTime;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,9 +1,9 @@
 package bindery.node.config;
 
 import bindery.kea.KeaRequirement;
-import bindery.kea.ha.CommitWait;
-import bindery.kea.ha.HaOptions;
-import bindery.kea.ha.HaSecurity;
+import bindery.kea.ha.options.CommitWait;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.options.HaSecurity;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import bindery.kea.ha.CommitWait;
+import bindery.kea.ha.options.CommitWait;
 import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.net.URI;

@@ -1,0 +1,436 @@
+package bindery.kea.ha.feed;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.base.DaemonThreads;
+import bindery.feeder.AckListener.Committed;
+import bindery.feeder.ArrivalDelay;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.FeedStream;
+import bindery.feeder.FeederId;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.state.CommitWaitPolicy;
+import bindery.kea.ha.state.GapTracker;
+import bindery.v1.Item;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Submits the HA connector's items to the cluster over a feed stream that it reopens as needed, and
+ * limits how long callers wait for the commit.
+ *
+ * <p>Queued items are kept until they are committed, even if a node fails. After a timeout or a
+ * full window, it opens a gap and stops making callers wait until everything queued so far is
+ * committed. Reconciliation items share the stream, at most {@value #SYNC_ITEMS_MAX} at a time, so
+ * that they do not delay updates for long. Memory is bounded by the stream's window. Thread-safe.
+ * Closing it leaves the server list open.
+ */
+public final class HaFeed implements ClusterFeed, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HaFeed.class);
+  private static final int SYNC_ITEMS_MAX = 1_000;
+  private static final long POLL_MILLIS = 200;
+
+  public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(6);
+
+  // Longer than an election or the failover from a frozen node. The queued updates are not lost
+  // then, but they would be if this process ended.
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
+  // Never give up on the cluster, because Kea keeps serving.
+  private static final Duration NO_DEADLINE = Duration.ofDays(3_650);
+
+  private final ServerList servers;
+  private final HaOptions options;
+  private final FeedOptions feedOptions;
+  private final GapTracker gaps;
+  private final ArrivalDelay arrivalDelay;
+  private final CommitWaitPolicy commitWait;
+  private final Runnable onRestored;
+  private final Consumer<ApiException> onFatalError;
+  private final Thread streamThread;
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(1, new DaemonThreads("kea-ha-timer"));
+
+  @GuardedBy("this") private @Nullable FeedStream stream;
+
+  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
+
+  // Resync items whose acknowledgement was lost and that still need a probe.
+  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+
+  // Numbers the streams: a resync is aborted when its stream ends.
+  @GuardedBy("this") private long generation;
+
+  @GuardedBy("this") private int syncItemsInFlight;
+
+  @GuardedBy("this") private boolean isLagging;
+
+  @GuardedBy("this") private long laggingThrough;
+
+  @GuardedBy("this") private long revision;
+
+  @GuardedBy("this") private boolean closed;
+
+  // Accessed only by the stream thread.
+  private long epoch;
+
+  /**
+   * Creates the feed without starting it.
+   *
+   * @param arrivalDelay the part of the lag that lies before this feed
+   * @param onRestored called when the cluster has lost its data
+   * @param onFatalError called once if this feeder is fenced or refused
+   */
+  public HaFeed(
+      ServerList servers,
+      HaOptions options,
+      FeedOptions feedOptions,
+      GapTracker gaps,
+      ArrivalDelay arrivalDelay,
+      CommitWaitPolicy commitWait,
+      Runnable onRestored,
+      Consumer<ApiException> onFatalError) {
+    this.servers = servers;
+    this.options = options;
+    this.feedOptions = feedOptions.withGiveUpAfter(NO_DEADLINE);
+    this.gaps = gaps;
+    this.arrivalDelay = arrivalDelay;
+    this.commitWait = commitWait;
+    this.onRestored = onRestored;
+    this.onFatalError = onFatalError;
+    streamThread = new Thread(this::runStreams, "kea-ha-feed");
+    streamThread.setDaemon(true);
+    timer.setRemoveOnCancelPolicy(true);
+  }
+
+  public void start() {
+    streamThread.start();
+  }
+
+  public synchronized void awaitOpen() {
+    long deadline = System.nanoTime() + options.ackWithin().toNanos();
+    try {
+      while (stream == null && System.nanoTime() - deadline < 0) {
+        wait(POLL_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public synchronized boolean trySend(Item item) {
+    return offer(List.of(item), false) != null;
+  }
+
+  @Override
+  public synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
+    PendingItems entry = offer(items, false);
+    if (entry == null) {
+      markLagging(
+          "cannot queue a lease update because the feed to the cluster is disconnected or full");
+      return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
+    }
+    return entry.delivery;
+  }
+
+  @Override
+  public synchronized CompletableFuture<DeliveryResult> limitWait(
+      CompletableFuture<DeliveryResult> delivery) {
+    CompletableFuture<DeliveryResult> limited = delivery.copy();
+    if (isLagging()) {
+      limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
+    } else {
+      Future<?> timeout =
+          timer.schedule(
+              () -> expire(limited), options.ackWithin().toMillis(), TimeUnit.MILLISECONDS);
+      var unused = limited.thenRun(() -> timeout.cancel(false));
+    }
+    return limited;
+  }
+
+  private void expire(CompletableFuture<DeliveryResult> limited) {
+    synchronized (this) {
+      if (!limited.isDone()) {
+        markUnacknowledged(options.ackWithin());
+      }
+    }
+    limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
+  }
+
+  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
+    markLagging(
+        "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
+  }
+
+  @GuardedBy("this") private void markLagging(String reason) {
+    // Nothing would end the lag if the acknowledgement has just arrived.
+    isLagging = stream == null || !pending.isEmpty();
+    laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
+    gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
+  }
+
+  @GuardedBy("this") private long queueAgeMillis() {
+    return stream == null ? 0 : stream.oldestAgeMillis();
+  }
+
+  /** Returns the age of the updates that are being committed, counted from Kea's grant. */
+  public synchronized long lagMillis() {
+    return arrivalDelay.millis() + queueAgeMillis();
+  }
+
+  // Returns null unless all items were queued.
+  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+    FeedStream current = stream;
+    if (current == null) {
+      return null;
+    }
+    long first = current.nextSequence();
+    long queued = 0;
+    try {
+      for (Item item : items) {
+        OptionalLong sequence = current.offer(item);
+        if (sequence.isEmpty()) {
+          break;
+        }
+        queued++;
+      }
+    } catch (ApiException e) {
+      // the stream thread handles the failure
+      LOG.debug(
+          "event=kea_feed_over {}; cannot queue lease updates, because the feed session"
+              + " has failed",
+          e.getMessage());
+    }
+    PendingItems entry = new PendingItems(items, first, first + queued - 1, isSyncItem);
+    if (queued > 0) {
+      pending.add(entry);
+    } else if (items.isEmpty()) {
+      entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.COMMITTED));
+    }
+    if (queued == items.size()) {
+      return entry;
+    }
+    entry.delivery.complete(
+        DeliveryResult.of(DeliveryResult.State.NOT_TAKEN)); // even if some were queued
+    return null;
+  }
+
+  @Override
+  public synchronized boolean isLagging() {
+    return isLagging || stream == null;
+  }
+
+  /** Returns the revision of the last acknowledgement. */
+  public synchronized long revision() {
+    return revision;
+  }
+
+  @Override
+  public synchronized long awaitStream() throws InterruptedException {
+    while (stream == null || isLagging) {
+      wait(POLL_MILLIS);
+    }
+    return generation;
+  }
+
+  @Override
+  public void putSyncItem(long syncGeneration, Item item, Consumer<DeliveryResult> onResult)
+      throws SyncAbortedException, InterruptedException {
+    PendingItems entry = null;
+    synchronized (this) {
+      while (entry == null) {
+        checkGeneration(syncGeneration);
+        sendProbes();
+        entry = syncItemsInFlight < SYNC_ITEMS_MAX ? offer(List.of(item), true) : null;
+        if (entry == null) {
+          wait(POLL_MILLIS);
+        }
+      }
+      syncItemsInFlight++;
+    }
+    var unused = entry.delivery.whenComplete((result, failure) -> onResult.accept(result));
+  }
+
+  @Override
+  public synchronized void awaitSyncItems(long syncGeneration)
+      throws SyncAbortedException, InterruptedException {
+    while (syncItemsInFlight > 0) {
+      checkGeneration(syncGeneration);
+      sendProbes();
+      wait(POLL_MILLIS);
+    }
+    checkGeneration(syncGeneration);
+  }
+
+  // The probe's result completes the original item; together they count as one resync item.
+  @GuardedBy("this") private void sendProbes() {
+    while (!awaitingProbe.isEmpty()) {
+      PendingItems original = awaitingProbe.element();
+      PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
+      if (probe == null) {
+        return; // window full; the waiting caller retries
+      }
+      awaitingProbe.remove();
+      var unused = probe.delivery.thenAccept(original.delivery::complete);
+    }
+  }
+
+  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+    if (closed || generation != syncGeneration || stream == null) {
+      throw new SyncAbortedException(
+          "the feed stream to the cluster was closed during the reconciliation");
+    }
+  }
+
+  private void onCommitted(long streamGeneration, Committed items) {
+    List<PendingItems> done = new ArrayList<>();
+    int doneSyncItems = 0;
+    synchronized (this) {
+      if (streamGeneration != generation) {
+        return; // from an old stream, whose sequences no longer apply
+      }
+      revision = items.revision();
+      PendingItems.assignResults(pending, items.results());
+      while (!pending.isEmpty() && pending.element().lastSequence <= items.throughSequence()) {
+        PendingItems entry = pending.remove();
+        if (entry.probe().isPresent()) {
+          awaitingProbe.add(entry);
+          continue;
+        }
+        doneSyncItems += entry.isSyncItem ? 1 : 0;
+        done.add(entry);
+      }
+      if (isLagging && items.throughSequence() >= laggingThrough) {
+        isLagging = false;
+        LOG.info("event=kea_feed_acknowledges the cluster acknowledges lease updates again");
+      }
+      notifyAll();
+    }
+    done.forEach(PendingItems::completeAsCommitted);
+    synchronized (this) {
+      // Only after the callbacks: a waiting caller then counts the rejects.
+      syncItemsInFlight -= streamGeneration == generation ? doneSyncItems : 0;
+      notifyAll();
+    }
+  }
+
+  private void runStreams() {
+    try {
+      while (!isClosed()) {
+        try {
+          runStream();
+        } catch (ApiException e) {
+          if (e.kind() == ApiException.Kind.FENCED || e.kind() == ApiException.Kind.REFUSED) {
+            onFatalError.accept(e);
+            return;
+          }
+          LOG.warn(
+              "event=kea_feed_broken {}; the feed session to the cluster failed;"
+                  + " reconnecting, and then reconciling with Kea; check the cluster if this"
+                  + " repeats",
+              e.getMessage());
+          if (e.kind() == ApiException.Kind.RESTORED) {
+            onRestored.run();
+          }
+          Thread.sleep(POLL_MILLIS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void runStream() throws ApiException, InterruptedException {
+    epoch = gaps.nextEpoch(epoch);
+    FeederId id = new FeederId(options.source(), options.feeder(), epoch);
+    long streamGeneration = nextGeneration();
+    try (FeedStream opened =
+        FeedStream.open(servers, id, feedOptions, items -> onCommitted(streamGeneration, items))) {
+      LOG.info(
+          "event=kea_feed_opened opened a feed session as {} on {}", id, servers.currentAddress());
+      opened.reportLag(arrivalDelay::millis);
+      opened.paceBatches(commitWait::waitsForCommit);
+      synchronized (this) {
+        stream = opened;
+        isLagging = false;
+        // Send first, so that queries get no empty answers while a new source is only partly fed.
+        var unused = offer(List.of(BEGIN_SYNC), false);
+        notifyAll();
+        while (!closed) {
+          opened.throwIfFailed();
+          if (!isLagging && queueAgeMillis() > STALL_TIMEOUT.toMillis()) {
+            markUnacknowledged(STALL_TIMEOUT);
+          }
+          wait(POLL_MILLIS);
+        }
+      }
+    } finally {
+      abandon();
+    }
+  }
+
+  private synchronized long nextGeneration() {
+    return ++generation;
+  }
+
+  private void abandon() {
+    List<PendingItems> abandoned;
+    synchronized (this) {
+      if (stream != null && (!closed || !pending.isEmpty())) {
+        markLagging("the feed stream to the cluster was closed");
+      }
+      stream = null;
+      generation++; // ignore late acknowledgements
+      syncItemsInFlight = 0;
+      abandoned = new ArrayList<>(pending);
+      abandoned.addAll(awaitingProbe);
+      pending.clear();
+      awaitingProbe.clear();
+      notifyAll();
+    }
+    abandoned.forEach(
+        entry -> entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.LATE)));
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  /** Waits for items in flight and closes the session, within {@link #CLOSE_TIMEOUT}. */
+  @Override
+  public void close() {
+    long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos() / 2;
+    try {
+      synchronized (this) {
+        while (!pending.isEmpty() && System.nanoTime() - deadline < 0) {
+          wait(POLL_MILLIS);
+        }
+        closed = true;
+        if (stream == null) {
+          streamThread.interrupt(); // it may be waiting for a reachable node
+        }
+        notifyAll();
+      }
+      streamThread.join(CLOSE_TIMEOUT.toMillis() / 2);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    streamThread.interrupt();
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,5 @@
+/** Sends the HA connector's leases, heartbeats and confirmations to the cluster. */
+@NullMarked
+package bindery.kea.ha.feed;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,224 @@
+package bindery.kea.ha.reconcile;
+
+import bindery.kea.ha.feed.ClusterFeed;
+import bindery.kea.ha.feed.CoverageSender;
+import bindery.kea.ha.feed.HeartbeatSender;
+import bindery.kea.ha.server.KeaServerMonitor;
+import bindery.kea.ha.server.KeaServerPoller.PollResult;
+import bindery.kea.ha.state.GapTracker;
+import bindery.kea.ha.state.Scheduler;
+import bindery.model.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the HA connector's periodic work on one thread: polls the Kea servers every ten seconds, and
+ * starts heartbeats, corrections and reconciliations when they are due or requested. Closing
+ * interrupts the thread without waiting for it.
+ */
+public final class HaMaintenanceLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HaMaintenanceLoop.class);
+  private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
+  // Reconciliation runs for at most a fifth of the time.
+  private static final int PAUSE_FACTOR = 4;
+  private static final long NONE = -1;
+
+  private final Scheduler scheduler;
+  private final KeaServerMonitor monitor;
+  private final HeartbeatSender heartbeats;
+  private final CoverageSender coverage;
+  private final LeaseCorrector corrector;
+  private final KeaReconciler reconciler;
+  private final GapTracker gaps;
+  private final ClusterFeed feed;
+  private final Duration reconcileEvery;
+  private final BooleanSupplier isReady;
+  private final Thread thread;
+  private final AtomicBoolean isRequested = new AtomicBoolean();
+  private final AtomicBoolean isPollRequested = new AtomicBoolean();
+
+  private @Nullable Long lastPollNanos;
+  private @Nullable Long lastSuccessNanos;
+  private @Nullable Long lastAttemptEndNanos;
+  private Duration minimumPause = Duration.ZERO;
+  // The gap's cause count when a reconciliation failed in a way that an early retry cannot fix.
+  private long stalledCauseCount = NONE;
+  private Duration retryDelay = RETRY_DELAY_MIN;
+  private volatile boolean isRunning;
+  private volatile boolean closed;
+
+  /**
+   * Creates the loop without starting it.
+   *
+   * @param reconcileEvery the retry delay when an earlier retry cannot help
+   * @param isReady whether leases may be fed yet
+   */
+  public HaMaintenanceLoop(
+      KeaServerMonitor monitor,
+      HeartbeatSender heartbeats,
+      CoverageSender coverage,
+      LeaseCorrector corrector,
+      KeaReconciler reconciler,
+      GapTracker gaps,
+      ClusterFeed feed,
+      Duration reconcileEvery,
+      BooleanSupplier isReady,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.monitor = monitor;
+    this.heartbeats = heartbeats;
+    this.coverage = coverage;
+    this.corrector = corrector;
+    this.reconciler = reconciler;
+    this.gaps = gaps;
+    this.feed = feed;
+    this.reconcileEvery = reconcileEvery;
+    this.isReady = isReady;
+    thread = new Thread(this::run, "kea-watch");
+    thread.setDaemon(true);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /**
+   * Makes a reconciliation start without the usual pauses, once Kea and the cluster respond. If one
+   * is running, another follows it. Thread-safe.
+   */
+  public void requestReconciliation() {
+    isPollRequested.set(true); // Kea may have just been started
+    isRequested.set(true);
+  }
+
+  /** Describes when the next reconciliation runs. Thread-safe. */
+  public String describeNext() {
+    if (isRunning) {
+      return "running";
+    }
+    if (isRequested.get()) {
+      return "requested; starts once Kea and the cluster respond";
+    }
+    return gaps.currentGap().isPresent()
+        ? "pending, because of the gap"
+        : reconciler.interval().toSeconds() + " s after the last complete one";
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        try {
+          tick();
+        } catch (RuntimeException e) {
+          LOG.error(
+              "event=kea_watch_failed internal error while monitoring or reconciling with"
+                  + " Kea; the feeder continues and will reconcile all leases; this is a bug,"
+                  + " please report it",
+              e);
+          gaps.open("internal error (report a bug with the feeder's log): " + e);
+        }
+        scheduler.sleep(TICK);
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("event=kea_watch_over stopped monitoring Kea");
+    }
+  }
+
+  /** Does the work that is due. A simulation calls this instead of {@link #start}. */
+  public void tick() throws InterruptedException {
+    boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
+    Instant pollTime = coverage.now();
+    boolean polls =
+        isPollRequested.getAndSet(false) || isDue(lastPollNanos, KeaServerMonitor.POLL_INTERVAL);
+    if (polls) {
+      lastPollNanos = scheduler.nanoTime();
+      if (monitor.poll()) {
+        retryDelay = RETRY_DELAY_MIN;
+        stalledCauseCount = NONE;
+      }
+    }
+    PollResult pollResult = monitor.lastResult();
+    if (pollResult.toRead().isEmpty() || feed.isLagging()) {
+      return;
+    }
+    if (pollResult.active() != null) {
+      heartbeats.sendIfDue(polls);
+    }
+    coverage.refreshLevel();
+    if (corrector.checkLevel()) {
+      requestReconciliation(); // finds the conflicts that the older level did not report
+    }
+    corrector.run(pollResult);
+    if (polls && pollResult.incompleteReasons().isEmpty()) {
+      coverage.confirm(pollTime);
+    }
+    boolean isNeeded =
+        gaps.currentGap().isPresent() || isDue(lastSuccessNanos, reconciler.interval());
+    // If leases were refused or a server is unreachable, retrying early is useless until something
+    // changes.
+    Duration delay = gaps.causeCount() == stalledCauseCount ? reconcileEvery : retryDelay;
+    boolean isScheduled =
+        isNeeded && isDue(lastAttemptEndNanos, minimumPause) && isDue(lastAttemptEndNanos, delay);
+    if ((wasRequested || isScheduled) && isReady.getAsBoolean()) {
+      reconcile(pollResult);
+    }
+  }
+
+  private boolean isDue(@Nullable Long lastNanos, Duration interval) {
+    return lastNanos == null || scheduler.nanoTime() - lastNanos >= interval.toNanos();
+  }
+
+  // Pause between scheduled runs: Kea serves no clients while it reads a page.
+  private void reconcile(PollResult pollResult) throws InterruptedException {
+    long startNanos = scheduler.nanoTime();
+    long causeCount = gaps.causeCount();
+    Instant startTime = coverage.now();
+    KeaReconciler.Outcome outcome;
+    long now;
+    isRunning = true;
+    try {
+      // A request usually follows an administrator's commands, for which Kea sends no updates.
+      boolean mayLackUpdates = isRequested.getAndSet(false) || gaps.currentGap().isPresent();
+      outcome = reconciler.run(pollResult, mayLackUpdates);
+    } finally {
+      isRunning = false;
+      now = scheduler.nanoTime();
+      lastAttemptEndNanos = now;
+      minimumPause = Duration.ofNanos(now - startNanos).multipliedBy(PAUSE_FACTOR);
+    }
+    switch (outcome) {
+      case WHOLE -> {
+        gaps.closeIfReconciled(causeCount);
+        coverage.onReconciled(startTime, causeCount);
+        lastSuccessNanos = now;
+        retryDelay = RETRY_DELAY_MIN;
+      }
+      case REFUSED -> {
+        stalledCauseCount = causeCount;
+        retryDelay = RETRY_DELAY_MIN;
+      }
+      case INCOMPLETE, BROKEN_OFF -> {
+        lastPollNanos = null; // poll now: a server may have stopped
+        if (gaps.currentGap().isEmpty()) {
+          gaps.open("a reconciliation with Kea did not complete");
+          causeCount++;
+        }
+        stalledCauseCount = pollResult.incompleteReasons().isEmpty() ? NONE : causeCount;
+        retryDelay = Backoff.longer(retryDelay, RETRY_DELAY_MAX);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,285 @@
+package bindery.kea.ha.reconcile;
+
+import bindery.kea.KeaLease;
+import bindery.kea.MalformedLeaseException;
+import bindery.kea.ha.feed.ClusterFeed;
+import bindery.kea.ha.feed.SyncAbortedException;
+import bindery.kea.ha.server.KeaServer;
+import bindery.kea.ha.server.KeaServerPoller.PollResult;
+import bindery.kea.ha.server.LeaseLookup;
+import bindery.kea.ha.server.LeaseVersions;
+import bindery.kea.ha.server.UnsyncedServerTracker;
+import bindery.kea.ha.state.HaContext;
+import bindery.model.LeaseKey;
+import bindery.model.LineLimit;
+import bindery.v1.Conflict;
+import bindery.v1.EndReason;
+import bindery.v1.Exchange;
+import bindery.v1.Item;
+import bindery.v1.LeaseUpdate;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the conflicts that the cluster reports. It reads each lease from the Kea servers, and
+ * sends their state as a correction. The cluster applies that only if its version is unchanged, and
+ * otherwise reports a new conflict. So a correction never undoes an update that came after it.
+ *
+ * <p>A conflict that cannot be resolved opens a gap, and the reconciliation finds it again. Not
+ * thread-safe.
+ */
+public final class LeaseCorrector {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseCorrector.class);
+  private static final int LEVEL = 8;
+
+  // A batch delays the polls and heartbeats by about a second.
+  private static final int BATCH_MAX = 500;
+
+  // Kea serves no clients while it reads a page, so scans take at most a fifth of the time.
+  private static final int SCAN_PAUSE_FACTOR = 4;
+  private static final Duration WAIT = Duration.ofMillis(100);
+
+  private final HaContext context;
+  private final ConflictQueue queue;
+  private final ClusterFeed feed;
+  private final UnsyncedServerTracker unsyncedServers;
+  private final IntSupplier clusterLevel;
+  private final int pageLeases;
+  private final LineLimit logLimit;
+  private long pausedUntilNanos;
+  private boolean hasWarnedOfLevel;
+
+  /**
+   * Creates the corrector.
+   *
+   * @param clusterLevel returns 0 until the level is known
+   */
+  public LeaseCorrector(
+      HaContext context,
+      ConflictQueue queue,
+      ClusterFeed feed,
+      UnsyncedServerTracker unsyncedServers,
+      IntSupplier clusterLevel,
+      int pageLeases) {
+    this.context = context;
+    this.queue = queue;
+    this.feed = feed;
+    this.unsyncedServers = unsyncedServers;
+    this.clusterLevel = clusterLevel;
+    this.pageLeases = pageLeases;
+    logLimit = new LineLimit(20, Duration.ofMinutes(1), context.scheduler()::nanoTime);
+    pausedUntilNanos = context.scheduler().nanoTime();
+  }
+
+  /** Returns whether the cluster is known to ignore versions. */
+  boolean isUnsupported() {
+    int level = clusterLevel.getAsInt();
+    return level > 0 && level < LEVEL;
+  }
+
+  /**
+   * Warns once of a cluster that takes no corrections. Returns true when it begins to take them.
+   */
+  boolean checkLevel() {
+    boolean hadWarned = hasWarnedOfLevel;
+    hasWarnedOfLevel = isUnsupported();
+    if (hasWarnedOfLevel && !hadWarned) {
+      LOG.warn(
+          "event=kea_corrections_unavailable the cluster is at level {}, and corrections need"
+              + " level {}; leases that Kea reverts, replaces or reports out of order may be wrong"
+              + " until then; upgrade all nodes, and run bindery upgrade finalize",
+          clusterLevel.getAsInt(),
+          LEVEL);
+    }
+    return hadWarned && !hasWarnedOfLevel;
+  }
+
+  /** Resolves conflicts until a reconciliation may add more. */
+  void makeRoom(PollResult poll) throws InterruptedException {
+    run(poll);
+    // Kea's updates may refill the queue for ever, and the reconciliation must still end.
+    for (int left = queue.size(); left > 0 && queue.isHalfFull(); left -= run(poll)) {
+      context.scheduler().sleep(WAIT);
+    }
+  }
+
+  /** Looks up one batch of due conflicts, and returns how many have left the queue. Blocks. */
+  @CanIgnoreReturnValue
+  int run(PollResult poll) throws InterruptedException {
+    long startNanos = context.scheduler().nanoTime();
+    List<ConflictQueue.Entry> due =
+        startNanos - pausedUntilNanos < 0 ? List.of() : queue.takeDue(BATCH_MAX);
+    if (due.isEmpty() || isUnsupported()) {
+      return due.size();
+    }
+    Set<LeaseKey> keys = new LinkedHashSet<>();
+    for (ConflictQueue.Entry entry : due) {
+      context.metrics().countRecheck();
+      keys.add(entry.key());
+      successorOf(entry).ifPresent(keys::add);
+    }
+    int resolved = due.size();
+    try {
+      long generation = feed.awaitStream();
+      LeaseLookup found = new LeaseLookup(poll.toRead(), keys, pageLeases);
+      long now = context.scheduler().nanoTime();
+      pausedUntilNanos = now + (found.hasScanned() ? SCAN_PAUSE_FACTOR * (now - startNanos) : 0);
+      boolean isComplete = poll.isStillComplete();
+      for (ConflictQueue.Entry entry : due) {
+        try {
+          if (entry.hasPropagated() || found.get(entry.key()).isUnanimous(poll.toRead().size())) {
+            correct(entry, found, poll, isComplete, generation);
+          } else {
+            queue.postpone(entry);
+            resolved--;
+          }
+        } catch (MalformedLeaseException e) {
+          context
+              .gaps()
+              .openIfClosed("cannot read lease " + entry.key() + " from Kea: " + e.getMessage());
+        }
+      }
+    } catch (IOException | SyncAbortedException e) {
+      // Each further call might wait for its timeout, or reach a Kea that has lost its leases.
+      queue.clear();
+      context.gaps().open("cannot compare single leases with Kea: " + e.getMessage());
+    }
+    return resolved;
+  }
+
+  // Only needed once the servers have disagreed. Kea finds a lease by its address alone.
+  private static Optional<LeaseKey> successorOf(ConflictQueue.Entry entry) {
+    return Optional.of(entry.conflict().getSuccessor())
+        .filter(address -> entry.hasPropagated() && !address.isEmpty())
+        .map(address -> ConflictQueue.keyOf(entry.conflict().getKind(), address, 128));
+  }
+
+  private void correct(
+      ConflictQueue.Entry entry,
+      LeaseLookup found,
+      PollResult poll,
+      boolean isComplete,
+      long generation)
+      throws MalformedLeaseException, SyncAbortedException, InterruptedException {
+    Conflict stored = entry.conflict();
+    LeaseVersions versions = found.get(entry.key());
+    KeaLease held = versions.held().filter(lease -> lease.key().equals(entry.key())).orElse(null);
+    boolean isEnded = held == null || isReplaced(held, entry, found, poll);
+    boolean isOlder =
+        versions.byServer().values().stream().allMatch(lease -> lease.cltt() < stored.getCltt());
+    if (isEnded && stored.getClient().isEmpty()) {
+      return;
+    }
+    if (!isComplete && (isOlder || isEnded)) {
+      // The stored version may come from the server that cannot be read.
+      context.gaps().openIfClosed("cannot compare lease " + entry.key() + " with every Kea server");
+    } else if (held != null && !isEnded) {
+      // Only the sweep, with its limit, may end leases because of an old lease file or a clock.
+      boolean isExpired = isOlder && !held.isActive(context.keaClock().instant().getEpochSecond());
+      if (!isExpired && !isTieWithStored(versions, stored)) {
+        send(entry, held.toExchange(), isOlder, generation);
+      }
+    } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
+      send(entry, removalOf(stored), false, generation);
+    }
+  }
+
+  /**
+   * Returns whether one server has replaced the lease, and its partner has only an old copy. Kea
+   * reports no deletion when a reservation changes a client's prefix. If the servers have been
+   * apart since the grant, the first may never have known the lease, so the client may still use
+   * it.
+   */
+  private boolean isReplaced(
+      KeaLease held, ConflictQueue.Entry entry, LeaseLookup found, PollResult poll)
+      throws MalformedLeaseException {
+    Optional<LeaseKey> successor = successorOf(entry);
+    if (successor.isEmpty() || unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
+      return false;
+    }
+    for (KeaServer kea : poll.toRead()) {
+      KeaLease next = found.get(successor.get()).byServer().get(kea);
+      if (next != null
+          && next.isHeld()
+          && next.duid().equals(held.duid())
+          && (int) next.iaid() == (int) held.iaid()
+          && next.cltt() > held.cltt()
+          && !found.get(entry.key()).byServer().containsKey(kea)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether the servers have different grants of one second, and the cluster has one too.
+   */
+  private static boolean isTieWithStored(LeaseVersions versions, Conflict stored)
+      throws MalformedLeaseException {
+    boolean hasStoredClient = false;
+    for (KeaLease lease : versions.byServer().values()) {
+      if (!lease.isHeld() || lease.cltt() != stored.getCltt()) {
+        return false;
+      }
+      hasStoredClient |= lease.toExchange().getClient().equals(stored.getClient());
+    }
+    return hasStoredClient && !versions.isUnanimous(versions.byServer().size());
+  }
+
+  private static Exchange removalOf(Conflict stored) {
+    return Exchange.newBuilder()
+        .setClient(stored.getClient())
+        .setCltt(stored.getCltt())
+        .addLeases(
+            LeaseUpdate.newBuilder()
+                .setOperation(LeaseUpdate.Operation.END)
+                .setKind(stored.getKind())
+                .setAddress(stored.getAddress())
+                .setPrefixLength(stored.getPrefixLength())
+                .setEndReason(EndReason.REMOVED)
+                .setEndReasonAssumed(true))
+        .build();
+  }
+
+  /** Returns an item that applies this state of one lease only over the given version. */
+  static Item toCorrection(Exchange state, long version) {
+    Exchange.Builder correction = state.toBuilder().setReportConflicts(true);
+    correction.getLeasesBuilder(0).setExpectedVersion(version);
+    return Item.newBuilder().setExchange(correction).build();
+  }
+
+  private void send(ConflictQueue.Entry entry, Exchange state, boolean isRollback, long generation)
+      throws MalformedLeaseException, SyncAbortedException, InterruptedException {
+    feed.putSyncItem(
+        generation,
+        ClusterFeed.checkSize(toCorrection(state, entry.conflict().getVersion())),
+        result -> {
+          result.conflicts().forEach(queue::add);
+          for (String reason : result.rejects().values()) {
+            if (logLimit.admits()) {
+              LOG.warn(
+                  "event=kea_lease_refused {}: {}; the cluster keeps another version of this lease;"
+                      + " check the lease in Kea{}",
+                  entry.key(),
+                  reason,
+                  logLimit.countedOnly());
+            }
+          }
+          if (isRollback && result.isAllNew() && logLimit.admits()) {
+            LOG.info(
+                "event=kea_lease_back {}: Kea has an older lease than the one it last reported;"
+                    + " the cluster now has that lease too{}",
+                entry.key(),
+                logLimit.countedOnly());
+          }
+        });
+  }
+}

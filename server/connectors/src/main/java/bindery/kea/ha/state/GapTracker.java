@@ -1,0 +1,216 @@
+package bindery.kea.ha.state;
+
+import bindery.base.DurableFiles;
+import bindery.model.DhcpTime;
+import bindery.model.VisibleText;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks whether the cluster may have missed lease updates from Kea, since when, and why. Such a
+ * gap stays open until a reconciliation that started after its last cause succeeds. It is stored in
+ * a file, so it survives a restart.
+ *
+ * <pre>{@code
+ * since 2026-11-28T10:15:30Z
+ * reason no acknowledgement within 2 s
+ * }</pre>
+ *
+ * <p>A second file, {@code epoch}, stores the feeder's last epoch. Thread-safe.
+ */
+public final class GapTracker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GapTracker.class);
+
+  private final Scheduler scheduler;
+  private final Path file;
+  private final HaMetrics metrics;
+  private final AsyncFileWriter writer;
+
+  @GuardedBy("this") private @Nullable Gap current;
+
+  @GuardedBy("this") private long causeCount;
+
+  public record Gap(Instant since, String reason) {
+    /** Returns the start in seconds since 1970, no earlier than 2000 as the API requires. */
+    public long sinceSeconds() {
+      return Math.max(since.getEpochSecond(), DhcpTime.EPOCH_UNIX_SECONDS);
+    }
+  }
+
+  /** Loads the gap left by an earlier run, if any. */
+  public GapTracker(Path directory, HaMetrics metrics, Scheduler scheduler) throws IOException {
+    this.scheduler = scheduler;
+    Files.createDirectories(directory);
+    this.file = directory.resolve("gap");
+    this.metrics = metrics;
+    writer = new AsyncFileWriter("kea-gaps", scheduler);
+    if (Files.exists(file)) {
+      current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+      LOG.warn(
+          "event=kea_gap_open lease updates from Kea may be missing since {}: {}; the"
+              + " previous run of this feeder left this gap open, and the next complete"
+              + " reconciliation with Kea repairs it",
+          current.since(),
+          current.reason());
+    }
+    metrics.registerGapAge(() -> currentGap().map(Gap::since));
+  }
+
+  private static Gap parse(String text) {
+    Instant since = Instant.EPOCH;
+    String reason = "reason unknown, because the gap file is damaged";
+    for (String line : text.lines().toList()) {
+      if (line.startsWith("since ")) {
+        try {
+          since = Instant.parse(line.substring("since ".length()));
+        } catch (DateTimeParseException e) {
+          LOG.warn(
+              "event=kea_gap_damaged invalid time in the gap file, assuming 1970: {}; this"
+                  + " file records since when lease updates from Kea may be missing; the next"
+                  + " complete reconciliation with Kea recovers them, so no action is needed",
+              line);
+        }
+      } else if (line.startsWith("reason ")) {
+        reason = line.substring("reason ".length());
+      }
+    }
+    return new Gap(since, reason);
+  }
+
+  /** Opens a gap for the time before this process started. */
+  public void openAtStart() {
+    open("the Kea HA connector has just started and may have missed earlier lease updates");
+  }
+
+  public void open(String reason) {
+    open(reason, scheduler.instant());
+  }
+
+  /** Opens a gap for a lasting cause, which must not make a failed reconciliation retry sooner. */
+  public synchronized void openIfClosed(String reason) {
+    if (current == null) {
+      open(reason);
+    }
+  }
+
+  /** Opens a gap that starts at an earlier time, unless one is open. */
+  public synchronized void open(String reason, Instant since) {
+    causeCount++;
+    if (current != null) {
+      return;
+    }
+    current = new Gap(since, VisibleText.of(reason)); // must fit on one line of the file
+    metrics.countGap();
+    LOG.warn(
+        "event=kea_gap_opened {}; leases may be missing or out of date until the next"
+            + " reconciliation with Kea, which runs once the cluster acknowledges updates",
+        reason);
+    Gap opened = current;
+    writer.submit(() -> writeFile(opened));
+  }
+
+  private void writeFile(Gap opened) {
+    try {
+      DurableFiles.write(file, "since " + opened.since() + "\nreason " + opened.reason() + "\n");
+    } catch (IOException e) {
+      LOG.error(
+          "event=kea_gap_unwritten cannot write {}: {}; this file records since when"
+              + " lease updates from Kea may be missing; feeding continues, but a restart"
+              + " would forget this gap; check its directory's space and permissions",
+          file,
+          e.toString());
+    }
+  }
+
+  private void deleteFile() {
+    try {
+      DurableFiles.deleteDurably(file);
+    } catch (IOException e) {
+      LOG.error(
+          "event=kea_gap_undeleted cannot delete {}: {}; this file records a gap in"
+              + " Kea's lease updates that is now repaired, so the next start will wrongly"
+              + " report the gap as open; check its directory's permissions",
+          file,
+          e.toString());
+    }
+  }
+
+  /**
+   * Returns and stores an epoch above all earlier ones, even if the clock went backwards. Blocks on
+   * the write.
+   *
+   * @param last the last epoch of this process; 0 if none
+   */
+  public long nextEpoch(long last) {
+    Path epochFile = file.resolveSibling("epoch");
+    long previous = last;
+    try {
+      previous = Math.max(last, Long.parseLong(Files.readString(epochFile).strip()));
+    } catch (NoSuchFileException e) {
+      LOG.debug(
+          "event=kea_epoch_first no saved epoch (feed session number) yet; deriving one"
+              + " from the current time");
+    } catch (IOException | NumberFormatException e) {
+      LOG.warn(
+          "event=kea_epoch_unreadable cannot read {}: {}; this file holds the feeder's"
+              + " last epoch (feed session number); continuing with a new epoch based on the"
+              + " current time; check the file",
+          epochFile,
+          e.toString());
+    }
+    long next = Math.max(scheduler.millis(), previous + 1);
+    try {
+      DurableFiles.write(epochFile, next + "\n");
+    } catch (IOException e) {
+      LOG.warn(
+          "event=kea_epoch_unwritten cannot write {}: {}; this file holds the feeder's"
+              + " last epoch (feed session number); feeding continues, but the cluster may"
+              + " refuse the feeder after a restart if the clock was set back; check its"
+              + " directory's space and permissions",
+          epochFile,
+          e.toString());
+    }
+    return next;
+  }
+
+  /**
+   * Returns the number of causes so far. Read it before a reconciliation and pass it to {@link
+   * #closeIfReconciled}.
+   */
+  public synchronized long causeCount() {
+    return causeCount;
+  }
+
+  /** Closes the gap after a successful reconciliation, unless a new cause arose during it. */
+  public synchronized void closeIfReconciled(long causeCountAtStart) {
+    Gap closed = current;
+    if (closed == null || causeCount != causeCountAtStart) {
+      return;
+    }
+    current = null;
+    writer.submit(this::deleteFile);
+    LOG.info(
+        "event=kea_gap_closed reconciliation with Kea repaired the gap that was open since {}: {}",
+        closed.since(),
+        closed.reason());
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+  }
+
+  public synchronized Optional<Gap> currentGap() {
+    return Optional.ofNullable(current);
+  }
+}

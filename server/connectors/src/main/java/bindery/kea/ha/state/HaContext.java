@@ -1,0 +1,37 @@
+package bindery.kea.ha.state;
+
+import bindery.feeder.ArrivalDelay;
+import bindery.kea.ha.options.HaOptions;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/** Holds the thread-safe state that all parts of one HA connector share. */
+public record HaContext(
+    Scheduler scheduler,
+    HaMetrics metrics,
+    GapTracker gaps,
+    KeaClock keaClock,
+    ArrivalDelay arrivalDelay,
+    CommitWaitPolicy commitWait) {
+
+  /** Creates the state, and loads the gap of an earlier run. The caller closes {@link #gaps}. */
+  public static HaContext open(HaOptions options, PrometheusRegistry registry, Scheduler scheduler)
+      throws IOException {
+    // Versions up to 0.4.0 kept these. After a rollback, outdated files would mislead them.
+    Files.createDirectories(options.stateDirectory());
+    for (String obsolete : List.of("reports", "looked-into")) {
+      Files.deleteIfExists(options.stateDirectory().resolve(obsolete));
+    }
+    HaMetrics metrics = new HaMetrics(registry);
+    KeaClock keaClock = new KeaClock(scheduler, scheduler::nanoTime);
+    return new HaContext(
+        scheduler,
+        metrics,
+        new GapTracker(options.stateDirectory(), metrics, scheduler),
+        keaClock,
+        new ArrivalDelay(keaClock, scheduler::nanoTime),
+        new CommitWaitPolicy(options.commitWait()));
+  }
+}

@@ -1,0 +1,48 @@
+package bindery.kea.ha.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.kea.ha.FakeKeaHaServer;
+import bindery.kea.ha.HaConnectorFixture;
+import bindery.v1.Coverage;
+import bindery.v1.Item;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which times the HA connector confirms to the cluster. */
+final class CoverageSenderTest {
+  @Test
+  void restartOfKea_isInNoConfirmedTime(@TempDir Path directory) throws Exception {
+    try (FakeKeaHaServer kea = new FakeKeaHaServer();
+        HaConnectorFixture fixture = new HaConnectorFixture(directory)) {
+      fixture.cluster().setLevel(6);
+      long start = Instant.now().getEpochSecond();
+      fixture.connectAndReconcile(List.of(kea.uri()));
+      assertThat(awaitCoverageAfter(fixture, start + 1).getSince()).isGreaterThanOrEqualTo(start);
+
+      long restart = Instant.now().getEpochSecond();
+      kea.stop();
+      kea.startAgain();
+
+      assertThat(awaitCoverageAfter(fixture, Instant.now().getEpochSecond()).getSince())
+          .isGreaterThanOrEqualTo(restart);
+    }
+  }
+
+  private static Coverage awaitCoverageAfter(HaConnectorFixture fixture, long second) {
+    return await()
+        .atMost(HaConnectorFixture.TIMEOUT)
+        .until(
+            () ->
+                fixture.cluster().items().stream()
+                    .map(Item::getCoverage)
+                    .filter(coverage -> coverage.getUntil() > second)
+                    .toList(),
+            found -> !found.isEmpty())
+        .get(0);
+  }
+}
