@@ -6,6 +6,7 @@ import bindery.log.v1.Prefix;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.store.history.AccessLine;
+import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.model.Topology;
 import bindery.store.rocks.PinnedSnapshot;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class LinkUsage {
+  // This check is not replicated, so it protects leases in doubt at every cluster level.
+  private static final LevelRules NEWEST_RULES = LevelRules.of(BindingStore.LEVEL_SUPPORTED);
+
   private final StoreView view;
   private final Topology before;
   private final Topology after;
@@ -90,7 +94,7 @@ public final class LinkUsage {
         BindingRecord binding =
             BindingCodec.decode(BindingKey.parse(scan.copyKey(), 0), scan.copyValue());
         for (LeaseRecord lease : binding.leases().values()) {
-          if ((lease.isLive(now) || clocks.mayBeLive(lease, now))
+          if (clocks.mayBeInUse(lease, now, NEWEST_RULES)
               && losesMatch(binding, lease, losesPrefix)) {
             return true;
           }

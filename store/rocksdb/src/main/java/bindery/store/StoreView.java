@@ -70,11 +70,8 @@ public final class StoreView implements AutoCloseable {
   private final RowReader reader;
   private final AppliedIndex applied;
   private final ClusterTime time;
-  private long unloggedMillis;
-  private long readMillis;
-  private @Nullable SourceClocks reportedClocks;
-  private @Nullable AnswerClocks clocks;
-  private @Nullable List<Source> sources;
+  private final SnapshotMetadata metadata;
+  private SnapshotMetadata.@Nullable Clocks readClocks;
   private boolean closed;
 
   /** Takes ownership of a database reference that the caller acquired. */
@@ -82,8 +79,9 @@ public final class StoreView implements AutoCloseable {
     pinned = new PinnedSnapshot(database);
     reader = pinned.reader();
     try {
-      applied = MetaRowCodec.readApplied(reader);
-      time = new ClusterTime(MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME));
+      metadata = SnapshotMetadata.of(database, pinned);
+      applied = metadata.applied;
+      time = metadata.time;
     } catch (RuntimeException e) {
       pinned.release();
       throw e;
@@ -114,7 +112,8 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns the cluster level; 0 before the first entry. */
   public synchronized int level() {
-    return (int) MetaRowCodec.readNumber(checkOpen(), MetaKey.LEVEL);
+    return metadata.level.get(
+        checkOpen(), rows -> (int) MetaRowCodec.readNumber(rows, MetaKey.LEVEL));
   }
 
   public LevelRules rules() {
@@ -155,7 +154,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   public synchronized Settings settings() {
-    return StoreSettings.read(checkOpen());
+    return metadata.settings.get(checkOpen(), StoreSettings::read);
   }
 
   public Settings effectiveSettings() {
@@ -163,7 +162,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   public synchronized Topology topology() {
-    return checkOpen().topology();
+    return metadata.topology.get(checkOpen(), RowReader::topology);
   }
 
   /** Returns the links that a query with this link-address searches, in ascending order. */
@@ -185,11 +184,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns all sources, sorted by name. */
   public synchronized List<Source> sources() {
-    RowReader open = checkOpen();
-    if (sources == null) {
-      sources = List.copyOf(FeederSessions.readSources(open));
-    }
-    return sources;
+    return metadata.sources.get(checkOpen(), rows -> List.copyOf(FeederSessions.readSources(rows)));
   }
 
   /**
@@ -200,32 +195,35 @@ public final class StoreView implements AutoCloseable {
    * @param nowMillis that time plus the running time since, which is long only without a quorum
    */
   public synchronized void setReadTime(long barrierMillis, long nowMillis) {
-    unloggedMillis = barrierMillis - time.unixMillis();
-    readMillis = nowMillis;
-    reportedClocks = null;
-    clocks = null;
+    readClocks = metadata.clocksAt(barrierMillis, nowMillis);
+  }
+
+  private synchronized SnapshotMetadata.Clocks readClocks() {
+    if (readClocks == null) {
+      readClocks = metadata.clocksAt(0, 0);
+    }
+    return readClocks;
   }
 
   /** Returns the clocks by which this view converts all leases to cluster time. */
   public synchronized AnswerClocks clocks() {
-    if (clocks == null) {
-      clocks =
-          hasServerClocks()
-              ? new AnswerClocks(
-                  sources(), reportedClocks(), Math.max(readMillis, time.unixMillis()))
-              : AnswerClocks.NONE;
-    }
-    return clocks;
+    return readClocks().forAnswers().get(this, StoreView::deriveAnswerClocks);
+  }
+
+  private AnswerClocks deriveAnswerClocks() {
+    return hasServerClocks()
+        ? new AnswerClocks(sources(), reportedClocks(), readClocks().nowMillis())
+        : AnswerClocks.NONE;
   }
 
   private synchronized SourceClocks reportedClocks() {
-    if (reportedClocks == null) {
-      reportedClocks =
-          rules().followsServerClock()
-              ? new SourceClocks(sources(), clockJump(), unloggedMillis)
-              : SourceClocks.NONE;
-    }
-    return reportedClocks;
+    return readClocks().reported().get(this, StoreView::deriveReportedClocks);
+  }
+
+  private SourceClocks deriveReportedClocks() {
+    return rules().followsServerClock()
+        ? new SourceClocks(sources(), clockJump(), readClocks().stepMillis())
+        : SourceClocks.NONE;
   }
 
   /** Returns true if the leases of any source expire by its server's clock. */
@@ -233,8 +231,10 @@ public final class StoreView implements AutoCloseable {
     return !reportedClocks().isEmpty();
   }
 
-  public SyncState syncState() {
-    return SyncState.of(sources(), settings(), time);
+  public synchronized SyncState syncState() {
+    checkOpen();
+    return metadata.syncState.get(
+        this, view -> SyncState.of(view.sources(), view.settings(), view.time));
   }
 
   /**
@@ -242,7 +242,12 @@ public final class StoreView implements AutoCloseable {
    * That is the last contact of a silent source (see {@link SourceLiveness}), or the time without a
    * jump that no source has confirmed, unless {@link #clocks} decides for each source.
    */
-  public OptionalLong silentSince() {
+  public synchronized OptionalLong silentSince() {
+    checkOpen();
+    return metadata.silentSince.get(this, StoreView::deriveSilentSince);
+  }
+
+  private OptionalLong deriveSilentSince() {
     ClockJump jump = clockJump();
     LongStream unconfirmed =
         jump.getHoldMillis() > 0
@@ -270,7 +275,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns the last jump of cluster time; see {@link ClockGuard}. */
   public synchronized ClockJump clockJump() {
-    return ClockGuard.lastJump(checkOpen());
+    return metadata.clockJump.get(checkOpen(), ClockGuard::lastJump);
   }
 
   /** Returns true if cluster time has jumped ahead of a source's clock. */
@@ -305,7 +310,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns the unfinished jobs, oldest first. */
   public synchronized List<Job> jobs() {
-    return new PendingJobs(checkOpen()).all();
+    return metadata.jobs.get(checkOpen(), rows -> List.copyOf(new PendingJobs(rows).all()));
   }
 
   /**
@@ -321,11 +326,13 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns true if a source supplies relay-IDs; see {@code CarriedIdTracker}. */
   public synchronized boolean hasCarriedRelayIds() {
-    return checkOpen().get(MetaKey.CARRIED_RELAY_ID) != null;
+    return metadata.hasRelayIds.get(
+        checkOpen(), rows -> rows.get(MetaKey.CARRIED_RELAY_ID) != null);
   }
 
   public synchronized boolean hasCarriedRemoteIds() {
-    return checkOpen().get(MetaKey.CARRIED_REMOTE_ID) != null;
+    return metadata.hasRemoteIds.get(
+        checkOpen(), rows -> rows.get(MetaKey.CARRIED_REMOTE_ID) != null);
   }
 
   /**

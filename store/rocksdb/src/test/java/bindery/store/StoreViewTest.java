@@ -234,4 +234,22 @@ class StoreViewTest {
     }
     return count;
   }
+
+  // The writes have no new revision, like the parts of a large entry.
+  @Test
+  void metadata_isSharedUntilAWrite_andAlwaysMatchesTheSnapshot() {
+    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+      fixture.write(batch -> put(batch, source("a", true, false)));
+      try (StoreView first = fixture.view();
+          StoreView second = fixture.view()) {
+        fixture.write(batch -> put(batch, source("b", false, true)));
+        try (StoreView later = fixture.view()) {
+          assertThat(later.syncState()).isEqualTo(SyncState.LATER_FIRST_SYNC);
+          assertThat(first.syncState()).isEqualTo(SyncState.FED);
+          assertThat(first.sources()).hasSize(1).isSameAs(second.sources());
+          assertThat(later.sources()).hasSize(2);
+        }
+      }
+    }
+  }
 }

@@ -25,6 +25,11 @@ public final class PinnedSnapshot {
     return database;
   }
 
+  /** Returns a number that is equal for two snapshots of a database with no write between them. */
+  public long sequenceNumber() {
+    return snapshot.getSequenceNumber();
+  }
+
   /** Returns read options for the snapshot. They are closed with it. */
   ReadOptions options() {
     return options;

@@ -6,11 +6,10 @@ import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.ServerClock;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Converts the times of leases to cluster time for answers and lookups, by the slowest clock that
@@ -61,7 +60,10 @@ public final class AnswerClocks {
 
     /** Combines the clocks of a source's feeders, or of a lease's sources. */
     static Reading slowestRunning(List<Reading> all) {
-      Reading newest = Collections.max(all, Comparator.comparingLong(Reading::sampledMillis));
+      Reading newest = all.get(0);
+      for (Reading each : all) {
+        newest = each.sampledMillis > newest.sampledMillis ? each : newest;
+      }
       long offset = newest.offset;
       long grantLimit = newest.grantLimit;
       for (Reading each : all) {
@@ -127,11 +129,16 @@ public final class AnswerClocks {
     return readings.getOrDefault(source, Reading.CLUSTER_TIME);
   }
 
-  private Reading readingOf(LeaseRecord lease) {
-    return lease.holders().size() <= 1
-        ? readingOf(lease.firstSource())
-        : Reading.slowestRunning(
-            lease.holders().stream().map(holder -> readingOf(holder.source())).toList());
+  /** Returns what to add to the times of a lease with these sources and this time of grant. */
+  long shiftOf(List<HoldingSource> holders, long granted) {
+    if (holders.size() <= 1) {
+      return holders.isEmpty() ? 0 : readingOf(holders.get(0).source()).shift(granted);
+    }
+    List<Reading> all = new ArrayList<>(holders.size());
+    for (HoldingSource holder : holders) {
+      all.add(readingOf(holder.source()));
+    }
+    return Reading.slowestRunning(all).shift(granted);
   }
 
   /** Returns true if the time of any server is not known. */
@@ -163,17 +170,29 @@ public final class AnswerClocks {
     return now + Math.min(0, slowestOffset);
   }
 
-  /** Converts a row in place, or returns false if that needs the decoded binding's sources. */
+  /** Returns true if the conversion of a row depends on which sources hold its leases. */
+  public boolean dependsOnSources(EncodedClientData row) {
+    return !hasCommonOffset || (isUncertain && row.cltt() - slowestOffset > commonGrantLimit);
+  }
+
+  /** Converts a row in place. After false, the caller must convert the decoded binding instead. */
   public boolean tryConvert(EncodedClientData row) {
-    return hasCommonOffset
-        && (!isUncertain || row.cltt() - slowestOffset <= commonGrantLimit)
-        && (slowestOffset == 0 || row.shiftBy(-slowestOffset));
+    if (!dependsOnSources(row)) {
+      return tryShift(row, -slowestOffset);
+    }
+    OptionalLong shift =
+        row.hasBookkeeping() ? BindingCodec.commonShift(row, this) : OptionalLong.empty();
+    return shift.isPresent() && tryShift(row, shift.getAsLong());
+  }
+
+  private static boolean tryShift(EncodedClientData row, long seconds) {
+    return seconds == 0 || row.shiftBy(seconds);
   }
 
   /** Converts a binding in place and returns it. It must not be stored afterwards. */
   public BindingRecord toClusterTime(BindingRecord stored) {
     if (isUncertain || !hasCommonOffset || slowestOffset != 0) {
-      stored.shiftTimes(lease -> readingOf(lease).shift(lease.granted()));
+      stored.shiftTimes(lease -> shiftOf(lease.holders(), lease.granted()));
     }
     return stored;
   }

@@ -13,6 +13,7 @@ import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Encodes and decodes a row of the {@code binding} column family. A row is the {@link
@@ -237,6 +238,36 @@ public final class BindingCodec {
               .withLineAssumed((flags & LINE_ASSUMED) != 0));
     }
     option.expectEnd();
+  }
+
+  /**
+   * Returns the seconds by which the clocks move every lease of a whole row; empty if they move the
+   * leases differently. Skips all other fields, because a large answer may call this for each row.
+   */
+  static OptionalLong commonShift(EncodedClientData row, AnswerClocks clocks) {
+    RowDecoder in = row.bookkeepingReader();
+    in.skipVarints(2); // space, scheduled-expiry
+    in.skipLengthPrefixed(); // hardware-address
+    in.skipIds();
+    long common = 0;
+    for (int i = 0; i < row.leaseCount(); i++) {
+      int flags = in.u8();
+      var unusedIaid = in.i32();
+      long granted = row.cltt() - in.zigzag();
+      in.skipVarints((flags & HAS_SINCE) == 0 ? 1 : 2); // clt, since
+      if ((flags & SAME_HINT) == 0) {
+        var unusedHint = readHint(in);
+      }
+      in.skipVarints(2); // feeder, sequence
+      long shift = clocks.shiftOf(readHolders(in), granted);
+      if (i > 0 && shift != common) {
+        return OptionalLong.empty();
+      }
+      common = shift;
+      in.skipVarints(1); // pool-id
+      in.skipLengthPrefixed(); // hostname
+    }
+    return OptionalLong.of(common);
   }
 
   private static long decodeEndTime(int slot) {

@@ -77,6 +77,7 @@ public final class EncodedClientData {
   private byte[] buffer = new byte[0];
   private int offset;
   private int size;
+  private int rowEnd;
   private int headSize;
   private int leasesFrom;
   private int leasesEnd;
@@ -100,6 +101,7 @@ public final class EncodedClientData {
   public void wrap(byte[] row, int from, int available) {
     buffer = row;
     offset = from;
+    rowEnd = from + available;
     if (available > 0 && row[from] > Schema.ROW_FORMAT_NEWEST) {
       throw new StoreException(
           String.format(
@@ -157,6 +159,15 @@ public final class EncodedClientData {
 
   boolean isWide() {
     return wide;
+  }
+
+  /** Returns true for a whole {@code binding} row, and false for the copy in the relay index. */
+  public boolean hasBookkeeping() {
+    return offset + size < rowEnd;
+  }
+
+  RowDecoder bookkeepingReader() {
+    return new RowDecoder("binding row", buffer, offset + size, rowEnd);
   }
 
   RowDecoder leaseReader(byte[] row) {

@@ -141,6 +141,25 @@ public final class RowDecoder {
     }
   }
 
+  void skipLengthPrefixed() {
+    var unused = advance(varint());
+  }
+
+  void skipVarints(int count) {
+    for (int i = 0; i < count; i++) {
+      var unused = varint();
+    }
+  }
+
+  /** Skips the relay-IDs and remote-IDs that {@link RowEncoder#ids} wrote. */
+  void skipIds() {
+    for (int list = 0; list < 2; list++) {
+      for (int count = count(IDS_MAX); count > 0; count--) {
+        skipLengthPrefixed();
+      }
+    }
+  }
+
   String text(int max) {
     int count = count(max);
     return new String(buffer, advance(count), count, StandardCharsets.UTF_8);

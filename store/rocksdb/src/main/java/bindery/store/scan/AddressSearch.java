@@ -41,27 +41,28 @@ public final class AddressSearch {
 
   /** Returns the binding that holds the address in the global space, or null. */
   @Nullable BindingKey findHolder(Ipv6Address address) {
-    return candidateLeases(address)
-        .map(this::findHolder)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+    BindingKey holder = findHolder(LeaseKey.ofAddress(address));
+    return holder != null
+        ? holder
+        : candidatePrefixes(address)
+            .map(this::findHolder)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
   }
 
   /** Returns every binding with a lease that contains the address, longest match first. */
   public List<BindingKey> findHolders(Ipv6Address address) {
-    return candidateLeases(address)
+    return Stream.concat(Stream.of(LeaseKey.ofAddress(address)), candidatePrefixes(address))
         .map(this::findHolder)
         .filter(Objects::nonNull)
         .distinct()
         .toList();
   }
 
-  private Stream<LeaseKey> candidateLeases(Ipv6Address address) {
-    return Stream.concat(
-        Stream.of(LeaseKey.ofAddress(address)),
-        reader.database().bounds().prefixLengths().stream()
-            .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length))));
+  private Stream<LeaseKey> candidatePrefixes(Ipv6Address address) {
+    return reader.database().bounds().prefixLengths().stream()
+        .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length)));
   }
 
   // Returns null if the lease has no owner or has expired.

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  * EncodedClientData#isLive}), except in a search by address. Registered addresses are omitted.
  * Times are in cluster time.
  *
- * <p>Not thread-safe. Holds one RocksDB iterator (two for a search by remote-ID), one row and its
- * snapshot until the caller closes it. Call {@link #suspend} before a pause.
+ * <p>Not thread-safe. Holds up to two RocksDB iterators, one row and its snapshot until the caller
+ * closes it. Call {@link #suspend} before a pause.
  */
 public final class BindingCursor implements AutoCloseable {
   private final PinnedSnapshot pinned;
@@ -118,6 +118,9 @@ public final class BindingCursor implements AutoCloseable {
     } while (hasCurrent && row.isRegistered());
     exhausted = !hasCurrent;
     if (hasCurrent) {
+      if (converter.clocks().dependsOnSources(row)) {
+        source.readWholeRow(row);
+      }
       converter.convert(row, currentKey);
     }
     return hasCurrent;

@@ -13,6 +13,9 @@ interface BindingRowSource extends AutoCloseable {
    */
   boolean next(EncodedClientData row);
 
+  /** Wraps the whole row of the current binding, if {@link #next} gave only its client data. */
+  default void readWholeRow(EncodedClientData row) {}
+
   int linkId();
 
   BindingKey key();

@@ -14,6 +14,7 @@ import java.util.List;
 final class RangeRowSource implements BindingRowSource {
   private final RangeScan scan;
   private final int linkOffset;
+  private final BindingJoiner bindings;
 
   /** Scans rows that start with client data. Their keys have the link id at the given offset. */
   RangeRowSource(
@@ -24,6 +25,7 @@ final class RangeRowSource implements BindingRowSource {
       int linkOffset) {
     scan = new RangeScan(pinned, family, bulk, bulk ? RangeScan.READAHEAD_BYTES : 0, ranges);
     this.linkOffset = linkOffset;
+    bindings = new BindingJoiner(pinned, bulk, scan, family.label(), linkOffset);
   }
 
   @Override
@@ -33,6 +35,13 @@ final class RangeRowSource implements BindingRowSource {
     }
     scan.readInto(row);
     return true;
+  }
+
+  @Override
+  public void readWholeRow(EncodedClientData row) {
+    if (!row.hasBookkeeping()) {
+      bindings.readInto(row);
+    }
   }
 
   @Override
@@ -52,10 +61,12 @@ final class RangeRowSource implements BindingRowSource {
   @Override
   public void suspend() {
     scan.suspend();
+    bindings.suspend();
   }
 
   @Override
   public void close() {
     scan.close();
+    bindings.close();
   }
 }

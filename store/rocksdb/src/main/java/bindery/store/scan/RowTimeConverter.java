@@ -8,8 +8,8 @@ import bindery.store.row.EncodedClientData;
 import java.util.function.Supplier;
 
 /**
- * Converts the rows of one read to cluster time. Costs a point read for each row if the sources'
- * clocks differ, because a pre-encoded row does not name its sources.
+ * Converts the rows of one read to cluster time. A row that cannot be converted in place costs a
+ * point read and a new encoding.
  */
 record RowTimeConverter(RowReader reader, AnswerClocks clocks) {
   void convert(EncodedClientData row, Supplier<BindingKey> currentKey) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederClock;
+import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
@@ -13,6 +16,7 @@ import bindery.store.model.LinkHint;
 import bindery.store.model.StoreException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -184,5 +188,36 @@ class BindingCodecTest {
     BindingRecord wide = StoreSamples.binding(7, StoreSamples.CLIENT);
     wide.setRelayData(Bytes.wrap(new byte[0x1_0000]));
     assertThatIllegalArgumentException().isThrownBy(() -> StoreSamples.row(wide));
+  }
+
+  @Property(tries = 500)
+  void commonShift_anyBinding_agreesWithTheDecodedLeases(
+      @ForAll("bindings") BindingRecord binding, @ForAll boolean hasOneClock) {
+    List<Source> sources =
+        binding.leases().values().stream()
+            .flatMap(lease -> lease.holders().stream())
+            .map(holder -> sourceBehind(holder.source(), hasOneClock ? 1 : holder.source() & 3))
+            .toList();
+    AnswerClocks clocks = new AnswerClocks(sources, SourceClocks.NONE, 0);
+    List<Long> shifts =
+        binding.leases().values().stream()
+            .map(lease -> clocks.shiftOf(lease.holders(), lease.granted()))
+            .distinct()
+            .toList();
+    byte[] row = StoreSamples.row(binding);
+    EncodedClientData encoded = new EncodedClientData();
+    encoded.wrap(row, 0, row.length);
+
+    assertThat(BindingCodec.commonShift(encoded, clocks))
+        .isEqualTo(
+            shifts.size() > 1
+                ? OptionalLong.empty()
+                : OptionalLong.of(shifts.isEmpty() ? 0 : shifts.get(0)));
+  }
+
+  private static Source sourceBehind(int id, int minutes) {
+    FeederClock.Builder clock =
+        FeederClock.newBuilder().setCurrent(-60_000L * minutes).setPrevious(-60_000L * minutes);
+    return Source.newBuilder().setId(id).addFeeders(Feeder.newBuilder().setClock(clock)).build();
   }
 }
