@@ -83,7 +83,7 @@ final class ArchitectureTest {
           uses("dhcpd", "model base apiclient feeder"),
           // server/node
           uses("query", "model base store wire"),
-          uses("leasequery", "model base store wire query metric tls net"),
+          uses("leasequery", "model base store wire query metric tls net logging"),
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base wire store raft metric grpc"),
           uses("watch", "model base store grpc"),

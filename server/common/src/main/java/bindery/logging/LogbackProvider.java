@@ -80,7 +80,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
     encoder.setContext(context);
     encoder.setLayout(new LazyPatternLayout(context));
     encoder.start();
-    ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+    ConsoleAppender<ILoggingEvent> appender = new LogBatch.Appender();
     appender.setContext(context);
     appender.setName("stderr");
     appender.setTarget("System.err");

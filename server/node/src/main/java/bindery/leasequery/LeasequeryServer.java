@@ -16,6 +16,7 @@ import bindery.leasequery.tcp.ConnectionAcceptor;
 import bindery.leasequery.tcp.LeasequeryTls;
 import bindery.leasequery.udp.UdpOptions;
 import bindery.leasequery.udp.UdpQueryHandler;
+import bindery.log.v1.Void;
 import bindery.model.FutureFailure;
 import bindery.model.LineLimit;
 import bindery.query.ActiveAnswerService;
@@ -187,7 +188,8 @@ public final class LeasequeryServer implements AutoCloseable {
    * @param ports reserved for the same options; closed with the server
    * @param replayed completes when the store has replayed the local log. Before that, a read
    *     without a quorum would lack leases that this node has already served
-   * @param barrier called once for each valid query
+   * @param barrier called after each valid query has arrived; queries that arrive together share a
+   *     call
    * @param views pins a store snapshot; the server closes all of them before {@link #close} returns
    * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
    *     has ended with QueryTerminated
@@ -354,7 +356,10 @@ public final class LeasequeryServer implements AutoCloseable {
     return new Bootstrap()
         .group(eventLoops)
         .channel(NioDatagramChannel.class)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX))
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX)
+                .maxMessagesPerRead(UdpQueryHandler.BATCH_MAX))
         .handler(new UdpQueryHandler(udp, serverContext));
   }
 

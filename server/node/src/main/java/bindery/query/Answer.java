@@ -198,7 +198,13 @@ public final class Answer implements AutoCloseable {
             : encoder.beginData(page, filledBytes);
     int at =
         clientDataWriter.write(
-            page, start, filledBytes + PAGE_BYTES_MIN, row, !isRowStarted, rowNow, rowNow);
+            page,
+            start,
+            filledBytes + PAGE_BYTES_MIN,
+            row,
+            !isRowStarted,
+            rowNow,
+            clock.origin(rowNow));
     encoder.end(page, filledBytes, at);
     filledBytes = at;
     state = State.DATA;

@@ -1,11 +1,11 @@
 package bindery.query;
 
 import bindery.model.Duid;
+import bindery.model.FutureFailure;
 import bindery.model.Ipv6Address;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
-import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -16,6 +16,7 @@ import bindery.wire.QueryKey;
 import bindery.wire.ReplyEncoder;
 import bindery.wire.StatusCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,12 +102,47 @@ public final class AnswerFactory {
   }
 
   /**
-   * Passes the read gate ({@link ReadGate#pass}), then waits up to the timeout for any re-homing of
-   * the query's link. Never blocks.
+   * Takes queries that have already arrived through the read gate together ({@link ReadGate#pass}).
+   * Each then waits up to the timeout for any re-homing of its link, without delaying the others.
+   * Never blocks.
    */
-  public CompletionStage<ReadPoint> admit(LeaseQuery query) {
-    return gate.pass(query.baseTimeRequested())
-        .thenCompose(point -> rehomingWaiter.await(query.linkAddress(), point));
+  public <T> void admit(
+      List<T> batch, Function<T, LeaseQuery> queryOf, AdmissionListener<T> listener) {
+    // Only queries for base-time have to wait for a barrier that writes to the log.
+    List<T> timed = new ArrayList<>();
+    List<T> untimed = new ArrayList<>();
+    for (T item : batch) {
+      (queryOf.apply(item).baseTimeRequested() ? timed : untimed).add(item);
+    }
+    passGate(untimed, false, queryOf, listener);
+    passGate(timed, true, queryOf, listener);
+  }
+
+  private <T> void passGate(
+      List<T> batch,
+      boolean isTimed,
+      Function<T, LeaseQuery> queryOf,
+      AdmissionListener<T> listener) {
+    if (batch.isEmpty()) {
+      return;
+    }
+    gate.pass(isTimed, batch.size())
+        .whenComplete(
+            (point, failure) -> {
+              if (failure != null) {
+                listener.onRefused(batch, reason(failure));
+                return;
+              }
+              rehomingWaiter.await(
+                  batch,
+                  queryOf.andThen(LeaseQuery::linkAddress),
+                  ready -> listener.onAdmitted(ready, point),
+                  (failed, cause) -> listener.onRefused(failed, reason(cause)));
+            });
+  }
+
+  private static String reason(Throwable failure) {
+    return String.valueOf(FutureFailure.cause(failure).getMessage());
   }
 
   /** Admits an active query in the same way. Never blocks. */
@@ -168,9 +205,7 @@ public final class AnswerFactory {
       view = views.get();
       AnswerClock clock =
           new AnswerClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
-      if (!query.baseTimeRequested()) {
-        view.setReadTime(point.clusterTimeMillis(), ClusterTime.ofSecond(clock.now()).unixMillis());
-      }
+      clock.setReadTimeOf(view);
       AnswerPlan plan = planFunction.apply(view, clock);
       if (plan instanceof AnswerPlan.Scan scan) {
         cursor = view.scan(scan.selector(), scan.isBulk(), clock.now());

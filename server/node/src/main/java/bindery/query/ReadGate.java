@@ -82,10 +82,16 @@ public final class ReadGate {
    * @return the read point, or a failure with {@link ReadRefusedException}
    */
   public CompletionStage<ReadPoint> pass(boolean isTimed) {
+    return pass(isTimed, 1);
+  }
+
+  /** Requests permission for this many queries, all of which have already arrived. */
+  CompletionStage<ReadPoint> pass(boolean isTimed, int queries) {
     Throwable knownFailure = quorumFailure;
     if (knownFailure != null && allowsStaleRead()) {
       probe();
-      return CompletableFuture.completedStage(knownFailure).thenCompose(this::withoutBarrier);
+      return CompletableFuture.completedStage(knownFailure)
+          .thenCompose(failure -> withoutBarrier(failure, queries));
     }
     CompletionStage<ReadPoint> result;
     try {
@@ -98,7 +104,7 @@ public final class ReadGate {
             (point, failure) -> {
               if (failure != null) {
                 recordFailure(failure);
-                return withoutBarrier(failure);
+                return withoutBarrier(failure, queries);
               }
               recordReadPoint(point);
               return CompletableFuture.completedStage(point);
@@ -173,18 +179,19 @@ public final class ReadGate {
                 : latest);
   }
 
-  private CompletionStage<ReadPoint> withoutBarrier(Throwable failure) {
+  private CompletionStage<ReadPoint> withoutBarrier(Throwable failure, int queries) {
     Throwable cause = FutureFailure.cause(failure);
     String reason = reason(cause);
     ReadPoint latest = lastReadPoint.get();
     return switch (mode.kind()) {
       case LINEARIZABLE -> throw new ReadRefusedException(reason, cause);
-      case BOUNDED -> CompletableFuture.completedStage(bounded(latest, reason, cause));
-      case UNLIMITED -> unlimited(latest, reason);
+      case BOUNDED -> CompletableFuture.completedStage(bounded(latest, reason, cause, queries));
+      case UNLIMITED -> unlimited(latest, reason, queries);
     };
   }
 
-  private ReadPoint bounded(@Nullable ReadPoint latest, String reason, Throwable cause) {
+  private ReadPoint bounded(
+      @Nullable ReadPoint latest, String reason, Throwable cause, int queries) {
     if (latest == null) {
       throw new ReadRefusedException(
           reason
@@ -200,13 +207,14 @@ public final class ReadGate {
                   reason, Duration.ofNanos(age).toSeconds(), mode.maxStaleness().toSeconds()),
           cause);
     }
-    staleReads.increment();
+    staleReads.add(queries);
     logStaleRead(Duration.ofNanos(age).toMillis() + " ms", reason);
     return latest;
   }
 
-  private CompletionStage<ReadPoint> unlimited(@Nullable ReadPoint latest, String reason) {
-    staleReads.increment();
+  private CompletionStage<ReadPoint> unlimited(
+      @Nullable ReadPoint latest, String reason, int queries) {
+    staleReads.add(queries);
     if (latest != null) {
       long age = nanoClock.getAsLong() - latest.sentNanos();
       logStaleRead(Duration.ofNanos(age).toMillis() + " ms", reason);

@@ -5,12 +5,16 @@ import bindery.model.Ipv6Address;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -63,33 +67,61 @@ final class RehomingWaiter {
    * check cannot be run.
    */
   <T> CompletionStage<T> await(Ipv6Address linkAddress, T value) {
-    if (linkAddress.isUnspecified()) {
-      return CompletableFuture.completedStage(value);
-    }
     CompletableFuture<T> result = new CompletableFuture<>();
-    submitCheck(linkAddress, value, nanoClock.getAsLong(), result);
+    await(
+        List.of(linkAddress),
+        address -> address,
+        ready -> result.complete(value),
+        (failed, cause) -> result.completeExceptionally(cause));
     return result;
   }
 
-  private <T> void submitCheck(
-      Ipv6Address linkAddress, T value, long startNanos, CompletableFuture<T> result) {
-    try {
-      readExecutor.execute(() -> check(linkAddress, value, startNanos, result));
-    } catch (RejectedExecutionException e) {
-      result.completeExceptionally(e);
+  /** Passes each query to one of the callbacks, together with those that end their wait with it. */
+  <T> void await(
+      List<T> queries,
+      Function<T, Ipv6Address> linkAddressOf,
+      Consumer<List<T>> onReady,
+      BiConsumer<List<T>, Throwable> onFailure) {
+    if (queries.stream().map(linkAddressOf).allMatch(Ipv6Address::isUnspecified)) {
+      onReady.accept(queries);
+    } else {
+      submitCheck(queries, new Wait<>(linkAddressOf, onReady, onFailure, nanoClock.getAsLong()));
     }
   }
 
-  private <T> void check(
-      Ipv6Address linkAddress, T value, long startNanos, CompletableFuture<T> result) {
+  private record Wait<T>(
+      Function<T, Ipv6Address> linkAddressOf,
+      Consumer<List<T>> onReady,
+      BiConsumer<List<T>, Throwable> onFailure,
+      long startNanos) {}
+
+  private <T> void submitCheck(List<T> queries, Wait<T> wait) {
     try {
-      if (nanoClock.getAsLong() - startNanos >= timeout.toNanos() || !isLinkRehoming(linkAddress)) {
-        result.complete(value);
-      } else {
-        delayedExecutor.execute(() -> submitCheck(linkAddress, value, startNanos, result));
+      readExecutor.execute(() -> check(queries, wait));
+    } catch (RejectedExecutionException e) {
+      wait.onFailure().accept(queries, e);
+    }
+  }
+
+  private <T> void check(List<T> queries, Wait<T> wait) {
+    boolean isOverdue = nanoClock.getAsLong() - wait.startNanos() >= timeout.toNanos();
+    List<T> ready = new ArrayList<>();
+    List<T> delayed = new ArrayList<>();
+    try {
+      for (T query : queries) {
+        Ipv6Address address = wait.linkAddressOf().apply(query);
+        boolean isReady = isOverdue || address.isUnspecified() || !isLinkRehoming(address);
+        (isReady ? ready : delayed).add(query);
       }
     } catch (RuntimeException e) {
-      result.completeExceptionally(e);
+      wait.onFailure().accept(queries, e);
+      return;
+    }
+    if (!delayed.isEmpty()) {
+      delayedExecutor.execute(() -> submitCheck(delayed, wait));
+    }
+    if (!ready.isEmpty()) {
+      wait.onReady().accept(ready);
     }
   }
 

@@ -39,6 +39,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -264,14 +265,14 @@ final class ScanExecutorTest {
   void answer_abandonedBeforeItsAdmission_endsWithIt() {
     EmbeddedChannel channel = new EmbeddedChannel();
     OutcomeListener listener = new OutcomeListener();
-    CompletableFuture<ReadPoint> admission = new CompletableFuture<>();
+
     AnswerPump pump = pump(channel, listener);
-    pump.start(admission);
+    pump.awaitAdmission();
     pump.abandon();
     channel.runPendingTasks();
     assertThat(listener.outcome).isNotDone();
     assertThat(stats.answers.size()).isEqualTo(1);
-    admission.complete(new ReadPoint(0, 0, 0));
+    pump.admit(new ReadPoint(0, 0, 0), new ArrayList<>());
     channel.runPendingTasks();
 
     assertThat(listener.outcome.join()).isEqualTo(QueryOutcome.CUT_OFF);

@@ -237,4 +237,14 @@ final class ReadGateTest {
     assertThatThrownBy(() -> new ReadMode(ReadMode.Kind.LINEARIZABLE, Duration.ofSeconds(1)))
         .isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void pass_batchWithoutQuorum_countsEachQueryAsStale() {
+    ReadGate gate = gate(ReadMode.UNLIMITED);
+    pass(gate);
+    loseQuorum();
+
+    assertThat(gate.pass(false, 5).toCompletableFuture().join()).isEqualTo(POINT);
+    assertThat(gate.staleReads()).isEqualTo(5);
+  }
 }

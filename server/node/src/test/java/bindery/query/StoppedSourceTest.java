@@ -108,6 +108,63 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @Test
+  void retiredSource_answersByLinkAndByRelayUseTheClockOfEachLease() {
+    ClockedServer running = addServer("b");
+    for (int host = 1; host <= 20; host++) {
+      kea.grant(host, HOUR);
+      running.grant(host, HOUR);
+    }
+    pass(900);
+    running.heartbeat();
+
+    Map.of(kea, 3_600L, running, 2_700L)
+        .forEach(
+            (server, remaining) -> {
+              Map<Integer, Long> byRelay =
+                  lifetimes(
+                      ask(LeaseQuery.of(1, REQUESTOR, new QueryKey.ByRelayId(server.relay()))));
+              assertThat(byRelay.values()).hasSize(20).containsOnly(remaining);
+              assertThat(lifetimes(byLink(server))).isEqualTo(byRelay);
+            });
+  }
+
+  @Test
+  void clocks_ofOneStateAndReadTime_areDerivedOnce() {
+    kea.grant(1, HOUR);
+
+    assertThat(read(StoreView::hasServerClocks)).isTrue();
+    assertThat(read(StoreView::clocks)).isSameAs(read(StoreView::clocks));
+  }
+
+  @ParameterizedTest(name = "after an outage of {0} s")
+  @ValueSource(ints = {0, 600})
+  void baseTimeWithoutQuorum_omitsExpiredLeases_andCountsFromTheBaseTime(int outage) {
+    kea.grant(1, 100);
+    kea.grant(2, 500);
+    pass(outage);
+    LeaseQuery query = linkQuery(kea).requesting(List.of(100));
+
+    assertThat(lifetimes(ask(query, readPointOfAge(90)))).isEqualTo(Map.of(1, 100L, 2, 500L));
+    assertThat(lifetimes(ask(query, readPointOfAge(110)))).isEqualTo(Map.of(2, 500L));
+    assertThat(ask(query, readPointOfAge(510))).as("the server may have renewed them").isEmpty();
+  }
+
+  @Test
+  void baseTimeWithoutQuorum_serverStoppedWhileAhead_losesItsLead() {
+    kea.grant(1, HOUR);
+    kea.advance(DAY);
+    kea.grant(2, 600);
+    LeaseQuery query = linkQuery(kea).requesting(List.of(100));
+
+    assertThat(lifetimes(ask(query, readPointOfAge(0)))).containsOnlyKeys(2);
+    assertThat(lifetimes(ask(query, readPointOfAge(120)))).isEqualTo(Map.of(1, 3_600L, 2, 600L));
+  }
+
+  private ReadPoint readPointOfAge(int seconds) {
+    return new ReadPoint(0, nodeClock * 1_000, -TimeUnit.SECONDS.toNanos(seconds));
+  }
+
+  @Test
   void loneRestartedNode_agesTheLeasesFromItsStart() {
     kea.grant(1, 300);
     pass(600);

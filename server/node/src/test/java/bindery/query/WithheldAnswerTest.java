@@ -35,6 +35,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -256,10 +258,25 @@ final class WithheldAnswerTest {
     }
   }
 
-  private CompletableFuture<ReadPoint> admit(AnswerFactory answers, String link) {
-    return answers
-        .admit(LeaseQuery.byLink(9, REQUESTOR, Ipv6Address.parse(link)))
-        .toCompletableFuture();
+  /** Admits one batch of queries by link, and returns the result for each link-address. */
+  private static List<CompletableFuture<ReadPoint>> admit(AnswerFactory answers, String... links) {
+    List<CompletableFuture<ReadPoint>> results =
+        Stream.generate(CompletableFuture<ReadPoint>::new).limit(links.length).toList();
+    answers.admit(
+        IntStream.range(0, links.length).boxed().toList(),
+        i -> LeaseQuery.byLink(i, REQUESTOR, Ipv6Address.parse(links[i])),
+        new AdmissionListener<Integer>() {
+          @Override
+          public void onAdmitted(List<Integer> queries, ReadPoint point) {
+            queries.forEach(i -> results.get(i).complete(point));
+          }
+
+          @Override
+          public void onRefused(List<Integer> queries, String reason) {
+            queries.forEach(i -> results.get(i).completeExceptionally(new AssertionError(reason)));
+          }
+        });
+    return results;
   }
 
   @Test
@@ -267,8 +284,9 @@ final class WithheldAnswerTest {
     startRehoming();
     AnswerFactory answers = answers(Duration.ofSeconds(60));
 
-    CompletableFuture<ReadPoint> waiting = admit(answers, "2001:db8:b::1");
-    assertThat(admit(answers, "2001:db8:a::1").get(30, TimeUnit.SECONDS)).isNotNull();
+    List<CompletableFuture<ReadPoint>> batch = admit(answers, "2001:db8:b::1", "2001:db8:a::1");
+    CompletableFuture<ReadPoint> waiting = batch.get(0);
+    assertThat(batch.get(1).get(30, TimeUnit.SECONDS)).isNotNull();
     assertThat(waiting).isNotDone();
     while (true) {
       try (var view = store.view()) {
@@ -286,7 +304,7 @@ final class WithheldAnswerTest {
     startRehoming();
 
     LeaseQuery query = LeaseQuery.byLink(9, REQUESTOR, Ipv6Address.parse("2001:db8:b::1"));
-    answers(Duration.ofMillis(1)).admit(query).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    admit(answers(Duration.ofMillis(1)), "2001:db8:b::1").get(0).get(30, TimeUnit.SECONDS);
     assertThat(result(query, NOW)).isEqualTo(Result.TERMINATED);
     assertThat(result(BY_LINK, NOW)).isEqualTo(Result.EMPTY);
     assertThat(result(everyType().get(3), NOW)).isEqualTo(Result.ANSWERED);

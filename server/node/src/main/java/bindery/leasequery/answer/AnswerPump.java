@@ -6,7 +6,6 @@ import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
-import bindery.model.FutureFailure;
 import bindery.query.Answer;
 import bindery.store.ReadPoint;
 import bindery.wire.Status;
@@ -14,7 +13,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import java.util.concurrent.CompletionStage;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,6 +80,8 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
   private Phase phase = Phase.ADMITTING;
   // True from the submission of a step until the event loop has handled its result.
   private boolean isStepping;
+  // Set only during admit, whose caller runs the first step.
+  private @Nullable List<AnswerPump> batch;
   private int pagesInFlight; // passed to the channel, not yet fully accepted by the socket
   // True once the last page is filled and the answer is released.
   private boolean isLastPageFilled;
@@ -136,29 +137,41 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
     submit();
   }
 
-  /** Starts when the query's admission succeeds or fails. */
-  public void start(CompletionStage<ReadPoint> admission) {
+  /** Counts the answer as running. The caller later calls {@link #admit} or {@link #refuse}. */
+  public void awaitAdmission() {
     stats.answers.add(this);
-    admission.whenComplete(
-        (readPoint, failure) -> loop.execute(() -> onAdmissionDone(readPoint, failure)));
   }
 
-  private void onAdmissionDone(@Nullable ReadPoint readPoint, @Nullable Throwable failure) {
-    if (phase != Phase.ADMITTING) {
-      return;
+  /**
+   * Requests a slot after the read barrier has passed.
+   *
+   * @param startable gets this pump if it has a slot at once; the caller must then run its first
+   *     step
+   */
+  public void admit(ReadPoint readPoint, List<AnswerPump> startable) {
+    if (leaveAdmission()) {
+      point = readPoint;
+      phase = Phase.QUEUED;
+      batch = startable;
+      listener.onAdmitted(this);
+      batch = null;
     }
-    if (isAbandoned) {
+  }
+
+  /** Sends QueryTerminated, which is one short message and needs no slot. */
+  void refuse(String reason) {
+    if (leaveAdmission()) {
+      endReason = reason;
+      submit();
+    }
+  }
+
+  /** Ends an abandoned query. Returns true if the query still waits for its answer. */
+  private boolean leaveAdmission() {
+    if (phase == Phase.ADMITTING && isAbandoned) {
       end();
-      return;
     }
-    if (failure != null) {
-      endReason = String.valueOf(FutureFailure.cause(failure).getMessage());
-      submit(); // a refusal is one short message, and needs no slot
-      return;
-    }
-    point = readPoint;
-    phase = Phase.QUEUED;
-    listener.onAdmitted(this);
+    return phase == Phase.ADMITTING;
   }
 
   /** Starts the answer to an admitted query, unless it was terminated meanwhile. */
@@ -232,9 +245,13 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
     return tracker.bytesSent();
   }
 
-  private void submit() {
+  void submit() {
     phase = Phase.ANSWERING;
     isStepping = true;
+    if (batch != null) {
+      batch.add(this);
+      return;
+    }
     try {
       scanExecutor.execute(this::step);
     } catch (RejectedExecutionException e) {
@@ -257,16 +274,44 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
    * answer.
    */
   private void step() {
-    while (fillNextPage()) {
-      // fillNextPage does all the work
+    for (boolean continues = true; continues; ) {
+      StepResult result = fillNextPage(true);
+      try {
+        loop.execute(
+            () -> {
+              result.write();
+              channel.flush();
+            });
+        continues = result.continues();
+      } catch (RejectedExecutionException e) {
+        result.discard();
+        return;
+      }
     }
   }
 
   /**
-   * Fills a page, if allowed, and passes it to the event loop. Returns true to continue
-   * immediately.
+   * Carries a page from a scan thread to the event loop.
+   *
+   * @param continues whether the scan thread goes on to fill the next page
    */
-  private boolean fillNextPage() {
+  record StepResult(AnswerPump pump, @Nullable ByteBuf page, boolean isLast, boolean continues) {
+    /** Passes the page to the channel on the event loop. The caller flushes it. */
+    void write() {
+      pump.onStepDone(page, isLast, continues);
+    }
+
+    /** Releases the page and the snapshot, because the event loop has stopped. */
+    void discard() {
+      pump.release();
+      if (page != null) {
+        page.release();
+      }
+    }
+  }
+
+  /** Fills a page on a scan thread, if allowed. The caller writes or discards the result. */
+  StepResult fillNextPage(boolean mayContinue) {
     ByteBuf page = null;
     boolean isFinished = true;
     try {
@@ -291,20 +336,12 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
       release();
     }
     int pageCount = page == null ? bufferedPages.get() : bufferedPages.incrementAndGet();
-    ByteBuf filled = page;
-    boolean isLast = isFinished;
     boolean continues =
-        !isFinished && pageCount < LeasequeryLimits.PAGES_PER_ANSWER && scanExecutor.isQueueEmpty();
-    try {
-      loop.execute(() -> onStepDone(filled, isLast, continues));
-    } catch (RejectedExecutionException e) {
-      release();
-      if (filled != null) {
-        filled.release();
-      }
-      return false;
-    }
-    return continues;
+        mayContinue
+            && !isFinished
+            && pageCount < LeasequeryLimits.PAGES_PER_ANSWER
+            && scanExecutor.isQueueEmpty();
+    return new StepResult(this, page, isFinished, continues);
   }
 
   /**
@@ -365,7 +402,7 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
 
   private void write(ByteBuf page) {
     pagesInFlight++;
-    writer.write(page);
+    writer.enqueue(page);
   }
 
   private void onProgress(long totalBytes) {

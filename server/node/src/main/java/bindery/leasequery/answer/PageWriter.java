@@ -42,6 +42,12 @@ public final class PageWriter {
 
   /** Writes a page and takes ownership of its buffer. */
   public void write(ByteBuf page) {
+    enqueue(page);
+    channel.flush();
+  }
+
+  /** Like {@link #write}, but the caller flushes the channel. */
+  void enqueue(ByteBuf page) {
     int size = page.readableBytes();
     long before = submittedBytes;
     submittedBytes += size;
@@ -64,6 +70,6 @@ public final class PageWriter {
             onPageWritten.accept(future.cause());
           }
         });
-    channel.writeAndFlush(page, promise);
+    channel.write(page, promise);
   }
 }

@@ -1,5 +1,6 @@
 package bindery.leasequery.stats;
 
+import bindery.model.Ipv6Address;
 import bindery.v1.RequestorQuery;
 import bindery.wire.ActiveQuery;
 import bindery.wire.Incoming;
@@ -7,11 +8,13 @@ import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import bindery.wire.Status;
 import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Locale;
+import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,18 +96,31 @@ public final class QueryAudit {
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, LeaseQuery query) {
+    // The summary outlives the query, so it must not hold the query's options.
+    QueryKey key = query.key();
+    Ipv6Address link = query.linkAddress();
     return new QueryAudit(
-            transport, from, query.transactionId(), () -> describe(query), () -> summarize(query))
+            transport,
+            from,
+            query.transactionId(),
+            () -> describe(query),
+            () -> summarize(key, link))
         .requesting(query.requestedOptions());
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, ActiveQuery query) {
+    String summary =
+        "active "
+            + query
+                .filter()
+                .map(filter -> summarize(filter.key(), filter.linkAddress()))
+                .orElse("all");
     return new QueryAudit(
             transport,
             from,
             query.transactionId(),
             () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"),
-            () -> "active " + query.filter().map(QueryAudit::summarize).orElse("all"))
+            () -> summary)
         .requesting(query.requestedOptions());
   }
 
@@ -114,14 +130,12 @@ public final class QueryAudit {
   }
 
   private String formatOptions() {
-    String listed =
-        options.stream()
-            .limit(LOGGED_OPTIONS_MAX)
-            .map(String::valueOf)
-            .collect(Collectors.joining(","));
-    return options.isEmpty()
-        ? "none"
-        : listed + (options.size() > LOGGED_OPTIONS_MAX ? ",..." : "");
+    StringJoiner listed = new StringJoiner(",").setEmptyValue("none");
+    Iterator<Integer> codes = options.iterator();
+    for (int i = 0; i < LOGGED_OPTIONS_MAX && codes.hasNext(); i++) {
+      listed.add(codes.next().toString());
+    }
+    return codes.hasNext() ? listed + ",..." : listed.toString();
   }
 
   private static String describe(LeaseQuery query) {
@@ -135,23 +149,17 @@ public final class QueryAudit {
 
   private static QueryAudit of(
       Transport transport, InetSocketAddress from, Incoming.Refused refused) {
+    int type = refused.queryType();
     return new QueryAudit(
-        transport,
-        from,
-        refused.transactionId(),
-        () -> "type=" + refused.queryType(),
-        () -> "type " + refused.queryType());
+        transport, from, refused.transactionId(), () -> "type=" + type, () -> "type " + type);
   }
 
-  private static String summarize(LeaseQuery query) {
-    String value = query.key().text();
-    String link = "link " + query.linkAddress();
+  private static String summarize(QueryKey key, Ipv6Address linkAddress) {
+    String value = key.text();
+    String link = "link " + linkAddress;
     return value.isEmpty()
         ? link
-        : query.key().word()
-            + " "
-            + value
-            + (query.linkAddress().isUnspecified() ? "" : " " + link);
+        : key.word() + " " + value + (linkAddress.isUnspecified() ? "" : " " + link);
   }
 
   private static String describe(QueryKey key) {
@@ -185,33 +193,58 @@ public final class QueryAudit {
       long elapsedNanos,
       QueryOutcome outcome,
       Status status) {
-    String outcomeName = LeasequeryStats.label(outcome);
+    long millis = elapsedNanos / 1_000_000;
     lastQueries.record(
-        RequestorQuery.newBuilder()
-            .setRequestor(NetUtil.toAddressString(from.getAddress()))
-            .setEndMillis(System.currentTimeMillis())
-            .setTransport(LeasequeryStats.label(transport))
-            .setQuery(summary.get())
-            .setBindings(bindings)
-            .setDurationMillis(elapsedNanos / 1_000_000)
-            .setOutcome(outcomeName)
-            .setStatus(status.isSuccess() ? "" : status.toString())
-            .build());
+        from.getAddress(),
+        new EndedQuery(
+            from.getAddress(),
+            System.currentTimeMillis(),
+            transport,
+            summary,
+            bindings,
+            millis,
+            outcome,
+            status));
     if (LOG.isInfoEnabled()) {
       LOG.info(
           "event=query by={} from={} xid={} {} options={} revision={} bindings={} octets={} ms={}"
               + " outcome={}{}",
           LeasequeryStats.label(transport),
           new Requestor(from, proxy),
-          String.format(Locale.ROOT, "%06x", transactionId),
+          HexFormat.of().toHexDigits(transactionId, 6),
           description.get(),
           formatOptions(),
           revision,
           bindings,
           bytesSent,
-          elapsedNanos / 1_000_000,
-          outcomeName,
+          millis,
+          LeasequeryStats.label(outcome),
           status.isSuccess() ? "" : " status=\"" + status + "\"");
+    }
+  }
+
+  private record EndedQuery(
+      InetAddress requestor,
+      long endMillis,
+      Transport transport,
+      Supplier<String> summary,
+      long bindings,
+      long millis,
+      QueryOutcome outcome,
+      Status status)
+      implements Supplier<RequestorQuery> {
+    @Override
+    public RequestorQuery get() {
+      return RequestorQuery.newBuilder()
+          .setRequestor(NetUtil.toAddressString(requestor))
+          .setEndMillis(endMillis)
+          .setTransport(LeasequeryStats.label(transport))
+          .setQuery(summary.get())
+          .setBindings(bindings)
+          .setDurationMillis(millis)
+          .setOutcome(LeasequeryStats.label(outcome))
+          .setStatus(status.isSuccess() ? "" : status.toString())
+          .build();
     }
   }
 }

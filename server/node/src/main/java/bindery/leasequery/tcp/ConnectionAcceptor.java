@@ -114,6 +114,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
     serverContext.stats().connectionsOpen.incrementAndGet();
     serverContext.connections().evictIdle();
     reads.limitTo(() -> connection.isTls() ? TLS_RECORD_BYTES_MAX : connection.nextReadSize());
+    reads.continueWhile(connection::canReadSmallFrame);
     channel.pipeline().addLast(frames, connection);
     if (tlsMode.isImplicit()) {
       connection.enableTls();

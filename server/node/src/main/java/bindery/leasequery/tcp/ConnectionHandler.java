@@ -99,6 +99,16 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
     return state.isOpen() ? frames.missingBytes() : LingeringCloseHandler.DISCARD_READ_BYTES;
   }
 
+  /** Returns true if the socket may be read again at once, without a slot or a TLS record. */
+  boolean canReadSmallFrame() {
+    return state == ConnectionState.OPEN
+        && !isTls
+        && queries.hasRoom()
+        && channel.isWritable()
+        && !isInLargeFrame()
+        && !queries.slot().isReserved();
+  }
+
   /** Changes the state and returns true, unless the connection is already past that step. */
   @CanIgnoreReturnValue
   private boolean moveTo(ConnectionState next) {

@@ -7,6 +7,7 @@ import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.Connection;
 import bindery.leasequery.admission.RequestorQueryLimiter;
 import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.answer.AnswerBatcher;
 import bindery.leasequery.answer.AnswerOpener;
 import bindery.leasequery.answer.AnswerPump;
 import bindery.leasequery.answer.ServerContext;
@@ -46,6 +47,7 @@ final class ConnectionQueries
   private final EmptyReplyLimiter emptyReplyLimiter;
   private final ActiveQuerySlot activeSlot;
   private final ConnectionSlot slot;
+  private final AnswerBatcher batcher;
 
   // At most maxQueriesPerConnection, by transaction-id.
   private final Map<Integer, AnswerPump> outstanding = new HashMap<>();
@@ -66,6 +68,7 @@ final class ConnectionQueries
     requestor = connection.requestor();
     admission = server.admission();
     lastRule = rule;
+    batcher = new AnswerBatcher(server, connection.channel());
     emptyReplyLimiter = new EmptyReplyLimiter(requestor, server);
     activeSlot = new ActiveQuerySlot(connection, server, active, this);
     slot =
@@ -172,7 +175,7 @@ final class ConnectionQueries
                   ? answers.terminated(query, String.valueOf(endReason))
                   : answers.start(query, scope, point);
       createPump(incoming, query.transactionId(), opener)
-          .ifPresent(pump -> pump.start(answers.admit(query)));
+          .ifPresent(pump -> batcher.add(pump, query));
     } else if (incoming instanceof Incoming.Refused refused) {
       AnswerOpener opener = (point, endReason) -> answers.refused(refused);
       createPump(incoming, refused.transactionId(), opener).ifPresent(AnswerPump::start);

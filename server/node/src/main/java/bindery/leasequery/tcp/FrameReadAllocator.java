@@ -1,6 +1,8 @@
 package bindery.leasequery.tcp;
 
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
@@ -11,7 +13,12 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
   // A size prefix can announce 65,535 bytes that never arrive, so allocate in small steps.
   private static final int READ_BYTES_MAX = 4_096;
 
-  private IntSupplier missingBytes = () -> 1; // confined to the event loop
+  // Gives other connections a turn. A frame takes two reads.
+  private static final int READS_PER_TURN_MAX = 64;
+
+  // Both are confined to the event loop.
+  private IntSupplier missingBytes = () -> 1;
+  private BooleanSupplier wantsMore = () -> false;
 
   FrameReadAllocator() {
     super(1);
@@ -22,9 +29,29 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     this.missingBytes = missingBytes;
   }
 
+  /** Continues reading while the condition holds, so that pipelined queries form a batch. */
+  void continueWhile(BooleanSupplier wantsMore) {
+    this.wantsMore = wantsMore;
+  }
+
   @Override
   public ExtendedHandle newHandle() {
     return new MaxMessageHandle() {
+      private int reads;
+
+      @Override
+      public void reset(ChannelConfig config) {
+        super.reset(config);
+        reads = 0;
+      }
+
+      @Override
+      public boolean continueReading() {
+        return ++reads < READS_PER_TURN_MAX
+            && lastBytesRead() == attemptedBytesRead()
+            && wantsMore.getAsBoolean();
+      }
+
       @Override
       public int guess() {
         return Math.min(missingBytes.getAsInt(), READ_BYTES_MAX);

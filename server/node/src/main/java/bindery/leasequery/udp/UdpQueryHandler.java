@@ -6,8 +6,8 @@ import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
 import bindery.leasequery.stats.UdpDropReason;
+import bindery.logging.LogBatch;
 import bindery.model.Duid;
-import bindery.model.FutureFailure;
 import bindery.query.UdpReply;
 import bindery.query.UdpReplyFactory;
 import bindery.wire.Incoming;
@@ -22,10 +22,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +35,12 @@ import org.slf4j.LoggerFactory;
  * <p>Invalid datagrams and those over a limit are dropped and counted; the sender retries. A reply
  * returns through the same relays as its query.
  *
- * <p>Confined to the socket's event loop, except that replies are built on a scan thread.
+ * <p>Confined to the socket's event loop.
  */
 public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
+  /** The most datagrams that are read at a time. Their queries are answered as one batch. */
+  public static final int BATCH_MAX = 32;
+
   private static final Logger LOG = LoggerFactory.getLogger(UdpQueryHandler.class);
 
   private final UdpOptions options;
@@ -47,6 +49,7 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
   private final UdpReplyFactory replies;
   private final UdpRateLimiter rateLimiter;
   private final InFlightUdpQueries inFlight;
+  private final List<UdpBatchAnswerer.Request> received = new ArrayList<>();
 
   public UdpQueryHandler(UdpOptions options, ServerContext serverContext) {
     this.options = options;
@@ -117,18 +120,18 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
         QueryDecoder.decodeDatagram(message, rule.scope().addressee(message, serverId));
     if (incoming instanceof Incoming.Query request) {
       LeaseQuery query = rule.scope().complete(request.query());
-      answer(ctx, UdpQuery.of(from, path, query.transactionId(), incoming), query, rule);
+      enqueue(UdpQuery.of(from, path, query.transactionId(), incoming), query, rule);
     } else if (incoming instanceof Incoming.Refused refused) {
       UdpQuery query = UdpQuery.of(from, path, refused.transactionId(), incoming);
       byte[] page = new byte[UdpReplyFactory.REPLY_SIZE_LIMIT_MIN];
       send(ctx, query, replies.refused(refused, page), System.nanoTime());
+      ctx.flush();
     } else if (incoming instanceof Incoming.Discard discard) {
       drop(UdpDropReason.DISCARDED, from, discard.reason());
     }
   }
 
-  private void answer(
-      ChannelHandlerContext ctx, UdpQuery udpQuery, LeaseQuery query, RequestorRule rule) {
+  private void enqueue(UdpQuery udpQuery, LeaseQuery query, RequestorRule rule) {
     InetSocketAddress from = udpQuery.from();
     if (inFlight.contains(udpQuery)) {
       drop(UdpDropReason.REPEATED, from, "retransmission of a query that is still in progress");
@@ -152,90 +155,44 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
     }
     inFlight.add(udpQuery);
     stats.udpQueries.incrementAndGet();
-    long startNanos = System.nanoTime();
-    serverContext
-        .answers()
-        .admit(query)
-        .whenComplete(
-            (point, failure) ->
-                buildReplyAsync(
-                    ctx,
-                    udpQuery,
-                    startNanos,
-                    page ->
-                        failure == null
-                            ? replies.answer(
-                                query, rule.scope(), point, page, udpQuery.maxReplySize())
-                            : replies.terminated(query, reason(failure), page)));
+    received.add(new UdpBatchAnswerer.Request(udpQuery, query, rule.scope(), System.nanoTime()));
   }
 
-  private static String reason(Throwable failure) {
-    return String.valueOf(FutureFailure.cause(failure).getMessage());
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    List<UdpBatchAnswerer.Request> batch = List.copyOf(received);
+    received.clear();
+    new UdpBatchAnswerer(
+            serverContext, ctx.executor(), outcomes -> LogBatch.run(() -> sendAll(ctx, outcomes)))
+        .answer(batch);
   }
 
-  /** Builds the reply on a scan thread. Thread-safe. */
-  private void buildReplyAsync(
-      ChannelHandlerContext ctx,
-      UdpQuery udpQuery,
-      long startNanos,
-      Function<byte[], UdpReply> builder) {
-    try {
-      serverContext
-          .scanExecutor()
-          .execute(
-              () -> {
-                UdpReply reply = null;
-                try {
-                  reply = builder.apply(serverContext.scanExecutor().page());
-                } catch (RuntimeException | Error e) {
-                  LOG.error(
-                      "event=answer_failed xid={} internal error; the leasequery answer"
-                          + " with this transaction ID is aborted, so the requestor must query"
-                          + " again; report a bug",
-                      udpQuery.transactionId(),
-                      e);
-                }
-                UdpReply built = reply;
-                runOnEventLoop(ctx, () -> onReplyBuilt(ctx, udpQuery, built, startNanos));
-              });
-    } catch (RejectedExecutionException e) {
-      String reason = String.valueOf(e.getMessage());
-      runOnEventLoop(ctx, () -> onReplyFailed(udpQuery, reason));
+  private void sendAll(ChannelHandlerContext ctx, List<UdpBatchAnswerer.Outcome> outcomes) {
+    outcomes.forEach(outcome -> inFlight.remove(outcome.request().datagram()));
+    stats.udpQueries.addAndGet(-outcomes.size());
+    for (UdpBatchAnswerer.Outcome outcome : outcomes) {
+      UdpQuery udpQuery = outcome.request().datagram();
+      UdpReply reply = outcome.reply();
+      if (reply == null) {
+        drop(UdpDropReason.UNSENT, udpQuery, outcome.failure());
+      } else {
+        send(ctx, udpQuery, reply, outcome.request().startNanos());
+      }
     }
+    ctx.flush();
   }
 
-  private static void runOnEventLoop(ChannelHandlerContext ctx, Runnable task) {
-    try {
-      ctx.channel().eventLoop().execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("event=stopping the node is stopping; a UDP query gets no reply", e);
-    }
-  }
-
-  private void onReplyBuilt(
-      ChannelHandlerContext ctx, UdpQuery udpQuery, @Nullable UdpReply reply, long startNanos) {
-    if (reply == null) {
-      onReplyFailed(udpQuery, "cannot build the reply");
-      return;
-    }
-    inFlight.remove(udpQuery);
-    stats.udpQueries.decrementAndGet();
-    send(ctx, udpQuery, reply, startNanos);
-  }
-
-  private void onReplyFailed(UdpQuery udpQuery, String reason) {
-    inFlight.remove(udpQuery);
-    stats.udpQueries.decrementAndGet();
-    drop(UdpDropReason.UNSENT, udpQuery, reason);
-  }
-
+  /** Queues a reply, which the caller flushes. */
   private void send(ChannelHandlerContext ctx, UdpQuery udpQuery, UdpReply reply, long startNanos) {
+    if (!ctx.channel().isWritable()) {
+      ctx.flush(); // the earlier replies of a batch count against the limit until then
+    }
     if (!ctx.channel().isWritable()) {
       drop(UdpDropReason.UNSENT, udpQuery, "the send buffer of the UDP socket is full");
       return;
     }
     byte[] bytes = udpQuery.path().wrap(reply.message());
-    ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), udpQuery.replyTo()))
+    ctx.write(new DatagramPacket(Unpooled.wrappedBuffer(bytes), udpQuery.replyTo()))
         .addListener(
             sent -> {
               if (sent.isSuccess()) {

@@ -11,6 +11,7 @@ import bindery.wire.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Tests the table of each requestor's last query. */
@@ -21,13 +22,19 @@ final class LastQueriesTest {
     return RequestorQuery.newBuilder().setRequestor("r" + requestor).build();
   }
 
+  private void record(int requestor) throws IOException {
+    table.record(
+        InetAddress.getByAddress(ByteBuffer.allocate(4).putInt(requestor).array()),
+        () -> query(requestor));
+  }
+
   @Test
-  void record_beyondTheLimit_forgetsTheRequestorThatWasIdleLongest() {
+  void record_beyondTheLimit_forgetsTheRequestorThatWasIdleLongest() throws IOException {
     for (int i = 0; i < LastQueries.REQUESTORS_MAX; i++) {
-      table.record(query(i));
+      record(i);
     }
-    table.record(query(0));
-    table.record(query(-1));
+    record(0);
+    record(-1);
 
     assertThat(table.list())
         .hasSize(LastQueries.REQUESTORS_MAX)

@@ -1,0 +1,95 @@
+package bindery.leasequery.answer;
+
+import bindery.logging.LogBatch;
+import bindery.query.AdmissionListener;
+import bindery.store.ReadPoint;
+import bindery.wire.LeaseQuery;
+import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Starts the answers to the queries that one connection has read together. They share one read
+ * barrier. Their first pages share one task on a scan thread, one flush and one write to the log. A
+ * longer answer then continues on its own.
+ *
+ * <p>No query waits for a batch to fill. Confined to the connection's event loop.
+ */
+public final class AnswerBatcher {
+  private record Request(AnswerPump pump, LeaseQuery query) {}
+
+  private final ServerContext server;
+  private final Channel channel;
+  private final List<Request> received = new ArrayList<>(); // at most max-queries-per-connection
+
+  public AnswerBatcher(ServerContext server, Channel channel) {
+    this.server = server;
+    this.channel = channel;
+  }
+
+  /** Requests the query's admission as soon as the event loop has finished its current read. */
+  public void add(AnswerPump pump, LeaseQuery query) {
+    pump.awaitAdmission();
+    received.add(new Request(pump, query));
+    if (received.size() == 1) {
+      channel.eventLoop().execute(this::admit);
+    }
+  }
+
+  private void admit() {
+    List<Request> batch = List.copyOf(received);
+    received.clear();
+    server
+        .answers()
+        .admit(
+            batch,
+            Request::query,
+            new AdmissionListener<>() {
+              @Override
+              public void onAdmitted(List<Request> admitted, ReadPoint point) {
+                channel.eventLoop().execute(() -> start(admitted, point));
+              }
+
+              @Override
+              public void onRefused(List<Request> refused, String reason) {
+                channel
+                    .eventLoop()
+                    .execute(() -> refused.forEach(request -> request.pump().refuse(reason)));
+              }
+            });
+  }
+
+  private void start(List<Request> admitted, ReadPoint point) {
+    List<AnswerPump> pumps = new ArrayList<>();
+    admitted.forEach(request -> request.pump().admit(point, pumps));
+    if (pumps.size() <= 1 || !trySubmit(pumps)) {
+      pumps.forEach(AnswerPump::submit);
+    }
+  }
+
+  private boolean trySubmit(List<AnswerPump> pumps) {
+    try {
+      server.scanExecutor().execute(() -> fillFirstPages(pumps));
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false; // each pump retries by itself
+    }
+  }
+
+  // Runs on a scan thread.
+  private void fillFirstPages(List<AnswerPump> pumps) {
+    List<AnswerPump.StepResult> results =
+        pumps.stream().map(pump -> pump.fillNextPage(false)).toList();
+    try {
+      channel.eventLoop().execute(() -> LogBatch.run(() -> write(results)));
+    } catch (RejectedExecutionException e) {
+      results.forEach(AnswerPump.StepResult::discard);
+    }
+  }
+
+  private void write(List<AnswerPump.StepResult> results) {
+    results.forEach(AnswerPump.StepResult::write);
+    channel.flush();
+  }
+}
