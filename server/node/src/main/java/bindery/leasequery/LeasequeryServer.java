@@ -14,6 +14,7 @@ import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.tcp.ConnectionAcceptor;
 import bindery.leasequery.tcp.LeasequeryTls;
+import bindery.leasequery.udp.DatagramReadAllocator;
 import bindery.leasequery.udp.UdpOptions;
 import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.log.v1.Void;
@@ -33,7 +34,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
@@ -93,8 +93,6 @@ public final class LeasequeryServer implements AutoCloseable {
 
   // Queue capacity for tasks other than answers.
   private static final int SPARE_QUEUE_CAPACITY = 16;
-  // Large enough that no datagram is truncated.
-  private static final int DATAGRAM_BYTES_MAX = 65_535;
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
   private static final Duration READINESS_POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -356,10 +354,7 @@ public final class LeasequeryServer implements AutoCloseable {
     return new Bootstrap()
         .group(eventLoops)
         .channel(NioDatagramChannel.class)
-        .option(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new FixedRecvByteBufAllocator(DATAGRAM_BYTES_MAX)
-                .maxMessagesPerRead(UdpQueryHandler.BATCH_MAX))
+        .option(ChannelOption.RECVBUF_ALLOCATOR, new DatagramReadAllocator())
         .handler(new UdpQueryHandler(udp, serverContext));
   }
 

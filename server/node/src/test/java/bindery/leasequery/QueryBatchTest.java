@@ -112,6 +112,24 @@ final class QueryBatchTest {
   }
 
   @Test
+  void udp_datagramsExceedTheReadBuffer_areAllAnswered() throws IOException {
+    String padding = RawRequestor.option(65_000, "00".repeat(45_000));
+    try (RawUdpRequestor requestor = RawUdpRequestor.connect(fixture)) {
+      requestor.send(RawUdpRequestor.byClient(1, ANY, 1));
+      await().until(() -> barriers.size() == 1);
+      for (int i = 2; i <= 4; i++) {
+        requestor.send(RawUdpRequestor.byClient(i, ANY, i) + padding);
+      }
+      allSent.complete(true);
+
+      for (int i = 1; i <= 4; i++) {
+        passBarrier(i / 2);
+        assertAnswers(requestor.read(), i);
+      }
+    }
+  }
+
+  @Test
   void tcp_pipelinedQueries_shareABarrierUpToTheConnectionsLimit() throws IOException {
     allSent.complete(true);
     try (RawRequestor requestor = fixture.connect()) {

@@ -259,7 +259,9 @@ final class WaitQueueTest {
     fixture.start();
     RawRequestor slow = new RawRequestor(fixture.address(), 16 << 10);
     requestors.add(slow);
-    slow.send(large(1) + large(2));
+    slow.send(large(1));
+    await().until(() -> barriers.size() == 2); // or both queries would share a barrier
+    slow.send(large(2));
     await().until(() -> barriers.size() == 1);
     store.barrier().thenAccept(first::complete);
     await().until(() -> fixture.stats().snapshotsPinned.get() == 1);

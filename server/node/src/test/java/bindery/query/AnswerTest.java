@@ -217,6 +217,7 @@ final class AnswerTest {
   @Test
   void fill_baseTimeRequested_isSameOnAllPages() {
     feedMany(4_000);
+    nanos.set(0); // leases expire while the answer runs
     LeaseQuery query =
         LeaseQuery.byLink(1, REQUESTOR, Ipv6Address.parse("2001:db8:a::1"))
             .requesting(List.of(100));

@@ -38,8 +38,6 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the socket's event loop.
  */
 public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
-  /** The most datagrams that are read at a time. Their queries are answered as one batch. */
-  public static final int BATCH_MAX = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(UdpQueryHandler.class);
 
