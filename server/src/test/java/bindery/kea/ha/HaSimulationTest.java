@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class HaSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ha.seed", 1);
   private static final int SEEDS = Integer.getInteger("ha.seeds", 100);
-  private static final int SEEDS_PER_STORE = 50;
+  private static final int SEEDS_PER_STORE = 20;
 
   static IntStream offsets() {
     return IntStream.iterate(0, offset -> offset < SEEDS, offset -> offset + SEEDS_PER_STORE);

@@ -60,7 +60,12 @@ record HaEngine(
     UnsyncedServerTracker unsynced = new UnsyncedServerTracker(options.stateDirectory());
     KeaServerMonitor monitor =
         new KeaServerMonitor(
-            new KeaServerPoller(servers, unsynced, scheduler), gaps, metrics, clock, scheduler);
+            new KeaServerPoller(servers, unsynced, scheduler),
+            gaps,
+            metrics,
+            clock,
+            scheduler,
+            limits.pollInterval());
     LeaseCorrector corrector =
         new LeaseCorrector(context, conflicts, feed, unsynced, level::level, options.pageLeases());
     return new HaEngine(

@@ -99,7 +99,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
 
   /** Simulates a restart by moving the start time forward. */
   void restart() {
-    startedMillis = System.currentTimeMillis() + 30_000;
+    startedMillis = System.currentTimeMillis();
   }
 
   /** Sets the HA states, one per relationship. */

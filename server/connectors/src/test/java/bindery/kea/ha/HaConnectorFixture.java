@@ -39,6 +39,11 @@ public final class HaConnectorFixture implements AutoCloseable {
   /** A reconciliation interval longer than any test. */
   static final Duration LONG_INTERVAL = Duration.ofHours(1);
 
+  private static final TrackingLimits FREQUENT_POLLS =
+      new TrackingLimits(
+          TrackingLimits.DEFAULT.conflicts(),
+          TrackingLimits.DEFAULT.queued(),
+          Duration.ofSeconds(1));
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private final Path directory;
@@ -69,7 +74,7 @@ public final class HaConnectorFixture implements AutoCloseable {
   void connect(
       List<URI> keaUrls, Duration reconcileEvery, Optional<BasicAuthCredentials> credentials)
       throws IOException {
-    connect(options(directory, keaUrls, reconcileEvery, credentials), TrackingLimits.DEFAULT);
+    connect(options(directory, keaUrls, reconcileEvery, credentials), FREQUENT_POLLS);
   }
 
   void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits) throws IOException {

@@ -193,7 +193,10 @@ class HaPairTest extends HaPairTestBase {
     long syncs = cluster.syncs();
     first.setStates("partner-down");
     first.setUnsentUpdates(1);
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> first.commandCount("status-get") >= 3);
+    long polls = first.commandCount("status-get");
+    await()
+        .atMost(HaConnectorFixture.TIMEOUT)
+        .until(() -> first.commandCount("status-get") >= polls + 2);
     first.setStates("hot-standby");
     await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.syncs() > syncs);
     fixture.awaitNoGap();

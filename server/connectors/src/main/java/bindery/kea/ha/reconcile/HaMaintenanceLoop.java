@@ -136,7 +136,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
     Instant pollTime = coverage.now();
     boolean polls =
-        isPollRequested.getAndSet(false) || isDue(lastPollNanos, KeaServerMonitor.POLL_INTERVAL);
+        isPollRequested.getAndSet(false) || isDue(lastPollNanos, monitor.pollInterval());
     if (polls) {
       lastPollNanos = scheduler.nanoTime();
       if (monitor.poll()) {

@@ -17,12 +17,16 @@ import org.slf4j.LoggerFactory;
  * and opens a gap when a change may have lost updates. Not thread-safe.
  */
 public final class KeaServerMonitor {
-  public static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(KeaServerMonitor.class);
+
+  // The feeder's service starts before Kea's, and a pair needs time to synchronize.
+  private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
   private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
   private final Scheduler scheduler;
+  private final Duration pollInterval;
+  private final long startedNanos;
   private final KeaServerPoller poller;
   private final GapTracker gaps;
   private final HaMetrics metrics;
@@ -40,12 +44,19 @@ public final class KeaServerMonitor {
       GapTracker gaps,
       HaMetrics metrics,
       KeaClock clock,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Duration pollInterval) {
+    this.pollInterval = pollInterval;
     this.scheduler = scheduler;
+    startedNanos = scheduler.nanoTime();
     this.poller = poller;
     this.gaps = gaps;
     this.metrics = metrics;
     this.clock = clock;
+  }
+
+  public Duration pollInterval() {
+    return pollInterval;
   }
 
   public PollResult lastResult() {
@@ -70,6 +81,9 @@ public final class KeaServerMonitor {
       return hasChanged;
     }
     metrics.setKeaStatus(false, 0);
+    if (!hasFoundServer && scheduler.nanoTime() - startedNanos < STARTUP_GRACE.toNanos()) {
+      return hasChanged;
+    }
     if (!isSilent) {
       LOG.warn(
           "event=kea_silent {} (until a Kea server is serving clients, no heartbeats"
@@ -82,7 +96,7 @@ public final class KeaServerMonitor {
 
   /** Keeps Kea's clock up to date during a reconciliation, which delays the polls. May block. */
   public void refreshClockIfDue() throws InterruptedException {
-    if (scheduler.nanoTime() - clockReadNanos >= POLL_INTERVAL.toNanos()) {
+    if (scheduler.nanoTime() - clockReadNanos >= pollInterval.toNanos()) {
       var unused = clock.update(poller.readClocks(lastResult.toRead()));
       clockReadNanos = scheduler.nanoTime();
     }

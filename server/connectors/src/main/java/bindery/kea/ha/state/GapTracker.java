@@ -87,9 +87,12 @@ public final class GapTracker implements AutoCloseable {
     return new Gap(since, reason);
   }
 
-  /** Opens a gap for the time before this process started. */
+  /** Opens a gap for the time before this process started. That needs no operator. */
   public void openAtStart() {
-    open("the Kea HA connector has just started and may have missed earlier lease updates");
+    open(
+        "the Kea HA connector has just started and may have missed earlier lease updates",
+        scheduler.instant(),
+        true);
   }
 
   public void open(String reason) {
@@ -104,17 +107,25 @@ public final class GapTracker implements AutoCloseable {
   }
 
   /** Opens a gap that starts at an earlier time, unless one is open. */
-  public synchronized void open(String reason, Instant since) {
+  public void open(String reason, Instant since) {
+    open(reason, since, false);
+  }
+
+  private synchronized void open(String reason, Instant since, boolean isExpected) {
     causeCount++;
     if (current != null) {
       return;
     }
     current = new Gap(since, VisibleText.of(reason)); // must fit on one line of the file
     metrics.countGap();
-    LOG.warn(
-        "event=kea_gap_opened {}; leases may be missing or out of date until the next"
-            + " reconciliation with Kea, which runs once the cluster acknowledges updates",
-        reason);
+    if (isExpected) {
+      LOG.info("event=kea_gap_opened {}; reconciling with Kea", reason);
+    } else {
+      LOG.warn(
+          "event=kea_gap_opened {}; leases may be missing or out of date until the next"
+              + " reconciliation with Kea, which runs once the cluster acknowledges updates",
+          reason);
+    }
     Gap opened = current;
     writer.submit(() -> writeFile(opened));
   }

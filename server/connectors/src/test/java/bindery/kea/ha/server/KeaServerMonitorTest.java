@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
@@ -40,7 +41,8 @@ class KeaServerMonitorTest {
               gaps,
               metrics,
               new KeaClock(InstantSource.system(), System::nanoTime),
-              Scheduler.SYSTEM);
+              Scheduler.SYSTEM,
+              TrackingLimits.DEFAULT.pollInterval());
       second.setFailing(true);
       assertThat(monitor.poll()).isTrue();
       assertThat(log.lines())
