@@ -50,9 +50,7 @@ final class RouteOracle {
   void recordAnswer(Map<String, ParsedClientData.Lifetimes> leases) {
     for (Grant grant : customers.grants()) {
       ParsedClientData.Lifetimes lifetimes = leases.get(grant.prefix());
-      if (lifetimes != null
-          && (lifetimes.valid() - lifetimes.preferred() == grant.serial()
-              || isOutlastedByStored(grant))) {
+      if (lifetimes != null && lifetimes.valid() - lifetimes.preferred() == grant.serial()) {
         acknowledged.put(grant.prefix(), grant);
         stored.put(grant.prefix(), grant);
       }
@@ -60,13 +58,6 @@ final class RouteOracle {
     maySweepLost |=
         !lostByServer.isEmpty()
             && 2 * live().stream().filter(lostByServer::contains).count() <= live().size();
-  }
-
-  // After the server's clock is set back, a renewal can end before the earlier grant. Either gives
-  // the route.
-  private boolean isOutlastedByStored(Grant grant) {
-    Grant earlier = stored.get(grant.prefix());
-    return earlier != null && earlier.serverEnd() >= grant.serverEnd();
   }
 
   /** Records that a node that restarts alone must have all that is stored now. */
