@@ -112,4 +112,11 @@ final class PositionFileTest {
 
     assertThatThrownBy(() -> nowhere.save(position(2))).isInstanceOf(IOException.class);
   }
+
+  @Test
+  void load_fileBeyondTheLimit_isRefused() throws IOException {
+    Files.write(file, new byte[100_000]);
+
+    assertThatThrownBy(positionFile::load).hasMessageContaining("expected at most 65536 bytes");
+  }
 }

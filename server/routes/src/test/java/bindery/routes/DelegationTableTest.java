@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.DhcpTime;
 import bindery.wire.ClientData;
+import bindery.wire.LeaseOption;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -186,6 +189,18 @@ final class DelegationTableTest {
 
     assertThat(table.skippedCount()).isEqualTo(DelegationTable.SKIPPED_MAX);
     assertThat(table.takeUnreported()).singleElement().asString().contains(P, "--routes-max");
+  }
+
+  @Test
+  void nextHop_beyondTheLimitOfAddresses_isReportedAsMissing() {
+    List<LeaseOption> leases = new ArrayList<>(List.of(lease(P, 60), lease("2001:db8:a::9", 60)));
+    for (int offLink = 1; offLink <= 8; offLink++) {
+      leases.add(lease("2001:db8:1::" + offLink, 60));
+      round(A, direct(1, leases.toArray(LeaseOption[]::new)));
+      assertThat(relay.routes()).hasSize(offLink < 8 ? 1 : 0);
+    }
+
+    assertThat(table.takeUnreported()).singleElement().asString().startsWith(P);
   }
 
   @Test
