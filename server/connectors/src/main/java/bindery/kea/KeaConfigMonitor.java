@@ -1,5 +1,6 @@
 package bindery.kea;
 
+import bindery.v1.Exchange;
 import bindery.v1.Item;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  * file counts while the server cannot be read, if it has changed since the last fetch.
  *
  * <p>Kea logs every command, so the server is asked much less often than this class is polled.
- * Thread-safe. All methods but {@link #onItem} block while a configuration is being read.
+ * Thread-safe. All methods but {@link #onItem} and {@link #onExchange} block while a configuration
+ * is being read.
  */
 public final class KeaConfigMonitor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -78,8 +80,12 @@ public final class KeaConfigMonitor {
 
   /** Looks for a lease in an unknown subnet, which shows that the configuration has changed. */
   public void onItem(Item item) {
-    if (item.getExchange().hasSubnetId()) {
-      unknownSubnets.onLease(item.getExchange().getSubnetId(), item.getExchange().getCltt());
+    onExchange(item.getExchange());
+  }
+
+  void onExchange(Exchange exchange) {
+    if (exchange.hasSubnetId()) {
+      unknownSubnets.onLease(exchange.getSubnetId(), exchange.getCltt());
     }
   }
 

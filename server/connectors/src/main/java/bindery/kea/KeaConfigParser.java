@@ -30,9 +30,9 @@ import java.util.function.Consumer;
  * read. So memory depends only on the subnets, and those beyond the limit are skipped too.
  */
 public final class KeaConfigParser {
-  /** Importing a subnet's link takes up to 4 KiB of heap. */
+  /** Importing a subnet's link takes up to 4.5 KiB of heap. */
   static final int SUBNETS_MAX =
-      (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 4_096);
+      (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 4_608);
 
   /** The average number of pools, relay addresses and interface-ids that the limit allows. */
   static final int PARTS_PER_SUBNET = 3;

@@ -39,7 +39,8 @@ public final class KeaTailerFactory {
       Consumer<KeaLinkSync> onLinkSync) {
     return new LeaseFileTailer(
         options,
-        new KeaLeaseJournal(options.file(), options.pollInterval()),
+        new ObservedJournal(
+            new KeaLeaseJournal(options.file(), options.pollInterval()), monitor::onExchange),
         servers,
         adminServers,
         reporter,

@@ -29,11 +29,11 @@ final class LinkChangeBatcher {
     ChangeLinksRequest.Builder request = ChangeLinksRequest.newBuilder();
     long bytes = 0;
     for (Change change : changes) {
-      bytes += change.link().getSerializedSize() + CHANGE_OVERHEAD_BYTES;
+      bytes += change.encoded().bytes().size() + CHANGE_OVERHEAD_BYTES;
       if (bytes > LinkClient.CHANGE_BYTES_MAX && request.getChangesCount() > 0) {
         break;
       }
-      String name = change.link().getName();
+      String name = change.name();
       long version =
           versionsInBatch.getOrDefault(name, versions.getOrDefault(name, change.storedVersion()));
       versionsInBatch.put(name, version + 1);
@@ -46,9 +46,7 @@ final class LinkChangeBatcher {
     return change.isDeletion()
         ? LinkChange.newBuilder()
             .setDelete(
-                DeleteLinkRequest.newBuilder()
-                    .setName(change.link().getName())
-                    .setExpectedVersion(version))
+                DeleteLinkRequest.newBuilder().setName(change.name()).setExpectedVersion(version))
             .build()
         : LinkChange.newBuilder()
             .setPut(PutLinkRequest.newBuilder().setLink(change.link()).setExpectedVersion(version))

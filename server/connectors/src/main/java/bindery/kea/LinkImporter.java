@@ -38,7 +38,10 @@ public final class LinkImporter {
   private static final int LISTED_CHANGES_MAX = 100;
 
   private static final int PLANS_MAX = 10;
-  private static final int REFUSALS_MAX = 1_000;
+  // Each refusal costs the node a pass over all links, so a large import gives up.
+  private static final int LARGE_IMPORT_LINKS = 10_000;
+  private static final int LARGE_IMPORT_REFUSALS_MAX = 100;
+
   private static final int BATCH_CHANGES_MAX = 8_192;
 
   private final LinkClient client;
@@ -194,20 +197,22 @@ public final class LinkImporter {
     }
 
     private LinkMergePlanner.Plan computePlan() throws ApiException, InterruptedException {
-      List<Link> stored = client.list().getLinksList();
+      Iterable<Link> stored = EncodedLink.compact(client.list().getLinksList());
       LinkMergePlanner.Plan full = LinkMergePlanner.plan(links, isComplete, source, stored);
       kept = List.of();
       if (isAtomic || full.changes().stream().allMatch(change -> change.storedVersion() == 0)) {
         return full;
       }
-      Map<String, Link> planned = full.finalLinks();
+      Map<String, EncodedLink> planned = full.finalLinks();
       LinkMergePlanner.Plan safe =
           LinkMergePlanner.plan(links, isComplete, source, stored, planned.keySet());
       if (safe.equals(full)) {
         return full; // it only adds and moves
       }
       try {
-        Set<String> inUse = Set.copyOf(client.findInUse(planned.values()));
+        Set<String> inUse =
+            Set.copyOf(
+                client.findInUse(planned.values().stream().map(EncodedLink::decode).toList()));
         safe = LinkMergePlanner.plan(links, isComplete, source, stored, inUse);
       } catch (ApiException e) {
         LOG.info(
@@ -215,7 +220,7 @@ public final class LinkImporter {
                 + " import removes nothing from the links; the check will be repeated",
             e.getMessage());
       }
-      Map<String, Link> applied = safe.finalLinks();
+      Map<String, EncodedLink> applied = safe.finalLinks();
       kept =
           Stream.concat(planned.keySet().stream(), applied.keySet().stream())
               .distinct()
@@ -278,8 +283,7 @@ public final class LinkImporter {
       }
       moved += response.get().getBindingsMoved();
       for (LinkMergePlanner.Change change : batch.changes()) {
-        versions.merge(
-            change.link().getName(), change.storedVersion() + 1, (last, first) -> last + 1);
+        versions.merge(change.name(), change.storedVersion() + 1, (last, first) -> last + 1);
         recordChange(change, 0, response.get().getJob());
       }
       return batch.changes().size();
@@ -298,11 +302,12 @@ public final class LinkImporter {
       List<LinkMergePlanner.Change> changes = plan.changes();
       int next = 0;
       int size = 1;
-      while (next < changes.size() && refused.size() < REFUSALS_MAX) {
+      while (next < changes.size()
+          && (links.size() <= LARGE_IMPORT_LINKS || refused.size() < LARGE_IMPORT_REFUSALS_MAX)) {
         List<LinkMergePlanner.Change> batch =
             changes.subList(next, changes.size()).stream()
                 .limit(size)
-                .takeWhile(change -> !blockedLinks.contains(change.link().getName()))
+                .takeWhile(change -> !blockedLinks.contains(change.name()))
                 .toList();
         int applied = 0;
         if (batch.size() > 1) {
@@ -315,7 +320,7 @@ public final class LinkImporter {
             applied = 1;
           } else {
             refused.put(change, reason);
-            blockedLinks.add(change.link().getName());
+            blockedLinks.add(change.name());
           }
         }
         next += batch.size() > 1 ? applied : 1;
@@ -338,7 +343,7 @@ public final class LinkImporter {
     /** Returns the reason for a refusal, or an empty string on success. */
     private String applyIndividually(LinkMergePlanner.Change change)
         throws ApiException, InterruptedException {
-      String name = change.link().getName();
+      String name = change.name();
       OptionalLong version = OptionalLong.of(versions.getOrDefault(name, change.storedVersion()));
       try {
         if (change.isDeletion()) {
@@ -372,7 +377,7 @@ public final class LinkImporter {
     private void recordChange(LinkMergePlanner.Change change, long bindings, long latestJob) {
       moved += bindings;
       job = latestJob; // a later change takes the job over
-      String name = change.link().getName();
+      String name = change.name();
       if (change.isDeletion()) {
         notifyOnce("deleted ", name, deleted);
       } else if (change.storedVersion() == 0) {
@@ -399,9 +404,7 @@ public final class LinkImporter {
               .map(
                   entry ->
                       new Refusal(
-                          entry.getKey().link().getName(),
-                          entry.getValue(),
-                          entry.getKey().isDeletion()))
+                          entry.getKey().name(), entry.getValue(), entry.getKey().isDeletion()))
               .toList();
       return new Result(
           List.copyOf(added),

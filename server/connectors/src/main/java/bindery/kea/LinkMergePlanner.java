@@ -42,7 +42,7 @@ public final class LinkMergePlanner {
   // The import cannot change these links, so only their names are kept.
   private final Set<String> unrelatedNames = new HashSet<>();
 
-  private LinkMergePlanner(String source, List<Link> stored, List<KeaLink> configured) {
+  private LinkMergePlanner(String source, Iterable<Link> stored, List<KeaLink> configured) {
     this.source = source;
     Set<Ipv6Prefix> prefixes = new HashSet<>();
     configured.forEach(link -> prefixes.addAll(link.prefixes()));
@@ -80,15 +80,27 @@ public final class LinkMergePlanner {
     /**
      * Returns the final contents of each changed link by name; a deleted link has only its name.
      */
-    Map<String, Link> finalLinks() {
-      Map<String, Link> links = new LinkedHashMap<>();
-      changes.forEach(change -> links.put(change.link().getName(), change.link()));
+    Map<String, EncodedLink> finalLinks() {
+      Map<String, EncodedLink> links = new LinkedHashMap<>();
+      changes.forEach(change -> links.put(change.name(), change.encoded()));
       return links;
     }
   }
 
   /** A put or deletion of one link, based on a stored version, which is 0 for a new link. */
-  public record Change(Link link, long storedVersion, boolean isDeletion) {}
+  public record Change(EncodedLink encoded, long storedVersion, boolean isDeletion) {
+    Change(Link link, long storedVersion, boolean isDeletion) {
+      this(EncodedLink.of(link), storedVersion, isDeletion);
+    }
+
+    String name() {
+      return encoded.name();
+    }
+
+    Link link() {
+      return encoded.decode();
+    }
+  }
 
   /**
    * Plans the changes.
@@ -97,13 +109,17 @@ public final class LinkMergePlanner {
    *     removed for being absent
    */
   public static Plan plan(
-      List<KeaLink> links, boolean isComplete, String source, List<Link> stored) {
+      List<KeaLink> links, boolean isComplete, String source, Iterable<Link> stored) {
     return plan(links, isComplete, source, stored, Set.of());
   }
 
   /** Plans an import in which the stored links named in {@code kept} lose only what moves. */
   static Plan plan(
-      List<KeaLink> links, boolean isComplete, String source, List<Link> stored, Set<String> kept) {
+      List<KeaLink> links,
+      boolean isComplete,
+      String source,
+      Iterable<Link> stored,
+      Set<String> kept) {
     LinkMergePlanner merge = new LinkMergePlanner(source, stored, links);
     merge.drafts.values().forEach(draft -> draft.isKept = kept.contains(draft.name));
     Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);

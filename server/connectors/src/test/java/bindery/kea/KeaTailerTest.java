@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -269,6 +270,25 @@ final class KeaTailerTest extends TailerTestBase {
       kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
       new RunningTailer(Optional.of(socket), Optional.empty()).awaitCaughtUp();
       assertThat(cluster.links()).containsExactly("kea1/4");
+    }
+  }
+
+  @Test
+  void run_leaseInUnknownSubnet_importsLinksAgain() throws Exception {
+    Path socket = directory.resolve("kea.sock");
+    // The hash never changes, so only the lease shows the new subnet.
+    String response =
+        """
+        { "result": 0, "arguments": { "hash": "a", "Dhcp6": { "subnet6": [],
+          "hooks-libraries": [ { "library": "libdhcp_subnet_cmds.so" } ] } } }
+        """;
+    try (FakeKeaControlSocket control = new FakeKeaControlSocket(socket, response)) {
+      new RunningTailer(Optional.of(socket), Optional.empty()).awaitCaughtUp();
+      control.setResponse(response.replace("[]", "[ { \"subnet\": \"2001:db8::/64\" } ]"));
+
+      kea.append(KeaLeaseFileSimulator.grantRow(1, Instant.now().getEpochSecond()));
+
+      await().atMost(Duration.ofSeconds(60)).until(() -> cluster.links().contains("kea1/1"));
     }
   }
 
