@@ -1,16 +1,14 @@
 package bindery.deploy.fault;
 
+import static bindery.deploy.fault.LeaseFileTestbed.LINK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
-import bindery.deploy.PackagedProgram;
 import bindery.deploy.PackagedProgram.CommandResult;
 import bindery.deploy.kea.RestartableProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +27,6 @@ final class ClockFaultsRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   // Longer than the nodes and the feeder take to log their new times.
   private static final Duration STEADY = Duration.ofSeconds(12);
-  private static final String LINK = "2001:db8:77::";
   private static final int HOUR = 3_600;
   private static final int OUTAGE = 600;
   private static final int GROUP = 100;
@@ -55,28 +52,21 @@ final class ClockFaultsRun {
     }
   }
 
-  private final PackagedProgram program;
+  private final LeaseFileTestbed testbed;
   private final FaultCluster cluster;
-  private final Path directory;
-  private int leases;
   private int leasesAnswered;
 
-  private ClockFaultsRun(PackagedProgram program, FaultCluster cluster, Path directory) {
-    this.program = program;
-    this.cluster = cluster;
-    this.directory = directory;
+  private ClockFaultsRun(LeaseFileTestbed testbed) {
+    this.testbed = testbed;
+    cluster = testbed.cluster();
   }
 
   public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    PackagedProgram program = PackagedProgram.unpack(directory);
-    try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
-      new ClockFaultsRun(program, cluster, directory).run(Fault.valueOf(arguments[1]));
-    }
+    Fault fault = Fault.valueOf(arguments[1]);
+    LeaseFileTestbed.run(Path.of(arguments[0]), testbed -> new ClockFaultsRun(testbed).run(fault));
   }
 
   private void run(Fault fault) throws Exception {
-    assertThat(program.run("link", "put", "a", LINK + "/64", api(1)).exitCode()).isZero();
     setNodeClocks(fault.nodesAtStart);
     try (Server kea = new Server("kea", fault.serverAtStart)) {
       kea.grant(24 * HOUR);
@@ -100,7 +90,7 @@ final class ClockFaultsRun {
       }
       kea.grant(300);
       awaitCompleteAnswers(STEADY);
-      System.out.println(fault + ": all nodes have the " + leases + " leases");
+      System.out.println(fault + ": all nodes have the " + testbed.leases() + " leases");
     }
   }
 
@@ -135,12 +125,11 @@ final class ClockFaultsRun {
         .until(
             () ->
                 cluster.all().stream().filter(this::hasAllLeases).count() == cluster.all().size());
-    leasesAnswered = leases;
+    leasesAnswered = testbed.leases();
   }
 
   private boolean hasAllLeases(NodeProcess node) {
-    String server = SimulatedNetwork.address(node.host()) + ":" + FaultCluster.QUERY_PORT;
-    CommandResult answer = program.run("query", "link", LINK + "1", "--server", server);
+    CommandResult answer = testbed.queryLink(node.host());
     if (answer.exitCode() != 0 && answer.exitCode() != 4) {
       assertThat(answer.err()).as("the reason for a failed query").doesNotContain("expired");
       return false;
@@ -153,53 +142,27 @@ final class ClockFaultsRun {
             .toList();
     assertThat(
             IntStream.range(0, leasesAnswered)
-                .filter(lease -> !found.contains(address(lease)))
+                .filter(lease -> !found.contains(LeaseFileTestbed.address(lease)))
                 .count())
         .as("leases that a successful answer of %s lacks", node.name())
         .isZero();
-    return found.size() == leases;
-  }
-
-  private static String address(int lease) {
-    return LINK + "1:" + Integer.toHexString(lease);
-  }
-
-  private static String api(int host) {
-    return "--server=" + SimulatedNetwork.address(host) + ":" + FaultCluster.API_PORT;
+    return found.size() == testbed.leases();
   }
 
   /** Writes a lease file, and runs its feeder with the same clock. */
   private final class Server implements AutoCloseable {
-    private final Path file;
+    private final String name;
     private final Path clock;
     private final RestartableProcess feeder;
     private int offset;
 
     Server(String name, int seconds) throws IOException {
-      file = directory.resolve(name + ".csv");
-      clock = directory.resolve(name + ".clock");
+      this.name = name;
+      clock = testbed.file(name + ".clock");
       setClock(seconds);
-      Files.writeString(
-          file,
-          "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
-              + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n");
       Map<String, String> environment = new HashMap<>();
       FakeTimeClock.attach(environment, clock);
-      feeder =
-          new RestartableProcess(
-              name,
-              program.commandLine(
-                  "feed",
-                  "kea-csv",
-                  file.toString(),
-                  "--follow",
-                  "--source=" + name,
-                  api(1),
-                  api(2),
-                  api(3)),
-              environment,
-              directory.resolve(name + ".log"));
-      feeder.start();
+      feeder = testbed.startFeeder(name, environment);
     }
 
     void setClock(int seconds) throws IOException {
@@ -208,14 +171,7 @@ final class ClockFaultsRun {
     }
 
     void grant(int valid) throws IOException {
-      StringBuilder rows = new StringBuilder();
-      long expiry = Instant.now().getEpochSecond() + offset + valid;
-      for (int end = leases + GROUP; leases < end; leases++) {
-        rows.append(
-            "%s,00:03:00:01:02:00:00:00:%02x:%02x,%d,%d,1,60,0,1,128,0,0,,,0,,1,0\n"
-                .formatted(address(leases), leases >> 8, leases & 0xff, valid, expiry));
-      }
-      Files.writeString(file, rows, StandardOpenOption.APPEND);
+      testbed.append(name, GROUP, Instant.now().plusSeconds(offset), valid);
     }
 
     @Override

@@ -155,27 +155,33 @@ final class PartialFailureRun {
 
   private void stallFollowerDisk() throws Exception {
     long term = term();
-    Path disk = cluster.node(follower).disk().path();
     // Each stall catches the threads at other places. None may keep the node from responding.
     VersionedGroupReader reader = workload.reader(follower);
     for (int stall = 0; stall < SHORT_STALLS; stall++) {
       long unanswered = reader.unanswered();
-      SystemCommands.run("fsfreeze --freeze " + disk);
-      try {
-        await("the follower refuses a query", HOLD, () -> reader.unanswered() > unanswered);
-      } finally {
-        SystemCommands.run("fsfreeze --unfreeze " + disk);
-      }
+      withFrozenDisk(
+          follower,
+          () ->
+              await("the follower refuses a query", HOLD, () -> reader.unanswered() > unanswered));
       awaitAnswers(ALL);
     }
     cluster.node(follower).recordDisturbance();
+    withFrozenDisk(follower, () -> hold(LONG_HOLD, List.of(leader, third)));
+    expectElections(term, 0);
+  }
+
+  private interface Check {
+    void run() throws Exception;
+  }
+
+  private void withFrozenDisk(int host, Check check) throws Exception {
+    Path disk = cluster.node(host).disk().path();
     SystemCommands.run("fsfreeze --freeze " + disk);
     try {
-      hold(LONG_HOLD, List.of(leader, third));
+      check.run();
     } finally {
       SystemCommands.run("fsfreeze --unfreeze " + disk);
     }
-    expectElections(term, 0);
   }
 
   @SuppressWarnings("try") // the throttle works while it is open

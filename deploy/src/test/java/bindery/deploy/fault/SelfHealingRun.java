@@ -1,9 +1,9 @@
 package bindery.deploy.fault;
 
+import static bindery.deploy.fault.LeaseFileTestbed.LINK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.PackagedProgram;
 import bindery.deploy.PackagedProgram.CommandResult;
 import bindery.deploy.kea.RestartableProcess;
 import bindery.v1.HashResponse;
@@ -12,7 +12,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +37,6 @@ import org.rocksdb.RocksIterator;
 final class SelfHealingRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
-  private static final String LINK = "2001:db8:77::";
 
   enum Fault {
     /** Two of three clocks are a year ahead for some seconds. */
@@ -55,50 +53,21 @@ final class SelfHealingRun {
     REVERTED_DISK_UNNOTICED
   }
 
-  private final PackagedProgram program;
+  private final LeaseFileTestbed testbed;
   private final FaultCluster cluster;
-  private final Path directory;
-  private final Path file;
-  private int leases;
 
-  private SelfHealingRun(PackagedProgram program, FaultCluster cluster, Path directory) {
-    this.program = program;
-    this.cluster = cluster;
-    this.directory = directory;
-    file = directory.resolve("leases.csv");
+  private SelfHealingRun(LeaseFileTestbed testbed) {
+    this.testbed = testbed;
+    cluster = testbed.cluster();
   }
 
   public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    PackagedProgram program = PackagedProgram.unpack(directory);
-    try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
-      new SelfHealingRun(program, cluster, directory).run(Fault.valueOf(arguments[1]));
-    }
+    Fault fault = Fault.valueOf(arguments[1]);
+    LeaseFileTestbed.run(Path.of(arguments[0]), testbed -> new SelfHealingRun(testbed).run(fault));
   }
 
   private void run(Fault fault) throws Exception {
-    assertThat(bindery(1, "link", "put", "a", LINK + "/64").exitCode()).isZero();
-    Files.writeString(
-        file,
-        "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
-            + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,pool_id\n");
-    List<String> feed =
-        new ArrayList<>(
-            List.of(
-                "feed",
-                "kea-csv",
-                file.toString(),
-                "--follow",
-                "--source=kea",
-                "--position=" + directory.resolve("position")));
-    ALL.forEach(host -> feed.add("--server=" + api(host)));
-    try (RestartableProcess feeder =
-        new RestartableProcess(
-            "feeder",
-            program.commandLine(feed.toArray(String[]::new)),
-            Map.of(),
-            directory.resolve("feeder.log"))) {
-      feeder.start();
+    try (RestartableProcess feeder = testbed.startFeeder("kea", Map.of())) {
       grant(1_000, ALL);
       switch (fault) {
         case CLOCKS_AHEAD -> setClocksAhead();
@@ -112,48 +81,25 @@ final class SelfHealingRun {
       assertThat(cluster.awaitHealthy()).isEmpty();
       assertThat(cluster.hashes().values().stream().map(HashResponse::getHash).distinct())
           .hasSize(1);
-      System.out.println(fault + ": all nodes have the " + leases + " leases");
+      System.out.println(fault + ": all nodes have the " + testbed.leases() + " leases");
     }
-  }
-
-  private static String api(int host) {
-    return SimulatedNetwork.address(host) + ":" + FaultCluster.API_PORT;
-  }
-
-  private CommandResult bindery(int host, String... arguments) {
-    return program.run(
-        Stream.concat(Stream.of(arguments), Stream.of("--server", api(host)))
-            .toArray(String[]::new));
   }
 
   /** Returns the number of leases in a host's answer; -1 if the query fails. */
   private long query(int host) {
-    CommandResult answer =
-        program.run(
-            "query",
-            "link",
-            LINK + "1",
-            "--server",
-            SimulatedNetwork.address(host) + ":" + FaultCluster.QUERY_PORT);
+    CommandResult answer = testbed.queryLink(host);
     return answer.exitCode() == 0 || answer.exitCode() == 4
         ? answer.out().lines().filter(line -> line.contains(LINK)).count()
         : -1;
   }
 
   private void append(int count) throws IOException {
-    StringBuilder rows = new StringBuilder();
-    long expiry = Instant.now().getEpochSecond() + 7_200;
-    for (int end = leases + count; leases < end; leases++) {
-      rows.append(
-          "%s1:%x,00:03:00:01:02:00:00:00:%02x:%02x,7200,%d,1,3600,0,1,128,0,0,,,0,,1,0,0\n"
-              .formatted(LINK, leases, leases >> 8, leases & 0xff, expiry));
-    }
-    Files.writeString(file, rows, StandardOpenOption.APPEND);
+    testbed.append("kea", count, Instant.now(), 7_200);
   }
 
   private void grant(int count, List<Integer> hosts) throws IOException {
     append(count);
-    hosts.forEach(host -> await().atMost(TIMEOUT).until(() -> query(host) == leases));
+    hosts.forEach(host -> await().atMost(TIMEOUT).until(() -> query(host) == testbed.leases()));
   }
 
   private void awaitWithRightAnswers(int leasesMin, Callable<Boolean> condition) {
@@ -172,21 +118,25 @@ final class SelfHealingRun {
   }
 
   private void setClocksAhead() throws Exception {
-    int before = leases;
+    int before = testbed.leases();
     cluster.node(1).setClock(Duration.ofDays(365));
     cluster.node(2).setClock(Duration.ofDays(365));
-    awaitWithRightAnswers(before, () -> bindery(3, "health").err().contains("has jumped"));
+    awaitWithRightAnswers(before, () -> testbed.bindery(3, "health").err().contains("has jumped"));
     append(10);
     long during = Instant.now().getEpochSecond();
     awaitWithRightAnswers(before, () -> Instant.now().getEpochSecond() > during + 5);
     cluster.all().forEach(node -> node.setClock(Duration.ZERO));
-    awaitWithRightAnswers(before, () -> query(3) == leases);
+    awaitWithRightAnswers(before, () -> query(3) == testbed.leases());
 
-    assertThat(bindery(3, "lease", "history", LINK + "2:1", "--at", "@" + during).exitCode())
+    assertThat(
+            testbed.bindery(3, "lease", "history", LINK + "2:1", "--at", "@" + during).exitCode())
         .isEqualTo(6);
     await()
         .atMost(TIMEOUT)
-        .until(() -> bindery(3, "lease", "history", LINK + "1:1", "--at", "now").exitCode() == 0);
+        .until(
+            () ->
+                testbed.bindery(3, "lease", "history", LINK + "1:1", "--at", "now").exitCode()
+                    == 0);
   }
 
   private void bootIn1970() {
@@ -196,10 +146,10 @@ final class SelfHealingRun {
       node.start();
     }
     awaitWithRightAnswers(
-        leases,
+        testbed.leases(),
         () ->
-            query(1) == leases
-                && bindery(1, "health").err().contains("ahead of the members' clocks"));
+            query(1) == testbed.leases()
+                && testbed.bindery(1, "health").err().contains("ahead of the members' clocks"));
     cluster.all().forEach(node -> node.setClock(Duration.ZERO));
   }
 
@@ -222,7 +172,7 @@ final class SelfHealingRun {
       table.seek(table.length() / 4);
       table.write(original ^ 1);
     }
-    awaitWithRightAnswers(leases, () -> damaged.hasLogged("event=store_repaired"));
+    awaitWithRightAnswers(testbed.leases(), () -> damaged.hasLogged("event=store_repaired"));
   }
 
   private void divergeStore() throws Exception {
@@ -275,7 +225,7 @@ final class SelfHealingRun {
   }
 
   private void copyDirectory(NodeProcess node) {
-    SystemCommands.run("cp -a " + node.dataDirectory() + " " + directory.resolve("copy"));
+    SystemCommands.run("cp -a " + node.dataDirectory() + " " + testbed.file("copy"));
   }
 
   /** Lets only n1 and n2 commit updates, kills them, and puts the copy of n2 back. */
@@ -290,8 +240,7 @@ final class SelfHealingRun {
     cluster.node(1).kill();
     cluster.node(2).kill();
     SystemCommands.run("rm -rf " + cluster.node(2).dataDirectory());
-    SystemCommands.run(
-        "cp -a " + directory.resolve("copy") + " " + cluster.node(2).dataDirectory());
+    SystemCommands.run("cp -a " + testbed.file("copy") + " " + cluster.node(2).dataDirectory());
   }
 
   private void revertDisk() throws Exception {
@@ -303,10 +252,11 @@ final class SelfHealingRun {
     cluster.node(2).start();
     cluster.node(3).start();
 
-    awaitWithRightAnswers(leases, () -> cluster.node(2).hasLogged("event=member_reverted"));
+    awaitWithRightAnswers(
+        testbed.leases(), () -> cluster.node(2).hasLogged("event=member_reverted"));
     await().during(Duration.ofSeconds(15)).atMost(TIMEOUT).until(() -> cluster.leader().isEmpty());
     cluster.node(1).start();
-    awaitWithRightAnswers(leases, () -> query(2) == leases);
+    awaitWithRightAnswers(testbed.leases(), () -> query(2) == testbed.leases());
   }
 
   private void revertDiskUnnoticed(RestartableProcess feeder) throws Exception {
@@ -317,7 +267,7 @@ final class SelfHealingRun {
     feeder.signal("STOP"); // it would notice the loss itself
     cluster.node(2).start();
     cluster.node(3).start();
-    await().atMost(TIMEOUT).until(() -> query(3) == leases - 1_000);
+    await().atMost(TIMEOUT).until(() -> query(3) == testbed.leases() - 1_000);
 
     cluster.node(1).start();
     await().atMost(TIMEOUT).until(() -> cluster.node(1).hasLogged("event=store_repaired"));

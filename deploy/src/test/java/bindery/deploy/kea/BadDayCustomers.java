@@ -6,14 +6,11 @@ import bindery.deploy.ParsedClientData;
 import bindery.deploy.RawDhcpOption;
 import bindery.deploy.fault.SystemCommands;
 import java.io.IOException;
-import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,7 +24,6 @@ import java.util.Set;
 final class BadDayCustomers {
   private static final int DHCP_PORT = 547;
   private static final int RETRANSMIT_MILLIS = 500;
-  private static final int ATTEMPTS_MAX = 120;
   private static final int IA_HEADER_OCTETS = 12;
   private static final int VANISH_ONE_IN = 3;
   private static final int LIFETIME_SECONDS = (int) BadDayKeaConfig.LIFETIME.toSeconds();
@@ -166,24 +162,7 @@ final class BadDayCustomers {
 
   private List<RawDhcpOption> exchange(BadDayKeaHost server, byte[] message) throws IOException {
     InetSocketAddress target = new InetSocketAddress(server.address(), DHCP_PORT);
-    DatagramPacket request = new DatagramPacket(message, message.length, target);
-    relay.send(request);
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      DatagramPacket packet = new DatagramPacket(new byte[4_096], 4_096);
-      try {
-        relay.receive(packet);
-      } catch (SocketTimeoutException e) {
-        relay.send(request);
-        continue;
-      }
-      List<RawDhcpOption> reply =
-          RawDhcpMessage.replyOptions(
-              transaction, Arrays.copyOf(packet.getData(), packet.getLength()));
-      if (!reply.isEmpty()) {
-        return reply;
-      }
-    }
-    throw new IOException("no reply from Kea at " + target);
+    return DhcpTransport.exchange(relay, target, transaction, message);
   }
 
   private static byte[] find(List<RawDhcpOption> options, int code) throws IOException {

@@ -4,14 +4,11 @@ import bindery.deploy.RawDhcpOption;
 import bindery.deploy.fault.SystemCommands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +25,6 @@ final class Subscriber {
   private static final int SERVER_PORT = 547;
   private static final int CLIENT_PORT = 546;
   private static final int IA_HEADER_OCTETS = 12;
-  private static final int ATTEMPTS_MAX = 30;
   private static final int REGISTERED_SECONDS = 86_400;
   private static int transaction;
 
@@ -198,23 +194,8 @@ final class Subscriber {
     InetSocketAddress kea = new InetSocketAddress(KeaTestbed.KEA_ADDRESS, SERVER_PORT);
     try (DatagramSocket socket = new DatagramSocket(source)) {
       socket.setSoTimeout(2_000);
-      for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        socket.send(new DatagramPacket(message, message.length, kea));
-        DatagramPacket packet = new DatagramPacket(new byte[4_096], 4_096);
-        try {
-          socket.receive(packet);
-        } catch (SocketTimeoutException e) {
-          continue;
-        }
-        List<RawDhcpOption> reply =
-            RawDhcpMessage.replyOptions(
-                transaction, Arrays.copyOf(packet.getData(), packet.getLength()));
-        if (!reply.isEmpty()) {
-          return reply;
-        }
-      }
+      return DhcpTransport.exchange(socket, kea, transaction, message);
     }
-    throw new IOException("Kea did not reply to " + HEX.formatHex(message));
   }
 
   private void accept(List<RawDhcpOption> reply, long sent, boolean storesLine) {
