@@ -45,7 +45,7 @@
     <!-- The C2 compiler and G1 do not pay off in the tests' JVMs, which live for minutes. Huge pages save page faults. -->
     <short-lived.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:Tier3InvocationThreshold=600 -XX:Tier3MinInvocationThreshold=300</short-lived.options>
     <excludedGroups>root</excludedGroups> <!-- the JUnit tag of unit tests that need root -->
-    <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test fixtures others use -->
+    <fixtures.phase>none</fixtures.phase> <!-- package, in modules whose test classes others use -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the archives reproducible. -->
@@ -105,8 +105,11 @@
       <dependency><groupId>bindery</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
@@ -373,23 +376,9 @@
       </build>
     </profile>
     <profile>
-      <!--
-        Leaves out the static checks of a module that the fast check of deploy/verify has marked. Other modules then
-        compile against its ordinary build. This profile overrides `lint`, so it must follow it.
-      -->
-      <id>unaffected</id>
-      <activation>
-        <property><name>skip-unaffected</name></property>
-        <file><exists>${basedir}/target/unaffected</exists></file>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <protobuf.skip>true</protobuf.skip>
-        <maven.resources.skip>true</maven.resources.skip>
-        <maven.main.skip>true</maven.main.skip>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
-      <build><directory>${project.basedir}/target</directory></build>
+      <!-- Leaves the unit tests to the module `server`, whose profile of this name runs them all. -->
+      <id>pooled-tests</id>
+      <properties><skipUnitTests>true</skipUnitTests></properties>
     </profile>
     <profile>
       <!-- Compiles in a separate directory, so that another JDK can do so while the tests run. -->

@@ -14,8 +14,11 @@
     <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><type>test-jar</type></dependency>
@@ -32,4 +35,17 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!--
+        Runs the unit tests of all modules in one pool of JVMs, for deploy/test. Otherwise each module would wait for the
+        slowest test of its dependencies, and then start and warm up its own JVMs.
+      -->
+      <id>pooled-tests</id>
+      <properties>
+        <skipUnitTests>false</skipUnitTests>
+        <dependenciesToScan>bindery:*</dependenciesToScan>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -10,6 +10,7 @@
   <artifactId>bindery-api-client</artifactId>
   <name>Bindery API client</name>
   <description>Calls the gRPC API of a cluster, with failover between its nodes.</description>
+  <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId></dependency>

@@ -10,6 +10,7 @@
   <artifactId>bindery-client</artifactId>
   <name>Bindery client</name>
   <description>A DHCPv6 leasequery requestor as a Java library. Needs only the JDK.</description>
+  <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>

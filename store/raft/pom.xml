@@ -10,6 +10,7 @@
   <artifactId>bindery-raft</artifactId>
   <name>Bindery replication</name>
   <description>Replicates the state machine with Apache Ratis.</description>
+  <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

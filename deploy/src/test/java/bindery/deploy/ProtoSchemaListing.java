@@ -47,7 +47,7 @@ final class ProtoSchemaListing {
     Path descriptorSet = Files.createTempFile(scratch, "protocol", ".desc");
     List<String> command =
         new ArrayList<>(
-            List.of("protoc", "-I", directory.toString(), "-o", descriptorSet.toString()));
+            List.of(protoc(), "-I", directory.toString(), "-o", descriptorSet.toString()));
     try (Stream<Path> files = Files.walk(directory)) {
       files
           .filter(file -> file.toString().endsWith(".proto"))
@@ -68,6 +68,21 @@ final class ProtoSchemaListing {
                       .forEach(method -> listing.add(scope + service.getName(), method)));
     }
     return listing.lines;
+  }
+
+  /** Returns the protoc that the build has downloaded, or else the one on the PATH. */
+  private static String protoc() throws IOException {
+    Path downloads = Path.of("../proto/api/target/protobuf-maven-plugin");
+    if (!Files.isDirectory(downloads)) {
+      return "protoc";
+    }
+    try (Stream<Path> files = Files.walk(downloads)) {
+      return files
+          .map(Path::toString)
+          .filter(file -> file.matches(".*/protoc-\\p{XDigit}+\\.exe"))
+          .findFirst()
+          .orElse("protoc");
+    }
   }
 
   private void add(String scope, DescriptorProto message) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class AwaitilityTimeoutExtension implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
+    Awaitility.reset(); // an earlier class in this JVM may have changed the poll interval
     Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
   }
 }

@@ -3,6 +3,7 @@ package bindery.dhcpd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.Checkout;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.Malformed;
@@ -256,7 +257,7 @@ final class DhcpdLeaseFileReaderTest {
    */
   @Test
   void next_realDhcpdFile_returnsGrantsAndReleases() throws Exception {
-    Path written = Path.of(getClass().getResource("/dhcpd/dhcpd6.leases").toURI());
+    Path written = Checkout.file("server/connectors/src/test/resources/dhcpd/dhcpd6.leases");
 
     List<Exchange> exchanges =
         read(Files.readString(written, StandardCharsets.ISO_8859_1)).stream()

@@ -1,0 +1,15 @@
+# The Maven commands that deploy/test and deploy/verify share. Source this file from the root of the checkout.
+# shellcheck shell=bash disable=SC2034 # those scripts use the variables
+
+# Prints only warnings, errors and test results. The tests' own output is in target/*-reports.
+log=-Dorg.slf4j.simpleLogger
+maven=(mvn -B --no-transfer-progress "$log.defaultLogLevel=warn" "$log.log.org.apache.maven.plugin.surefire=info"
+  "$log.log.org.apache.maven.plugin.failsafe=info" "-Djava.util.logging.config.file=$PWD/.mvn/logging.properties")
+
+# Runs further goals on an existing build. The jar goals only tell Maven where the modules are.
+maven_on_build=("${maven[@]}" jar:jar jar:test-jar)
+
+system_tests=(-pl deploy -am -Dfailsafe.failIfNoSpecifiedTests=false failsafe:integration-test failsafe:verify)
+
+# deploy/test runs these system tests, and deploy/verify all others.
+basic_system_tests=ThreeNodesIT,ProtocolKeptIT
