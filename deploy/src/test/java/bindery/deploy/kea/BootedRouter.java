@@ -58,11 +58,16 @@ final class BootedRouter implements AutoCloseable {
    * {@link ParsedClientData}.
    */
   Map<String, String> routes() {
-    // Listing one table fails until it has had a route.
+    // Listing one table fails until it has had a route. The kernel can repeat a route if the
+    // table changes during the listing.
     return Pattern.compile("(?m)^(\\S+) (via \\S+ dev \\S+) table " + table + " ")
         .matcher(SystemCommands.output(List.of("ip", "-6", "route", "show", "table", "all")))
         .results()
-        .collect(toMap(route -> AnswerJudge.key(route.group(1)), route -> route.group(2)));
+        .collect(
+            toMap(
+                route -> AnswerJudge.key(route.group(1)),
+                route -> route.group(2),
+                (earlier, later) -> later));
   }
 
   @Override
