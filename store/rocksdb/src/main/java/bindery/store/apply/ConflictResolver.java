@@ -86,7 +86,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
 
   /**
    * Returns true if the update reports the expiry of a lease that has expired only by a clock that
-   * is ahead. The client still uses that lease. Reads hide it until the clock is corrected.
+   * is or was ahead. The client still uses that lease. Reads hide it until the clock is corrected.
    */
   boolean isEarlyExpiry(LeaseDecision decision) {
     LeaseRecord stored = decision.existing;
@@ -94,7 +94,13 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
         && decision.update.operation() == Operation.END
         && decision.update.reason() == EndReason.EXPIRED
         && stored.isLive(now)
-        && !stored.isLive(now + origin.state().futureAfter());
+        && (!stored.isLive(now + origin.state().futureAfter()) || expiresByReportedClock(stored));
+  }
+
+  // A lease file keeps an early expiry after the clock is corrected. With another CLT, the server
+  // has changed the grant. A grant in the future would outlive its lifetime.
+  private boolean expiresByReportedClock(LeaseRecord stored) {
+    return origin.state().reportsClock() && cltt == stored.cltt() && cltt <= now;
   }
 
   /**

@@ -113,14 +113,14 @@ public final class UnchangedDetector {
         new ExchangePrefetcher(items, source.getId(), rules.limits(), links);
     // The items may begin a resync that the snapshot lacks. A rule that depends on the generation
     // finds a change for a later one whenever it does for an earlier one.
-    long futureAfter = CoverageTracker.stateOf(feeder, rules).futureAfter();
+    FeederState state = CoverageTracker.stateOf(feeder, rules);
     ItemOrigin origin =
         new ItemOrigin(
             source.getId(),
             Long.MAX_VALUE,
             feeder.getId(),
             0,
-            new FeederState(0, futureAfter, 0, 0, false));
+            new FeederState(0, state.futureAfter(), 0, 0, false, state.reportsClock()));
     CurrentStateRule current = CurrentStateRule.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {

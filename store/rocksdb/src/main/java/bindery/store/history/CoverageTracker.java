@@ -51,7 +51,8 @@ public final class CoverageTracker {
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())
             : 0,
-        feeder.hasCoverage() && !feeder.getSyncOpen());
+        feeder.hasCoverage() && !feeder.getSyncOpen(),
+        feeder.hasCoverage() && feeder.hasClock());
   }
 
   /** Notes a new session, after its epoch was stored. */

@@ -9,8 +9,14 @@ package bindery.store.model;
  * @param coveredUntil the feeder had delivered every change before this time; 0 if unknown
  * @param replayBegan when the open resync began, if it replays a journal; otherwise 0
  * @param isLive true if the item is a live feeder's update outside a resync
+ * @param reportsClock true if the feeder is long-running and reports its server's clock
  */
 public record FeederState(
-    long clockAhead, long futureAfter, long coveredUntil, long replayBegan, boolean isLive) {
-  public static final FeederState UNKNOWN = new FeederState(0, 0, 0, 0, false);
+    long clockAhead,
+    long futureAfter,
+    long coveredUntil,
+    long replayBegan,
+    boolean isLive,
+    boolean reportsClock) {
+  public static final FeederState UNKNOWN = new FeederState(0, 0, 0, 0, false, false);
 }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
+import bindery.model.LeaseKey;
+import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +24,8 @@ final class ReportedExpiryTest extends TimelineTestBase {
   @CsvSource({
     "8, 7200, EXPIRED, true",
     "8, 7200, RELEASED, false",
-    "8, 0, EXPIRED, false",
+    "8, 0, EXPIRED, true", // the clock was corrected before the feeder read the row
+    "7, 0, EXPIRED, false",
     "7, 7200, EXPIRED, false"
   })
   void end_isIgnoredOnlyIfTheClockCausedIt(
@@ -46,5 +50,39 @@ final class ReportedExpiryTest extends TimelineTestBase {
     resync(kea, 20, at(granted, X).put(P, 1_000, 1_000).copy());
 
     assertThat(cluster.binding(0, X).isPresent()).isEqualTo(isKept);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, false", "20, true", "-2000, true"})
+  void expiry_ofAChangedGrantOrWithoutAClock_endsTheLease(long cltt, boolean reportsClock) {
+    ApplyFixture.Feed kea = start(8);
+    send(kea, 20, at(10, X).put(P, 1_000, 1_000).item());
+    if (reportsClock) {
+      assertThat(kea.sendWithClock(alive(0), NOW + 20).hasRefusal()).isFalse();
+    }
+
+    send(kea, 20, at(cltt, X).end(P, EndReason.EXPIRED).current().item());
+
+    assertThat(cluster.binding(0, X)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "30, 30"})
+  void resync_withEarlyExpiries_removesLeasesOnlyWithinTheSweepLimit(int count, int kept) {
+    ApplyFixture.Feed kea = start(8);
+    ExchangeBuilder grants = at(10, X);
+    ExchangeBuilder expiries = at(10, X).current();
+    for (int i = 1; i <= count; i++) {
+      LeaseKey lease = StoreSamples.address("2001:db8::" + i);
+      grants.put(lease, 1_000, 1_000);
+      expiries.end(lease, EndReason.EXPIRED);
+    }
+    send(kea, 10, grants.item());
+    assertThat(kea.sendWithClock(alive(0), NOW + 10).hasRefusal()).isFalse();
+
+    resync(kea, 20, expiries, at(20, Y).put(P, 1_000, 1_000));
+
+    assertThat(cluster.binding(0, X).map(binding -> binding.leases().size()).orElse(0))
+        .isEqualTo(kept);
   }
 }
