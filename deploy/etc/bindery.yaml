@@ -251,8 +251,8 @@ kea-ha:
   # No default; an example:
   #listen: "127.0.0.1:8765"
 
-  # URL of Kea's HA listener: the server's own url under peers. For a pair, give both. Required with
-  # kea-ha.listen.
+  # URL of Kea's HA listener: the url of the server's own entry under peers in its configuration.
+  # For an HA pair, give the URLs of both servers. Required with kea-ha.listen.
   # No default; an example:
   #urls: [ "http://127.0.0.1:8005/" ]
 
@@ -275,19 +275,21 @@ kea-ha:
   # No default; an example:
   #accept: [ store-extended-info ]
 
-  # Whether responses to Kea wait for the commit: always, never, or auto. Auto waits if Kea's
-  # configuration has wait-backup-ack or cannot be read. Waiting limits the update rate.
+  # When the response to Kea waits until the cluster has committed the lease update: always, never,
+  # or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be read. Waiting limits
+  # the update rate.
   #wait-for-commit: auto
 
   # Maximum time that a response to Kea waits for the commit (see kea-ha.wait-for-commit). Kea then
   # gets success anyway, and reconciliation repairs any missed update.
   #ack-within: 2s
 
-  # Pause between reconciliations, which read all of Kea's leases to find expiries and
-  # administrators' changes.
+  # Time from the end of one reconciliation to the start of the next. A reconciliation reads all
+  # leases from Kea, which finds expired leases and changes made by an administrator.
   #reconcile-every: 1h
 
-  # Leases per page of a reconciliation. Kea serves no clients while it reads a page.
+  # Number of leases to request from Kea at a time during reconciliation. Kea serves no clients
+  # while it reads a page.
   #page: 1000
 
   # User name that Kea must send for HTTP basic authentication: the basic-auth-user of this peer in

@@ -25,7 +25,8 @@ public enum KeaHaOption {
       String[].class,
       "URL",
       null,
-      "URL of Kea's HA listener: the server's own url under peers. For a pair, give both."),
+      "URL of Kea's HA listener: the url of the server's own entry under peers in its"
+          + " configuration. For an HA pair, give the URLs of both servers."),
 
   CONFIGURATION(
       "--kea-config",
@@ -57,7 +58,7 @@ public enum KeaHaOption {
       CommitWait.class,
       "WHEN",
       "auto",
-      "Whether responses to Kea wait for the commit: always,"
+      "When the response to Kea waits until the cluster has committed the lease update: always,"
           + " never, or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be"
           + " read. Waiting limits the update rate."),
 
@@ -76,7 +77,8 @@ public enum KeaHaOption {
       Duration.class,
       "DURATION",
       "1h",
-      "Pause between reconciliations, which read all of Kea's leases to find expiries and administrators' changes."),
+      "Time from the end of one reconciliation to the start of the next. A reconciliation reads all"
+          + " leases from Kea, which finds expired leases and changes made by an administrator."),
 
   PAGE(
       "--page",
@@ -84,7 +86,8 @@ public enum KeaHaOption {
       Integer.class,
       "LEASES",
       "1000",
-      "Leases per page of a reconciliation. Kea serves no clients" + " while it reads a page."),
+      "Number of leases to request from Kea at a time during reconciliation. Kea serves no clients"
+          + " while it reads a page."),
 
   USER(
       "--user",
