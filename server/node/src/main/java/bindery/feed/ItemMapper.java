@@ -107,7 +107,7 @@ public final class ItemMapper {
         .setVersion(conflict.getVersion())
         .setClient(conflict.getClient())
         .setCltt(conflict.getCltt())
-        .setSuccessor(conflict.getSuccessor())
+        .addAllSuccessors(conflict.getSuccessorsList())
         .build();
   }
 

@@ -38,6 +38,7 @@ final class CorrectionRule {
 
   // These bound the work for a client with thousands of leases. A resync still compares each one.
   private static final int PREDECESSORS_MAX = 8;
+  private static final int SUCCESSORS_MAX = 4;
   private static final int GRANTS_MAX = 16;
   private static final int LINES_MAX = 16;
 
@@ -157,11 +158,12 @@ final class CorrectionRule {
             .filter(lease -> lease.isLive(now) && ownerOf(lease.key()) != null)
             .forEach(lease -> marker.mark(origin, lease.key()));
       }
-      LeaseRecord successor = conflicts.size() < GRANTS_MAX ? successorOf(decision) : null;
+      List<LeaseRecord> successors =
+          conflicts.size() < GRANTS_MAX ? successorsOf(decision) : List.of();
       conflicts.put(
           decision.update.key(),
           conflict(
-              decision.update.key(), decision.applies ? List.of() : decision.replaced, successor));
+              decision.update.key(), decision.applies ? List.of() : decision.replaced, successors));
     }
     for (LeaseDecision decision : decisions.subList(0, Math.min(GRANTS_MAX, decisions.size()))) {
       // A correction that only confirms a lease must not raise its conflict again.
@@ -184,7 +186,6 @@ final class CorrectionRule {
     return row == null ? null : row.owner();
   }
 
-  // This runs for every grant, so it searches only the bindings that a put reads anyway.
   private void addPredecessors(LeaseDecision put, Map<LeaseKey, Conflict> conflicts) {
     BindingRecord binding = put.applies ? put.target : put.holder;
     if (binding == null
@@ -194,16 +195,21 @@ final class CorrectionRule {
     }
     BindingKey own = binding.key();
     LeaseKey key = put.update.key();
+    // Finding all lines needs an index scan. A live grant and the usual copy search only the
+    // bindings that they read anyway.
+    boolean searchesAllLines =
+        put.isCorrection
+            || (exchange.copy()
+                && (!own.isPrimary() || (put.applies && !binding.equals(put.holder))));
+    List<BindingKey> usual = own.isPrimary() ? List.of(own) : List.of(own, own.primary());
     List<LeaseRecord> leases =
         newestFirst(
-            own.isPrimary() ? List.of(own) : List.of(own, own.primary()),
-            key.kind(),
-            put.update.iaid());
+            searchesAllLines ? allLines(own.primary()) : usual, key.kind(), put.update.iaid());
     for (int i = 1; i < leases.size(); i++) {
       LeaseRecord older = leases.get(i);
       if (older.cltt() < leases.get(0).cltt()
           && (conflicts.size() < PREDECESSORS_MAX || older.key().equals(key))) {
-        conflicts.putIfAbsent(older.key(), conflict(older.key(), List.of(), leases.get(0)));
+        conflicts.putIfAbsent(older.key(), conflict(older.key(), List.of(), leases.subList(0, i)));
       }
     }
   }
@@ -215,7 +221,7 @@ final class CorrectionRule {
         .toList();
   }
 
-  private @Nullable LeaseRecord successorOf(LeaseDecision decision) {
+  private List<LeaseRecord> successorsOf(LeaseDecision decision) {
     LeaseKey key = decision.update.key();
     BindingKey primary;
     int iaid;
@@ -227,9 +233,8 @@ final class CorrectionRule {
       iaid = Objects.requireNonNull(decision.existing).iaid();
     }
     return newestFirst(allLines(primary), key.kind(), iaid).stream()
-        .findFirst()
-        .filter(newest -> !newest.key().equals(key))
-        .orElse(null);
+        .filter(lease -> !lease.key().equals(key))
+        .toList();
   }
 
   private List<LeaseRecord> newestFirst(List<BindingKey> bindings, LeaseKey.Kind kind, int iaid) {
@@ -249,7 +254,7 @@ final class CorrectionRule {
   }
 
   private Conflict conflict(
-      LeaseKey key, List<LeaseDecision.Replaced> otherLengths, @Nullable LeaseRecord successor) {
+      LeaseKey key, List<LeaseDecision.Replaced> otherLengths, List<LeaseRecord> successors) {
     LeaseOwnerRow row = overlay.lease(key);
     BindingKey owner = ownerOf(key);
     Tombstone tombstone = row == null ? null : row.tombstone();
@@ -268,7 +273,8 @@ final class CorrectionRule {
                 ? ByteString.EMPTY
                 : ByteString.copyFrom(owner.client().octets().toArray()))
         .setCltt(cltt == 0 ? 0 : DhcpTime.toUnixSeconds(cltt))
-        .setSuccessor(successor == null ? ByteString.EMPTY : addressOf(successor.key()))
+        .addAllSuccessors(
+            successors.stream().limit(SUCCESSORS_MAX).map(lease -> addressOf(lease.key())).toList())
         .build();
   }
 

@@ -59,6 +59,9 @@ final class Overlay {
   private final EntryLimits limits;
   private final RowEncoder encoded = new RowEncoder(1_024);
   private final Map<BindingKey, Entry> bindings = new LinkedHashMap<>();
+
+  // The other keys in bindings, by their primary key.
+  private final Map<BindingKey, List<BindingKey>> furtherBindings = new HashMap<>();
   // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
   // owned by the binding that contains it.
   private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
@@ -184,16 +187,26 @@ final class Overlay {
       byte[] row = read(key);
       BindingRecord record = row == null ? new BindingRecord(key) : BindingCodec.decode(key, row);
       entry = new Entry(record, row != null, changes.isEnabled());
-      bindings.put(key, entry);
+      addEntry(key, entry);
       updateSize(entry);
     }
     return entry.record;
   }
 
+  private void addEntry(BindingKey key, Entry entry) {
+    bindings.put(key, entry);
+    if (!key.isPrimary()) {
+      furtherBindings.computeIfAbsent(key.primary(), unused -> new ArrayList<>()).add(key);
+    }
+  }
+
   /** Returns the keys of a client's bindings on one link, without its registered addresses. */
   Set<BindingKey> linesOf(BindingKey primary) {
     Set<BindingKey> keys = new TreeSet<>();
-    bindings.keySet().stream().filter(key -> key.primary().equals(primary)).forEach(keys::add);
+    if (bindings.containsKey(primary)) {
+      keys.add(primary);
+    }
+    keys.addAll(furtherBindings.getOrDefault(primary, List.of()));
     try (RowIterator index =
         reader.prefix(ColumnFamily.CLIENT, Keys.client(Keys.GLOBAL_SPACE, primary))) {
       while (index.next()) {
@@ -258,7 +271,7 @@ final class Overlay {
     Entry entry = bindings.get(binding.key());
     if (entry == null) {
       entry = new Entry(binding, true, changes.isEnabled());
-      bindings.put(binding.key(), entry);
+      addEntry(binding.key(), entry);
       updateSize(entry);
     }
     return entry.record;

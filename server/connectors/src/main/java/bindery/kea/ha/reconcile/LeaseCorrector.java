@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -124,7 +124,7 @@ public final class LeaseCorrector {
     for (ConflictQueue.Entry entry : due) {
       context.metrics().countRecheck();
       keys.add(entry.key());
-      successorOf(entry).ifPresent(keys::add);
+      keys.addAll(successorsOf(entry));
     }
     int resolved = due.size();
     try {
@@ -136,7 +136,7 @@ public final class LeaseCorrector {
       for (ConflictQueue.Entry entry : due) {
         try {
           if (entry.hasPropagated() || found.get(entry.key()).isUnanimous(poll.toRead().size())) {
-            correct(entry, found, poll, isComplete, generation);
+            correct(entry, found, isComplete, generation);
           } else {
             queue.postpone(entry);
             resolved--;
@@ -156,23 +156,22 @@ public final class LeaseCorrector {
   }
 
   // Only needed once the servers have disagreed. Kea finds a lease by its address alone.
-  private static Optional<LeaseKey> successorOf(ConflictQueue.Entry entry) {
-    return Optional.of(entry.conflict().getSuccessor())
-        .filter(address -> entry.hasPropagated() && !address.isEmpty())
-        .map(address -> ConflictQueue.keyOf(entry.conflict().getKind(), address, 128));
+  private static List<LeaseKey> successorsOf(ConflictQueue.Entry entry) {
+    Conflict conflict = entry.conflict();
+    return entry.hasPropagated()
+        ? conflict.getSuccessorsList().stream()
+            .map(address -> ConflictQueue.keyOf(conflict.getKind(), address, 128))
+            .toList()
+        : List.of();
   }
 
   private void correct(
-      ConflictQueue.Entry entry,
-      LeaseLookup found,
-      PollResult poll,
-      boolean isComplete,
-      long generation)
+      ConflictQueue.Entry entry, LeaseLookup found, boolean isComplete, long generation)
       throws MalformedLeaseException, SyncAbortedException, InterruptedException {
     Conflict stored = entry.conflict();
     LeaseVersions versions = found.get(entry.key());
     KeaLease held = versions.held().filter(lease -> lease.key().equals(entry.key())).orElse(null);
-    boolean isEnded = held == null || isReplaced(held, entry, found, poll);
+    boolean isEnded = held == null || isReplaced(held, entry, found);
     boolean isOlder =
         versions.byServer().values().stream().allMatch(lease -> lease.cltt() < stored.getCltt());
     if (isEnded && stored.getClient().isEmpty()) {
@@ -198,22 +197,22 @@ public final class LeaseCorrector {
    * apart since the grant, the first may never have known the lease, so the client may still use
    * it.
    */
-  private boolean isReplaced(
-      KeaLease held, ConflictQueue.Entry entry, LeaseLookup found, PollResult poll)
+  private boolean isReplaced(KeaLease held, ConflictQueue.Entry entry, LeaseLookup found)
       throws MalformedLeaseException {
-    Optional<LeaseKey> successor = successorOf(entry);
-    if (successor.isEmpty() || unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
+    if (unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
       return false;
     }
-    for (KeaServer kea : poll.toRead()) {
-      KeaLease next = found.get(successor.get()).byServer().get(kea);
-      if (next != null
-          && next.isHeld()
-          && next.duid().equals(held.duid())
-          && (int) next.iaid() == (int) held.iaid()
-          && next.cltt() > held.cltt()
-          && !found.get(entry.key()).byServer().containsKey(kea)) {
-        return true;
+    Set<KeaServer> holders = found.get(entry.key()).byServer().keySet();
+    for (LeaseKey successor : successorsOf(entry)) {
+      for (Map.Entry<KeaServer, KeaLease> version : found.get(successor).byServer().entrySet()) {
+        KeaLease next = version.getValue();
+        if (!holders.contains(version.getKey())
+            && next.isHeld()
+            && next.duid().equals(held.duid())
+            && (int) next.iaid() == (int) held.iaid()
+            && next.cltt() > held.cltt()) {
+          return true;
+        }
       }
     }
     return false;
