@@ -304,7 +304,7 @@ final class DelegationSyncTest {
         RunningSync running = startSync(List.of(server.address()))) {
       await().until(() -> calls.stream().filter(call -> call.startsWith("complete")).count() > 3);
       assertThat(running.sync().subscribedCount()).isZero();
-      assertThat(log.lines()).singleElement().asString().contains("event=routes_polling");
+      assertThat(log.lines()).singleElement().asString().startsWith("INFO event=routes_polling");
     }
   }
 }

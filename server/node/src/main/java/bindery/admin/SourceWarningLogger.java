@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each source warning when it appears, hourly while it persists, and when it clears. A
- * flapping warning is logged at most every ten minutes, but every disconnection is logged.
+ * flapping warning is logged at most every ten minutes, but every disconnection is logged. A gap is
+ * logged only after a minute, because each start of a feeder opens one and then repairs it.
  */
 public final class SourceWarningLogger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceWarningLogger.class);
@@ -27,11 +28,14 @@ public final class SourceWarningLogger implements AutoCloseable {
 
   static final Duration FLAP_INTERVAL = Duration.ofMinutes(10);
 
+  static final Duration GAP_DELAY = Duration.ofMinutes(1);
+
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("source-watch"));
 
   // Confined to the polling thread.
   private final Map<WarningKey, LastLogged> logged = new HashMap<>();
+  private final Map<WarningKey, Long> activeSinceNanos = new HashMap<>();
 
   SourceWarningLogger() {}
 
@@ -77,6 +81,10 @@ public final class SourceWarningLogger implements AutoCloseable {
     for (SourceWarning warning : warnings) {
       WarningKey key = WarningKey.of(warning);
       active.add(key);
+      long activeNanos = nanos - activeSinceNanos.computeIfAbsent(key, unused -> nanos);
+      if (warning.kind() == SourceWarning.Kind.GAP && activeNanos < GAP_DELAY.toNanos()) {
+        continue;
+      }
       LastLogged last = logged.get(key);
       if (last == null
           || (!last.isActive() && warning.kind() == SourceWarning.Kind.DISCONNECTED)
@@ -86,6 +94,7 @@ public final class SourceWarningLogger implements AutoCloseable {
         LOG.warn("event=source_warning warning={} {}", warning.kind().label(), warning.text());
       }
     }
+    activeSinceNanos.keySet().retainAll(active);
     logged.replaceAll((key, last) -> active.contains(key) ? last : markCleared(key, last));
     logged
         .values()

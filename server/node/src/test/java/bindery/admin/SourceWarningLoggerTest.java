@@ -89,4 +89,14 @@ final class SourceWarningLoggerTest {
     assertThat(update(Duration.ofMinutes(25))).isEmpty();
     assertThat(update(Duration.ofMinutes(26), CLOCK)).hasSize(1);
   }
+
+  @Test
+  void update_gap_isLoggedOnlyIfItLasts() {
+    SourceWarning gap = warning(SourceWarning.Kind.GAP, "open");
+    assertThat(update(Duration.ZERO, gap)).isEmpty();
+    assertThat(update(Duration.ofSeconds(10))).isEmpty();
+
+    assertThat(update(Duration.ofMinutes(2), gap)).isEmpty();
+    assertThat(update(Duration.ofMinutes(3), gap)).hasSize(1);
+  }
 }

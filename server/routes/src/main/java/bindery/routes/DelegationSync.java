@@ -271,15 +271,23 @@ final class DelegationSync implements AutoCloseable {
   }
 
   private void logPolling(int count) {
-    if (!mode.equals("polling")) {
-      mode = "polling";
-      LOG.warn(
-          "event=routes_polling mode=polling polling {} of this relay's links or relay-IDs every {}"
-              + " s, because there is no working subscription: {}",
-          count,
-          options.pollInterval().toSeconds(),
-          hasBaseTime ? subscriptions.lastError() : "the server sends no base-time");
+    if (mode.equals("polling")) {
+      return;
     }
+    String text =
+        String.format(
+            "polling %s of this relay's links or relay-IDs every %s s, because there is no working"
+                + " subscription: %s",
+            count,
+            options.pollInterval().toSeconds(),
+            hasBaseTime ? subscriptions.lastError() : "the server sends no base-time");
+    // Kea, and nodes with the default settings, offer no subscription. Only losing one is a fault.
+    if (mode.isEmpty()) {
+      LOG.info("event=routes_polling mode=polling {}", text);
+    } else {
+      LOG.warn("event=routes_polling mode=polling {}", text);
+    }
+    mode = "polling";
   }
 
   /** Makes the next round query all subjects. Any thread may call this. */
