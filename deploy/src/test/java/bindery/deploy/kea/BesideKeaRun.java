@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.DocCommands;
 import bindery.deploy.PilotPage;
 import bindery.deploy.SocketRequestor;
 import bindery.deploy.fault.SystemCommands;
@@ -32,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BesideKeaRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final int CLIENTS = 20;
+  private static final int CLIENTS = 200;
   private static final int RELAYS = 200;
   private static final String RELAY_PREFIX = "2001:db8:fe::";
   private static final String UNLISTED = "3fff:bad::1";
@@ -60,10 +61,14 @@ final class BesideKeaRun {
   public static void main(String[] arguments) throws Exception {
     Path home = Path.of(arguments[0], "kea");
     SubscriberNetwork.createPorts();
+    String config =
+        SubscriberNetwork.keaConfig(false, List.of())
+            .replace(
+                "\"store-extended-info\": true,",
+                DocCommands.jsonBlocks(Path.of(arguments[1])).get(0));
     KeaTestbed.run(
         Path.of(arguments[0]),
-        KeaProcess.onHost(
-            0, KeaVersion.SID, SubscriberNetwork.keaConfig(false, List.of()), home, Map.of()),
+        KeaProcess.onHost(0, KeaVersion.SID, config, home, Map.of()),
         testbed -> {
           BesideKeaRun run = new BesideKeaRun(testbed, home);
           run.prepareNetworkAndLeases();
@@ -138,6 +143,13 @@ final class BesideKeaRun {
     await().atMost(TIMEOUT).until(() -> !shell.isAlive());
     assertThat(shell.stop()).as(shell.log()).isZero();
     page.assertOutput(shell.log());
+    // The node logs each source warning. This test itself queries too early, and from an unlisted
+    // address.
+    assertThat(WarningMonitor.warningsIn(shell.log()))
+        .allMatch(
+            line ->
+                line.contains(UNLISTED)
+                    || line.matches(".*event=(answer_withheld|notices_left_out) .*"));
     assertThat(work.resolve("query.pcap")).isNotEmptyFile();
   }
 

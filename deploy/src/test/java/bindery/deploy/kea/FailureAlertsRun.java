@@ -107,15 +107,8 @@ final class FailureAlertsRun {
     SystemCommands.run("ip address add " + LINK + "/64 dev access nodad");
   }
 
-  private static void awaitLog(RestartableProcess process, String text) {
-    await(text)
-        .atMost(TIMEOUT)
-        .failFast(process::requireAlive)
-        .until(() -> process.log().contains(text));
-  }
-
   private void reloadAfterAdministratorsCommands() throws IOException {
-    awaitLog(feeder, "event=kea_corrected updated=2 ");
+    feeder.awaitLog("event=kea_corrected updated=2 ");
     // The cluster keeps the count of removals only briefly, so a stalled feeder reports "unknown".
     for (int i = 0; i < ATTEMPTS_MAX && !feeder.log().contains(" removed=0 "); i++) {
       var unused = reconcile();
@@ -149,9 +142,9 @@ final class FailureAlertsRun {
 
     RestartableProcess node = testbed.nodes().get(1).process();
     node.reload();
-    awaitLog(node, "event=reload_ignored");
+    node.awaitLog("event=reload_ignored");
     routes.reload();
-    awaitLog(routes, "event=routes_resync_requested");
+    routes.awaitLog("event=routes_resync_requested");
     prometheus.awaitSeries("bindery_routes_kept == 3", 1);
     prometheus.awaitAlerts();
   }

@@ -13,12 +13,13 @@ import java.util.List;
  * cleanups and while processes are killed.
  *
  * <p>Arguments: {@code DIRECTORY SEED ROUNDS CLIENTS}. Exits with 1 if a node differs from Kea at
- * the end, or after the whole file is fed again.
+ * the end, or after the whole file is fed again, or if anything warns before the first kill.
  */
 final class KeaCsvRun {
   private static final int RELAYS = 8;
   private static final int MAX_PER_SECOND = 400;
   private static final int MIN_CLEANUPS = 3;
+  private static final long HEALTHY_EXCHANGES = 400;
 
   private KeaCsvRun() {}
 
@@ -26,7 +27,8 @@ final class KeaCsvRun {
     long seed = Long.parseLong(arguments[1]);
     int rounds = Integer.parseInt(arguments[2]);
     int clients = Integer.parseInt(arguments[3]);
-    String config = KeaTestConfig.build(KeaTestConfig.leaseCommandLines());
+    String config =
+        KeaTestConfig.build(KeaTestConfig.leaseCommandLines() + "\"cache-max-age\": 0,");
     KeaTestbed.run(
         Path.of(arguments[0]),
         config,
@@ -36,6 +38,11 @@ final class KeaCsvRun {
           try (DhcpLoadGenerator load =
               DhcpLoadGenerator.start(
                   RELAYS, clients, MAX_PER_SECOND, seed, DhcpLoadGenerator.noChecks())) {
+            try (WarningMonitor monitor = WarningMonitor.start(testbed)) {
+              load.awaitExchanges(HEALTHY_EXCHANGES);
+              feeder.awaitLog("resynced");
+              monitor.assertNoWarnings();
+            }
             RandomProcessKiller killer =
                 new RandomProcessKiller(
                     testbed, load, seed, Victim.LEADER, Victim.KEA, Victim.FEEDER);

@@ -12,9 +12,11 @@ import java.util.Map;
  * Runs the Kea configuration of docs/kea.md and its commands for {@code bindery dev}, exactly as
  * written, against a real Kea.
  *
- * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a node then differs from Kea.
+ * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a node then differs from Kea, or if
+ * anything warns.
  */
 final class KeaDocRun {
+  private static final String FEEDER_HTTP = "127.0.0.1:5475";
   private static final int RELAYS = 4;
   private static final int CLIENTS = 400;
   private static final int MAX_PER_SECOND = 200;
@@ -39,11 +41,14 @@ final class KeaDocRun {
           RestartableProcess feeder =
               testbed.startFeeder(
                   "page", List.of("bash", "-c", commands.get(0)), environment(testbed));
-          try (DhcpLoadGenerator load =
-              DhcpLoadGenerator.start(
-                  RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
+          try (WarningMonitor monitor = WarningMonitor.start(testbed, FEEDER_HTTP);
+              DhcpLoadGenerator load =
+                  DhcpLoadGenerator.start(
+                      RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
             load.awaitExchanges(EXCHANGES);
             load.stop();
+            // A query before the first resync would be refused, which raises an alert.
+            feeder.awaitLog("event=kea_reconciled");
             int leases = testbed.awaitNodesMatchKea();
             feeder.requireAlive();
             RestartableProcess query =
@@ -53,6 +58,7 @@ final class KeaDocRun {
             if (query.stop() != 0 || !query.log().contains("2001:db8:a:1:")) {
               throw new AssertionError("the query of the page does not answer: " + query.log());
             }
+            monitor.assertNoWarnings();
             System.out.println("leases=" + leases + " " + load.summary());
           }
         });
@@ -63,6 +69,8 @@ final class KeaDocRun {
     return Map.of(
         "PATH",
         testbed.program().binDirectory() + ":" + System.getenv("PATH"),
+        "BINDERY_HTTP",
+        FEEDER_HTTP,
         "XDG_STATE_HOME",
         testbed.stateDirectory().toString());
   }

@@ -161,6 +161,13 @@ final class KeaHaPair {
     return "http://" + KeaHostNamespaces.ipv4Address(host) + ":8005/";
   }
 
+  /** Returns true if docs/kea.md has the steps for this setup. */
+  boolean isRecommendedSetup() {
+    return backend.sendsLeaseUpdates()
+        && List.of(KeaHaMode.HOT_STANDBY, KeaHaMode.LOAD_BALANCING, KeaHaMode.INDEPENDENT)
+            .contains(mode);
+  }
+
   KeaTestbed testbed() {
     return testbed;
   }

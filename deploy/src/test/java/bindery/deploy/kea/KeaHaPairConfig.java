@@ -36,6 +36,7 @@ final class KeaHaPairConfig {
     String lines =
         """
         "store-extended-info": true,
+        "cache-max-age": 0,
         "multi-threading": { "enable-multi-threading": true, "thread-pool-size": 4 },
         "hooks-libraries": [
           %s

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <p>Arguments: {@code DIRECTORY VERSION MODE BACKEND SEED CLIENTS FAULT/CONCURRENT_FAULT...}.
  * Exits with 1 if a node does not converge to the servers' leases after each fault, or ever omits a
- * lease of an idle client.
+ * lease of an idle client. A setup of docs/kea.md must not warn before the first fault.
  */
 final class KeaPairRun {
   private static final int MAX_PER_SECOND = 200;
@@ -40,11 +40,7 @@ final class KeaPairRun {
   }
 
   private void run(List<String> faults) throws Exception {
-    try (DhcpLoadGenerator load = pair.startLoad(clients, MAX_PER_SECOND, seed)) {
-      load.awaitExchanges(clients);
-      load.stop();
-    }
-    int leases = pair.testbed().awaitNodesMatchKea();
+    int leases = runWithoutFaults();
     for (int i = 0; i < faults.size(); i++) {
       String[] names = faults.get(i).split("/", 2);
       long startNanos = System.nanoTime();
@@ -58,6 +54,19 @@ final class KeaPairRun {
               + " s");
     }
     log("seed=" + seed + " leases=" + leases);
+  }
+
+  private int runWithoutFaults() throws Exception {
+    try (WarningMonitor monitor = WarningMonitor.start(pair.testbed());
+        DhcpLoadGenerator load = pair.startLoad(clients, MAX_PER_SECOND, seed)) {
+      load.awaitExchanges(clients);
+      load.stop();
+      int leases = pair.testbed().awaitNodesMatchKea();
+      if (pair.isRecommendedSetup()) {
+        monitor.assertNoWarnings();
+      }
+      return leases;
+    }
   }
 
   // A quarter of the clients stay idle and must keep their leases.

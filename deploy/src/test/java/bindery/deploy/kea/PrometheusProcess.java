@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,17 +30,20 @@ final class PrometheusProcess implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  // These depend on the machine's load and disk, or stay active for minutes after an election.
-  private static final Set<String> IGNORED =
+  private static final Set<String> MACHINE_DEPENDENT =
       Set.of(
           "BinderyCommitSlow",
           "BinderyFeedSlow",
-          "BinderySourceWarning",
-          "BinderySourceIncomplete",
           "BinderyDiskFilling",
           "BinderyDiskFault",
           "BinderyLeaderChanges",
-          "BinderyProposalsFail",
+          "BinderyProposalsFail");
+
+  // These can stay active for minutes after an injected failure.
+  private static final Set<String> LINGERING =
+      Set.of(
+          "BinderySourceWarning",
+          "BinderySourceIncomplete",
           "BinderyAnswersTerminated",
           "BinderyAnswersWithheld");
 
@@ -100,12 +105,37 @@ final class PrometheusProcess implements AutoCloseable {
     eventually(() -> assertThat(query(expression)).as(expression).hasSize(count));
   }
 
-  /** Waits until exactly these alerts are active, apart from the ignored ones. */
+  /**
+   * Waits until exactly these alerts are active, apart from lingering and machine-dependent ones.
+   */
   void awaitAlerts(String... names) {
+    awaitAlertsExcept(LINGERING, names);
+  }
+
+  /**
+   * Waits until no alert is active, apart from those that depend on the machine's load and disk.
+   */
+  void awaitNoAlerts() {
+    // On a busy machine, a read barrier can time out.
+    awaitAlertsExcept(Set.of("BinderyAnswersTerminated"));
+  }
+
+  /** Waits until every rule has been evaluated after this call. */
+  void awaitEvaluation() {
+    Instant start = Instant.now();
+    eventually(
+        () ->
+            assertThat(get("rules").findValuesAsText("lastEvaluation"))
+                .isNotEmpty()
+                .allMatch(time -> OffsetDateTime.parse(time).toInstant().isAfter(start)));
+  }
+
+  private void awaitAlertsExcept(Set<String> ignored, String... names) {
     eventually(
         () -> {
           Set<String> active = new TreeSet<>(get("alerts").findValuesAsText("alertname"));
-          active.removeAll(IGNORED);
+          active.removeAll(MACHINE_DEPENDENT);
+          active.removeAll(ignored);
           assertThat(active).containsExactlyInAnyOrder(names);
         });
   }

@@ -1,11 +1,14 @@
 package bindery.deploy.kea;
 
+import static org.awaitility.Awaitility.await;
+
 import bindery.deploy.fault.SystemCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -150,5 +153,13 @@ public final class RestartableProcess implements AutoCloseable {
   @Override
   public void close() {
     kill();
+  }
+
+  /** Waits until the log contains a text, and fails if the process exits before that. */
+  void awaitLog(String text) {
+    await(text)
+        .atMost(Duration.ofMinutes(3))
+        .failFast(this::requireAlive)
+        .until(() -> log().contains(text));
   }
 }

@@ -1,0 +1,21 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the steps of docs/servers.md with a real dhcpd and a real Kea. */
+final class ServerReplacementLong {
+  private static final long TIMEOUT_MINUTES = 20;
+
+  @Test
+  void dhcpdThenKeaThenANewHost_keepRoutesAndHistoryWithoutWarnings(@TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(
+        ServerReplacementRun.class,
+        TIMEOUT_MINUTES,
+        directory.toString(),
+        Path.of("..", "docs", "servers.md").toRealPath().toString());
+  }
+}
