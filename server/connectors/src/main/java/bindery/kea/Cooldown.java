@@ -3,7 +3,7 @@ package bindery.kea;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Tells whether a delay has passed. A new instance is over. Not thread-safe. */
+/** Reports whether a delay has passed. A new instance has no delay. Not thread-safe. */
 final class Cooldown {
   private final LongSupplier nanoClock;
   private long endNanos;

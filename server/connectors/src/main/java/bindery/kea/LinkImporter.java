@@ -38,7 +38,7 @@ public final class LinkImporter {
   private static final int LISTED_CHANGES_MAX = 100;
 
   private static final int PLANS_MAX = 10;
-  // Each refusal costs the node a pass over all links, so a large import gives up.
+  // Each refusal costs the node a scan of all links, so a large import gives up.
   private static final int LARGE_IMPORT_LINKS = 10_000;
   private static final int LARGE_IMPORT_REFUSALS_MAX = 100;
 
