@@ -20,9 +20,11 @@ import bindery.v1.LeaseUpdate;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -183,8 +185,9 @@ public final class LeaseCorrector {
     } else if (held != null && !isEnded) {
       // Only the sweep, with its limit, may end leases because of an old lease file or a clock.
       boolean isExpired = isOlder && !held.isActive(context.keaClock().instant().getEpochSecond());
-      if (!isExpired && !isTieWithStored(versions, stored)) {
-        send(entry, held.toExchange(), isOlder, generation);
+      Optional<Exchange> state = breakTie(held, versions, stored);
+      if (!isExpired && state.isPresent()) {
+        send(entry, state.get(), isOlder, generation);
       }
     } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
       send(entry, removalOf(stored), false, generation);
@@ -219,18 +222,24 @@ public final class LeaseCorrector {
   }
 
   /**
-   * Returns whether the servers have different grants of one second, and the cluster has one too.
+   * Returns the grant to send. If the servers have different grants of one second, Kea cannot tell
+   * which is later, so the stored client stays. Returns empty if both grants are that client's.
    */
-  private static boolean isTieWithStored(LeaseVersions versions, Conflict stored)
+  private static Optional<Exchange> breakTie(KeaLease held, LeaseVersions versions, Conflict stored)
       throws MalformedLeaseException {
-    boolean hasStoredClient = false;
+    Set<Exchange> ofStoredClient = new HashSet<>();
     for (KeaLease lease : versions.byServer().values()) {
-      if (!lease.isHeld() || lease.cltt() != stored.getCltt()) {
-        return false;
+      if (lease.isHeld()
+          && lease.key().equals(held.key())
+          && lease.cltt() == held.cltt()
+          && lease.cltt() == stored.getCltt()
+          && lease.toExchange().getClient().equals(stored.getClient())) {
+        ofStoredClient.add(lease.toExchange());
       }
-      hasStoredClient |= lease.toExchange().getClient().equals(stored.getClient());
     }
-    return hasStoredClient && !versions.isUnanimous(versions.byServer().size());
+    return ofStoredClient.size() > 1
+        ? Optional.empty()
+        : Optional.of(ofStoredClient.stream().findAny().orElse(held.toExchange()));
   }
 
   private static Exchange removalOf(Conflict stored) {
