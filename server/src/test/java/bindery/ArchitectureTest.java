@@ -6,7 +6,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.Map.entry;
 
 import bindery.feeder.FeedInput;
-import bindery.feeder.LeaseJournal;
+import bindery.feeder.tail.LeaseJournal;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.AnswerClocks;
@@ -105,8 +105,13 @@ final class ArchitectureTest {
           "store.model store.row store.rocks store.scan store.history store.apply store store.tool",
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
           "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
-          "routes routes.command",
-          "kea kea.ha.options kea.ha.state kea.ha.server kea.ha.feed kea.ha.reconcile kea.ha.listener kea.ha",
+          "routes.kernel routes routes.command",
+          "feeder feeder.tail",
+          "feed.item feed.link feed",
+          "query query.active",
+          "admin admin.metrics",
+          "kea.syntax kea.lease kea.csv kea.config kea.link kea.check kea"
+              + " kea.ha.options kea.ha.state kea.ha.server kea.ha.feed kea.ha.reconcile kea.ha.listener kea.ha",
           "node.config node",
           "cli.api cli.print cli.query cli.lookup cli.feed cli.admin cli.cert cli.node cli");
 
@@ -272,7 +277,7 @@ final class ArchitectureTest {
   static final ArchRule ROUTES_USES_ONLY_THE_CLIENT_AND_SMALL_LIBRARIES =
       classes()
           .that()
-          .resideInAPackage("bindery.routes")
+          .resideInAnyPackage("bindery.routes", "bindery.routes.kernel")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(

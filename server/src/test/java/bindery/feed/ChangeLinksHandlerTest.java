@@ -2,6 +2,8 @@ package bindery.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.feed.link.ChangeLinksHandler;
+import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
 import bindery.model.Ipv6Address;

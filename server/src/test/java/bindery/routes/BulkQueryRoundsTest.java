@@ -8,6 +8,7 @@ import bindery.cli.StubLeasequeryServer;
 import bindery.client.ClientOptions;
 import bindery.model.Duid;
 import bindery.model.HostPort;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.tls.CapturedLog;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageBuilder;

@@ -11,6 +11,8 @@ import bindery.leasequery.ActiveServersFixture;
 import bindery.log.v1.Lease;
 import bindery.model.Duid;
 import bindery.query.QueryStoreFixture;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.tls.CapturedLog;
 import bindery.wire.MessageBuilder;
 import bindery.wire.WireVectors;

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Lease;
-import bindery.query.ActiveAnswer;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
+import bindery.query.active.ActiveAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package bindery.bench;
 
-import bindery.feed.ItemMapper;
-import bindery.feed.LinkHandler;
+import bindery.feed.item.ItemMapper;
+import bindery.feed.link.LinkHandler;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
 import bindery.log.v1.Group;

@@ -1,8 +1,8 @@
 package bindery.dhcpd;
 
 import bindery.feeder.FilePosition;
-import bindery.feeder.GapException;
-import bindery.feeder.LeaseJournal;
+import bindery.feeder.tail.GapException;
+import bindery.feeder.tail.LeaseJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

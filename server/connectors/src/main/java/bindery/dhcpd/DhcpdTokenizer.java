@@ -1,7 +1,7 @@
 package bindery.dhcpd;
 
 import bindery.dhcpd.Token.Kind;
-import bindery.feeder.FileSignature;
+import bindery.feeder.tail.FileSignature;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -9,13 +9,13 @@ import java.time.Instant;
  * Adds the time of their arrival to the ends of leases. Kea's release, deletion and expiry keep the
  * time of the last renewal, so nothing else shows when they happened.
  */
-final class EndTimes {
+public final class EndTimes {
   /** An end that may have waited longer than this gets no time. */
-  static final Duration DELAY_MAX = Duration.ofSeconds(1);
+  public static final Duration DELAY_MAX = Duration.ofSeconds(1);
 
   private EndTimes() {}
 
-  static boolean hasEnd(Exchange exchange) {
+  public static boolean hasEnd(Exchange exchange) {
     return exchange.getLeasesList().stream().anyMatch(EndTimes::isEnd);
   }
 
@@ -23,7 +23,7 @@ final class EndTimes {
     return lease.getOperation() == LeaseUpdate.Operation.END;
   }
 
-  static Exchange stamp(Exchange exchange, Instant end) {
+  public static Exchange stamp(Exchange exchange, Instant end) {
     Exchange.Builder stamped = exchange.toBuilder();
     for (int i = 0; i < exchange.getLeasesCount(); i++) {
       if (isEnd(exchange.getLeases(i))) {

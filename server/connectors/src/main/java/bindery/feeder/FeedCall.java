@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps one {@code Feed.Stream} gRPC call to one node. Sends are guarded by the lock of the owning
  * {@link FeedStream}.
  */
-final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse> {
+public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse> {
   /** Receives the events of a call, from one thread at a time per call. */
   interface Listener {
     /** Called when the call can accept more messages. */
@@ -57,7 +57,7 @@ final class FeedCall implements ClientResponseObserver<FeedRequest, FeedResponse
   }
 
   /** Returns the cluster's epoch of a feeder that it has fenced; otherwise 0. */
-  static long heldEpoch(ApiException failure) {
+  public static long heldEpoch(ApiException failure) {
     Matcher epoch =
         Pattern.compile(Pattern.quote(NodeApi.HELD_EPOCH) + "(\\d{1,18})$")
             .matcher(String.valueOf(failure.getMessage()));

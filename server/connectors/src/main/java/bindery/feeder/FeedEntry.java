@@ -8,7 +8,7 @@ import bindery.v1.Exchange;
 public sealed interface FeedEntry {
   LineRange lines();
 
-  record Update(LineRange lines, Exchange exchange) implements FeedEntry {}
+  public record Update(LineRange lines, Exchange exchange) implements FeedEntry {}
 
   /**
    * Input that cannot be fed.
@@ -17,7 +17,7 @@ public sealed interface FeedEntry {
    *     unknown
    * @param reason what was found and what was expected
    */
-  record Malformed(LineRange lines, String lease, String reason) implements FeedEntry {
+  public record Malformed(LineRange lines, String lease, String reason) implements FeedEntry {
     public Malformed(LineRange lines, String reason) {
       this(lines, "", reason);
     }
@@ -39,7 +39,7 @@ public sealed interface FeedEntry {
   }
 
   /** Valid input that the cluster does not store, with a short label for the summary. */
-  record Ignored(LineRange lines, String kind) implements FeedEntry {
+  public record Ignored(LineRange lines, String kind) implements FeedEntry {
     /** The last row is incomplete: still being written, or truncated. */
     public static final String UNFINISHED = "unfinished row";
 
@@ -54,7 +54,7 @@ public sealed interface FeedEntry {
    * @param count the number of lines with content, including a joined row from outside the range;
    *     at least 1, except in {@link #NONE}
    */
-  record LineRange(String name, long first, long last, int count) {
+  public record LineRange(String name, long first, long last, int count) {
     /** Used for control items, which have no input line. */
     public static final LineRange NONE = new LineRange("-", 0, 0, 0);
 

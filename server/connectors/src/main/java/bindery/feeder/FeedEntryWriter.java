@@ -104,12 +104,12 @@ public final class FeedEntryWriter {
     put(Item.newBuilder().setEndSync(EndSync.newBuilder().setIncomplete(!isComplete)).build());
   }
 
-  void sendHeartbeat() throws ApiException, InterruptedException {
+  public void sendHeartbeat() throws ApiException, InterruptedException {
     put(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());
   }
 
   /** Sends an item that is no lease update. */
-  void put(Item item) throws ApiException, InterruptedException {
+  public void put(Item item) throws ApiException, InterruptedException {
     tracker.trackControlItem();
     var unused = stream.put(item);
   }

@@ -225,7 +225,7 @@ public final class FeedStream implements AutoCloseable {
   }
 
   /** Returns whether the source's clock should be sent again. Any item sends it. */
-  synchronized boolean isClockSampleDue() {
+  public synchronized boolean isClockSampleDue() {
     return System.nanoTime() - clockSampleNanos >= CLOCK_SAMPLE_INTERVAL.toNanos();
   }
 

@@ -125,7 +125,7 @@ public final class FeedTracker {
   /**
    * The location of an entry.
    *
-   * @param fileNumber see {@link LeaseJournal.Tail#fileNumber}
+   * @param fileNumber see {@code LeaseJournal.Tail.fileNumber}
    * @param endPosition the position after the entry; empty if positions are not tracked
    */
   public record EntryLocation(long fileNumber, Optional<FilePosition> endPosition) {
@@ -157,8 +157,8 @@ public final class FeedTracker {
    * @param sequence the sequence of the last acknowledged item
    * @param position the position after the last acknowledged entry, if any
    */
-  record AckedProgress(long sequence, Optional<FilePosition> position) {
-    static final AckedProgress NONE = new AckedProgress(0, Optional.empty());
+  public record AckedProgress(long sequence, Optional<FilePosition> position) {
+    public static final AckedProgress NONE = new AckedProgress(0, Optional.empty());
   }
 
   /**
@@ -191,7 +191,7 @@ public final class FeedTracker {
       return rejected + malformed;
     }
 
-    String summary() {
+    public String summary() {
       return "rows "
           + read
           + ", accepted "
@@ -227,7 +227,7 @@ public final class FeedTracker {
    *
    * @param from the progress acknowledged so far
    */
-  synchronized AckListener begin(AckedProgress from) {
+  public synchronized AckListener begin(AckedProgress from) {
     inFlight.clear();
     followUps.clear();
     bytes = 0;
@@ -404,25 +404,25 @@ public final class FeedTracker {
   }
 
   /** Returns whether another item can be sent without blocking. */
-  synchronized boolean hasCapacity() {
+  public synchronized boolean hasCapacity() {
     return inFlight.size() < ITEMS_MAX && bytes < BYTES_MAX;
   }
 
   /** Returns whether the outcome of every item is known. */
-  synchronized boolean isIdle() {
+  public synchronized boolean isIdle() {
     return inFlight.isEmpty() && followUps.isEmpty();
   }
 
   /** Returns whether a follow-up for an already acknowledged entry is outstanding. */
-  synchronized boolean isAwaitingOutcome() {
+  public synchronized boolean isAwaitingOutcome() {
     return !followUps.isEmpty() || inFlight.stream().anyMatch(InFlight::isProbe);
   }
 
-  synchronized boolean hasInFlight() {
+  public synchronized boolean hasInFlight() {
     return !inFlight.isEmpty();
   }
 
-  synchronized void awaitProgress(long millis) throws InterruptedException {
+  public synchronized void awaitProgress(long millis) throws InterruptedException {
     long before = wakeups;
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (!inFlight.isEmpty() && wakeups == before) {
@@ -434,24 +434,24 @@ public final class FeedTracker {
     }
   }
 
-  synchronized void wake() {
+  public synchronized void wake() {
     wakeups++;
     notifyAll();
   }
 
   /** Returns how long items have waited without any acknowledgement; 0 if none is in flight. */
-  synchronized long waitingSeconds() {
+  public synchronized long waitingSeconds() {
     return inFlight.isEmpty()
         ? 0
         : TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - progressNanos);
   }
 
-  synchronized AckedProgress acked() {
+  public synchronized AckedProgress acked() {
     return acked;
   }
 
   /** Returns the file number of the last rejected entry, or 0. */
-  synchronized long rejectedFile() {
+  public synchronized long rejectedFile() {
     return rejectedFile;
   }
 

@@ -2,7 +2,8 @@ package bindery.kea;
 
 import bindery.apiclient.AdminClient;
 import bindery.feeder.HeartbeatInterval;
-import bindery.feeder.LeaseFileTailer.BackgroundTask;
+import bindery.feeder.tail.LeaseFileTailer.BackgroundTask;
+import bindery.kea.config.KeaConfigMonitor;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -2,8 +2,8 @@ package bindery.kea;
 
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FilePosition;
-import bindery.feeder.GapException;
-import bindery.feeder.LeaseJournal;
+import bindery.feeder.tail.GapException;
+import bindery.feeder.tail.LeaseJournal;
 import bindery.v1.Exchange;
 import java.io.IOException;
 import java.time.Duration;

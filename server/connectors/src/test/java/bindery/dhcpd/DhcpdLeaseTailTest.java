@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FilePosition;
-import bindery.feeder.GapException;
+import bindery.feeder.tail.GapException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

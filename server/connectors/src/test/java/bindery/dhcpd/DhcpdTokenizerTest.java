@@ -2,7 +2,7 @@ package bindery.dhcpd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.feeder.FileSignature;
+import bindery.feeder.tail.FileSignature;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

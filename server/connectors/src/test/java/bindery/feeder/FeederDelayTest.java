@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedEntry.Update;
+import bindery.feeder.tail.TailerDelay;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;

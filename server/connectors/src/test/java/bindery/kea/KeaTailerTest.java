@@ -3,7 +3,11 @@ package bindery.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.feeder.TailerOptions;
+import bindery.feeder.tail.TailerOptions;
+import bindery.kea.config.FakeKeaControlSocket;
+import bindery.kea.csv.KeaCsvRows;
+import bindery.kea.csv.KeaLeaseFileSimulator;
+import bindery.kea.csv.SortedRows;
 import bindery.v1.Item;
 import bindery.v1.Open;
 import java.io.IOException;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.feeder.FeedTracker;
+import bindery.kea.csv.KeaCsvRows;
+import bindery.kea.csv.KeaLeaseFileSimulator;
 import bindery.v1.Item;
 import io.grpc.Status;
 import java.io.IOException;

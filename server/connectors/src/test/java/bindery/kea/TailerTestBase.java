@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ServerList;
-import bindery.feeder.LeaseFileTailer;
-import bindery.feeder.SavedPositionReader;
-import bindery.feeder.TailerOptions;
+import bindery.feeder.tail.LeaseFileTailer;
+import bindery.feeder.tail.SavedPositionReader;
+import bindery.feeder.tail.TailerOptions;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.csv.KeaLeaseFileSimulator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,13 +6,13 @@ import bindery.store.StoreView;
  * Counts the bindings in a store: exactly if there are few, otherwise by RocksDB's estimate. The
  * estimate counts each renewal that is not yet compacted as another binding.
  */
-final class BindingCounter {
+public final class BindingCounter {
   /** The limit for an exact count, which takes some tens of milliseconds. */
   static final long EXACT_COUNT_MAX = 50_000;
 
   private BindingCounter() {}
 
-  static long count(StoreView view) {
+  public static long count(StoreView view) {
     return count(view, EXACT_COUNT_MAX);
   }
 

@@ -6,10 +6,10 @@ import bindery.log.v1.Sweep;
 import bindery.v1.JobStatus;
 
 /** Converts an unfinished background job to its API status and to an operator warning. */
-final class JobStatusMapper {
+public final class JobStatusMapper {
   private JobStatusMapper() {}
 
-  static JobStatus toProto(Job job) {
+  public static JobStatus toProto(Job job) {
     return JobStatus.newBuilder()
         .setId(job.getId())
         .setKind(kind(job))

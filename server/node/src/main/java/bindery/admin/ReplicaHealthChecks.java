@@ -56,7 +56,7 @@ public final class ReplicaHealthChecks {
   }
 
   /** Returns true for this node, and for a member that it has heard from recently. */
-  static boolean isRecentlySeen(MemberStatus member) {
+  public static boolean isRecentlySeen(MemberStatus member) {
     return member.self()
         || (member.lastSeenMillis() >= 0 && member.lastSeenMillis() <= LAST_SEEN_MILLIS_MAX);
   }

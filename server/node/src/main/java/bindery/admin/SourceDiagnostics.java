@@ -44,7 +44,7 @@ public final class SourceDiagnostics {
    * Returns the sources that are disconnected or behind first, because a health check shows only a
    * few warnings. The other per-source warnings, the conflicts and the held sweeps follow.
    */
-  static List<SourceWarning> warningsFor(StoreView view, FeederActivity activity) {
+  public static List<SourceWarning> warningsFor(StoreView view, FeederActivity activity) {
     SourceDiagnostics diagnostics = new SourceDiagnostics(view, activity);
     List<Source> sources = view.sources();
     sources.forEach(diagnostics::checkConnection);

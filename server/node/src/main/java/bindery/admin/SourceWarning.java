@@ -12,7 +12,7 @@ import java.util.List;
  * @param text the summary, the evidence and the remedy
  * @param hidesLeases whether a lookup may lack valid leases
  */
-record SourceWarning(
+public record SourceWarning(
     Kind kind,
     List<String> sources,
     String subject,
@@ -26,7 +26,7 @@ record SourceWarning(
   }
 
   /** Declares each warning with its name, its effect on lookups and its remedy. */
-  enum Kind {
+  public enum Kind {
     /** A feeder has found a problem with its server. Its finding has the effect and the remedy. */
     SERVER_CHECK("server-check", Leases.MAY_BE_MISSING, ""),
     /** A live feeder does not confirm that it receives all updates. */
@@ -129,12 +129,12 @@ record SourceWarning(
     }
 
     /** Returns the name used in metrics and command output. */
-    String label() {
+    public String label() {
       return label;
     }
   }
 
-  SourceWarning {
+  public SourceWarning {
     sources = List.copyOf(sources);
   }
 
@@ -173,7 +173,7 @@ record SourceWarning(
         finding.getHidesLeases());
   }
 
-  boolean matches(Kind expectedKind, String source) {
+  public boolean matches(Kind expectedKind, String source) {
     return kind == expectedKind && sources.contains(source);
   }
 }

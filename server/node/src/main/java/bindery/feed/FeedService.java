@@ -1,5 +1,7 @@
 package bindery.feed;
 
+import bindery.feed.link.ChangeLinksHandler;
+import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
 import bindery.grpc.StreamingService;

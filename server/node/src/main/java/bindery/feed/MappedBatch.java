@@ -1,6 +1,7 @@
 package bindery.feed;
 
-import bindery.feed.ItemMapper.MappedItem;
+import bindery.feed.item.ItemMapper;
+import bindery.feed.item.ItemMapper.MappedItem;
 import bindery.log.v1.Item;
 import bindery.raft.model.ProposalPriority;
 import bindery.v1.Batch;

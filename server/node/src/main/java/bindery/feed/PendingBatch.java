@@ -1,6 +1,7 @@
 package bindery.feed;
 
 import bindery.feed.BatchSegment.Commit;
+import bindery.feed.item.ItemMapper;
 import bindery.log.v1.Item;
 import bindery.v1.Ack;
 import bindery.v1.ItemResult;

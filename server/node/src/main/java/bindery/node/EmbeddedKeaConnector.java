@@ -3,7 +3,7 @@ package bindery.node;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiSecurity;
 import bindery.apiclient.ServerList;
-import bindery.kea.FindingReporter;
+import bindery.kea.check.FindingReporter;
 import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.options.HaOptions;

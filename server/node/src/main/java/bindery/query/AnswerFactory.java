@@ -150,7 +150,7 @@ public final class AnswerFactory {
     return gate.pass(true).thenCompose(point -> rehomingWaiter.await(linkAddress(query), point));
   }
 
-  static Ipv6Address linkAddress(ActiveQuery query) {
+  public static Ipv6Address linkAddress(ActiveQuery query) {
     return query.filter().map(LeaseQuery::linkAddress).orElse(Ipv6Address.UNSPECIFIED);
   }
 
@@ -324,7 +324,7 @@ public final class AnswerFactory {
         withheld);
   }
 
-  ReplyEncoder newEncoder(Duid requestor, int transactionId, OptionalLong baseTime) {
+  public ReplyEncoder newEncoder(Duid requestor, int transactionId, OptionalLong baseTime) {
     Duid known = serverId;
     if (known == null) {
       throw new IllegalStateException("a query arrived before the cluster's DUID was loaded");

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Describes how a query is answered: by scanning bindings, or by a refusal. */
-sealed interface AnswerPlan {
+public sealed interface AnswerPlan {
   /**
    * Scans the selected bindings and sends them.
    *
@@ -16,7 +16,7 @@ sealed interface AnswerPlan {
    * @param silentSince when a source went silent, in seconds since 2000; leases that expired later
    *     do not justify an empty answer. Empty if no source is silent
    */
-  record Scan(
+  public record Scan(
       BindingSelector selector, boolean isBulk, Optional<Refuse> ifEmpty, OptionalLong silentSince)
       implements AnswerPlan {}
 
@@ -27,9 +27,9 @@ sealed interface AnswerPlan {
    *     QueryTerminated
    * @param withheld why an empty answer is withheld; empty if the query itself is refused
    */
-  record Refuse(Status status, boolean closesConnection, Optional<WithheldReason> withheld)
+  public record Refuse(Status status, boolean closesConnection, Optional<WithheldReason> withheld)
       implements AnswerPlan {
-    static Refuse with(StatusCode code, String reason) {
+    public static Refuse with(StatusCode code, String reason) {
       return of(new Status(code, reason), Optional.empty());
     }
 

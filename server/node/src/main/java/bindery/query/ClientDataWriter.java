@@ -13,7 +13,7 @@ import bindery.wire.Frame;
  * <p>Relay data and options go in the binding's first message. If they leave no space for a lease,
  * they are omitted, options before relay data. A lease is never omitted. Not thread-safe.
  */
-final class ClientDataWriter {
+public final class ClientDataWriter {
   private static final int OPTION_HEADER = Frame.OPTION_HEADER_SIZE;
   // IAPREFIX with lifetimes, length, prefix and options.
   private static final int LEASE_BYTES_MAX = OPTION_HEADER + 25 + LeaseKey.OPTIONS_SIZE_MAX;
@@ -21,12 +21,12 @@ final class ClientDataWriter {
   private final RequestedOptions requested;
   private byte[] options = new byte[0];
 
-  ClientDataWriter(RequestedOptions requested) {
+  public ClientDataWriter(RequestedOptions requested) {
     this.requested = requested;
   }
 
   /** Returns an upper bound of the encoded size in bytes, without message headers. */
-  long sizeMax(EncodedClientData row) {
+  public long sizeMax(EncodedClientData row) {
     return (long) row.headSize()
         + row.leasesSize()
         + (requested.wantsRelayData() ? OPTION_HEADER + row.relayDataSize() : 0)
@@ -43,7 +43,7 @@ final class ClientDataWriter {
    *     binding
    * @param from the base of lifetimes and ages; at most {@code now}
    */
-  int write(
+  public int write(
       byte[] page, int at, int end, EncodedClientData row, boolean isFirst, long now, long from) {
     int leasesStart = row.copyHead(page, at, from);
     int available = end - leasesStart;

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * (RFC 5007 4.4.1, RFC 5460 7.2) and decides when an empty answer cannot be trusted. Reads only the
  * given snapshot. Thread-safe.
  */
-final class QueryPlanner {
+public final class QueryPlanner {
   /**
    * Plans a query.
    *
@@ -43,7 +43,7 @@ final class QueryPlanner {
   }
 
   /** Plans which bindings an active query subscribes to. An empty result has no meaning here. */
-  AnswerPlan plan(ActiveQuery query, QueryScope scope, StoreView view) {
+  public AnswerPlan plan(ActiveQuery query, QueryScope scope, StoreView view) {
     if (query.filter().isPresent()) {
       return plan(query.filter().get(), scope, view, OptionalLong.empty());
     }

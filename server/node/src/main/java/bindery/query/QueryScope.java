@@ -94,7 +94,7 @@ public record QueryScope(
         : QueryDecoder.serverIdOf(message).filter(serverIds::contains).orElse(own);
   }
 
-  Set<Integer> withAlwaysSent(Set<Integer> requested) {
+  public Set<Integer> withAlwaysSent(Set<Integer> requested) {
     Set<Integer> all = new HashSet<>(requested);
     all.addAll(alwaysSent);
     return all;
@@ -105,7 +105,7 @@ public record QueryScope(
         queryTypes, List.of(name), relayIds, hiddenOptions, alwaysSent, serverIds);
   }
 
-  Set<Integer> allHiddenOptions(Set<Integer> sensitiveOptions) {
+  public Set<Integer> allHiddenOptions(Set<Integer> sensitiveOptions) {
     if (hiddenOptions.isEmpty()) {
       return sensitiveOptions;
     }

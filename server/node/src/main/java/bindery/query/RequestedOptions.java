@@ -9,7 +9,7 @@ import java.util.Set;
  * Selects the options to return with each binding: those in the query's ORO, minus those that are
  * never returned (S-52, S-53). Immutable.
  */
-final class RequestedOptions {
+public final class RequestedOptions {
   static final RequestedOptions NONE = new RequestedOptions(new BitSet(), false);
 
   private static final int IA_NA = 3;
@@ -63,7 +63,7 @@ final class RequestedOptions {
    * @param requested the codes of the ORO, in any order, repeats allowed
    * @param sensitive codes that are never returned
    */
-  static RequestedOptions of(Collection<Integer> requested, Set<Integer> sensitive) {
+  public static RequestedOptions of(Collection<Integer> requested, Set<Integer> sensitive) {
     BitSet codes = new BitSet();
     boolean wantsRelayData = false;
     for (int code : requested) {

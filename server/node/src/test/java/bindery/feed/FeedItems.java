@@ -13,34 +13,34 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Builds feed items and exchanges for tests. */
-final class FeedItems {
+public final class FeedItems {
   /** 2026-01-01. */
-  static final long CLTT = 1_767_225_600L;
+  public static final long CLTT = 1_767_225_600L;
 
   private FeedItems() {}
 
-  static ByteString hex(String text) {
+  public static ByteString hex(String text) {
     return ByteString.copyFrom(HexFormat.of().parseHex(text.replaceAll("\\s", "")));
   }
 
-  static ByteString address(String text) {
+  public static ByteString address(String text) {
     return ByteString.copyFrom(Ipv6Address.parse(text).toArray());
   }
 
-  static ByteString client(int number) {
+  public static ByteString client(int number) {
     return ByteString.copyFrom(
         ByteBuffer.allocate(10).putShort((short) 3).putInt(1).putInt(number).array());
   }
 
   /** Returns a put of 2001:db8:a::NUMBER by client NUMBER. */
-  static Exchange.Builder exchange(int number) {
+  public static Exchange.Builder exchange(int number) {
     return Exchange.newBuilder()
         .setClient(client(number))
         .setCltt(CLTT)
         .addLeases(put("2001:db8:a::" + Integer.toHexString(number & 0xffff)));
   }
 
-  static LeaseUpdate.Builder put(String address) {
+  public static LeaseUpdate.Builder put(String address) {
     return LeaseUpdate.newBuilder()
         .setOperation(Operation.PUT)
         .setKind(LeaseKind.ADDRESS)
@@ -50,11 +50,11 @@ final class FeedItems {
         .setValid(7_200);
   }
 
-  static Item item(int number) {
+  public static Item item(int number) {
     return item(exchange(number));
   }
 
-  static Item item(Exchange.Builder exchange) {
+  public static Item item(Exchange.Builder exchange) {
     return Item.newBuilder().setExchange(exchange).build();
   }
 

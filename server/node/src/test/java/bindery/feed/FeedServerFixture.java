@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiServer;
 import bindery.grpc.ApiTls;
 import bindery.model.HostPort;

@@ -1,6 +1,7 @@
 package bindery.feed;
 
-import bindery.feed.ItemMapper.MappedItem;
+import bindery.feed.item.ItemMapper;
+import bindery.feed.item.ItemMapper.MappedItem;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
 import bindery.log.v1.Group;

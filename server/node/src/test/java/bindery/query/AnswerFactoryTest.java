@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.query.active.ActiveAnswerService;
 import bindery.store.ChangeListener;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;

@@ -11,6 +11,8 @@ import bindery.log.v1.Item;
 import bindery.log.v1.OpenSession;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
+import bindery.query.active.ActiveAnswer;
+import bindery.query.active.ActiveAnswerService;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.wire.ActiveQuery;

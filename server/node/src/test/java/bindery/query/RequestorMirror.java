@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.query.active.ActiveAnswer;
+import bindery.query.active.ActiveAnswerService;
 import bindery.store.ReadPoint;
 import bindery.wire.ActiveQuery;
 import bindery.wire.ClientData;
@@ -30,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Keeps a requestor's copy of one query's answer from a bulk answer and active messages (RFC 7653
  * 8.4.1). The test decides when it reads a page and when it disconnects.
  */
-final class RequestorMirror {
+public final class RequestorMirror {
   /** The answer factories of one node. */
-  record Node(AnswerFactory bulk, ActiveAnswerService active) {
-    static Node on(QueryStoreFixture store) {
+  public record Node(AnswerFactory bulk, ActiveAnswerService active) {
+    public static Node on(QueryStoreFixture store) {
       ReadGate gate =
           new ReadGate(
               store::barrier, ReadMode.LINEARIZABLE, store::view, Runnable::run, () -> 0, () -> 0);

@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
+import bindery.routes.kernel.Expiry;
 import bindery.wire.ClientData;
 import bindery.wire.DhcpOption;
 import bindery.wire.MalformedMessageException;

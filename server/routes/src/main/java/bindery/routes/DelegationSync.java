@@ -5,6 +5,7 @@ import bindery.client.QueryResult.Outcome;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import java.time.Duration;
 import java.util.HashSet;

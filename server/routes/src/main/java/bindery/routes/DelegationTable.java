@@ -4,6 +4,7 @@ import bindery.base.Plural;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.routes.kernel.Expiry;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import java.util.ArrayList;

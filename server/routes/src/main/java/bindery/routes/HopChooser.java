@@ -2,6 +2,9 @@ package bindery.routes;
 
 import bindery.model.Bytes;
 import bindery.routes.ClientLocation.Hop;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.RouteRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,7 +1,9 @@
 package bindery.routes;
 
 import bindery.model.LineLimit;
-import bindery.routes.KernelRoutes.Refusal;
+import bindery.routes.kernel.KernelRoutes;
+import bindery.routes.kernel.KernelRoutes.Refusal;
+import bindery.routes.kernel.RoutesForbiddenException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

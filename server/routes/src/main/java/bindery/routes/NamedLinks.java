@@ -2,6 +2,7 @@ package bindery.routes;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
+import bindery.routes.kernel.InterfaceSnapshot;
 import java.util.List;
 
 /**

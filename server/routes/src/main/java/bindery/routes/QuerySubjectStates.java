@@ -1,6 +1,8 @@
 package bindery.routes;
 
 import bindery.routes.BulkQueryRounds.Round;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

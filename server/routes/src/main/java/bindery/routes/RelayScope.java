@@ -3,6 +3,7 @@ package bindery.routes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
 import java.util.LinkedHashSet;

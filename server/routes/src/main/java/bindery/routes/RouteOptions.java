@@ -2,6 +2,8 @@ package bindery.routes;
 
 import bindery.client.ClientOptions;
 import bindery.model.HostPort;
+import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteRules;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,12 @@ package bindery.routes;
 
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
+import bindery.routes.kernel.CompactRouteMap;
+import bindery.routes.kernel.ForeignRouteSet;
+import bindery.routes.kernel.KernelRoute;
+import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteChange;
+import bindery.routes.kernel.RouteRules;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
@@ -25,7 +31,7 @@ import java.util.function.Predicate;
  *
  * <p>Thread-safe. Times are seconds on the clock given to the constructor.
  */
-final class RoutePlan {
+public final class RoutePlan {
   /** This many routes may always be removed, regardless of the remove limit. */
   static final int REMOVALS_ALWAYS_ALLOWED = 20;
 
@@ -114,7 +120,7 @@ final class RoutePlan {
    * @param isManaged whether a kernel route is in a table that this program manages
    * @param seconds a monotonic clock that starts at 0
    */
-  RoutePlan(
+  public RoutePlan(
       int protocol,
       int routesMax,
       int removeLimitPermille,
@@ -138,7 +144,7 @@ final class RoutePlan {
   }
 
   /** Adds or updates a route; returns false if the route limit is reached. */
-  synchronized boolean put(Route route, long validLifetime) {
+  public synchronized boolean put(Route route, long validLifetime) {
     int row = table.find(route.prefix());
     if (row < 0) {
       if (table.size() >= routesMax) {
@@ -274,7 +280,7 @@ final class RoutePlan {
     conflictCount = 0;
   }
 
-  synchronized void recordKernelRoute(KernelRoute kernelRoute) {
+  public synchronized void recordKernelRoute(KernelRoute kernelRoute) {
     Route route = kernelRoute.route();
     int row = route.prefix().length() == 0 ? -1 : table.find(route.prefix());
     if (kernelRoute.protocol() != protocol || kernelRoute.metric() != RouteChange.METRIC) {
@@ -338,7 +344,7 @@ final class RoutePlan {
    *
    * @return at most {@code count} changes; empty if none is left
    */
-  synchronized List<RouteChange> takeChanges(int count) {
+  public synchronized List<RouteChange> takeChanges(int count) {
     int now = seconds.getAsInt();
     List<RouteChange> changes = new ArrayList<>();
     while (changes.size() < count && !misplaced.isEmpty()) {
@@ -396,7 +402,7 @@ final class RoutePlan {
         .toList();
   }
 
-  synchronized long changeCount() {
+  public synchronized long changeCount() {
     return added + replaced + removed;
   }
 

@@ -7,6 +7,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.LineLimit;
 import bindery.model.OptionCode;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import bindery.wire.DhcpOption;
 import bindery.wire.QueryKey;

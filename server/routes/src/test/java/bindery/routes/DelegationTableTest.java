@@ -8,6 +8,8 @@ import static bindery.routes.RouteSamples.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.DhcpTime;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.RouteChange;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import java.io.IOException;

@@ -2,6 +2,10 @@ package bindery.routes;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
+import bindery.routes.kernel.KernelRoute;
+import bindery.routes.kernel.KernelRoutes;
+import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +18,7 @@ import java.util.function.IntFunction;
 /**
  * Simulates the kernel's routing tables with a map keyed, as in Linux, by prefix, metric and table.
  */
-final class FakeKernelRoutes implements KernelRoutes {
+public final class FakeKernelRoutes implements KernelRoutes {
   /** The protocol number of manual routes. */
   static final int BOOT = 3;
 
@@ -33,7 +37,7 @@ final class FakeKernelRoutes implements KernelRoutes {
   int readCount;
   boolean isBroken;
 
-  static Route route(String text) {
+  public static Route route(String text) {
     String[] words = text.split(" ", -1);
     long table = words.length > 6 ? Long.parseLong(words[6]) : Route.MAIN_TABLE;
     return new Route(Ipv6Prefix.parse(words[0]), Ipv6Address.parse(words[2]), words[4], table);

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
-import bindery.routes.HostInterface.Kind;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.HostInterface.Kind;
+import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.Route;
 import bindery.wire.MessageBuilder;
 import java.util.List;
 import java.util.stream.Stream;

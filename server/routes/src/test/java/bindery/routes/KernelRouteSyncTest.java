@@ -4,6 +4,10 @@ import static bindery.routes.FakeKernelRoutes.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.routes.kernel.KernelRoute;
+import bindery.routes.kernel.KernelRoutes;
+import bindery.routes.kernel.RouteChange;
+import bindery.routes.kernel.RoutesForbiddenException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,6 +3,7 @@ package bindery.routes;
 import static bindery.routes.RouteSamples.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.routes.kernel.HostInterface;
 import bindery.wire.ClientData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package bindery.routes;
 
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -4,6 +4,9 @@ import static bindery.routes.FakeKernelRoutes.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Ipv6Prefix;
+import bindery.routes.kernel.KernelRoute;
+import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

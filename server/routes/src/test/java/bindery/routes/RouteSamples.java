@@ -7,6 +7,10 @@ import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteRules;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import bindery.wire.MessageBuilder;
@@ -21,18 +25,18 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Builds interfaces, bindings and options for the route tests. */
-final class RouteSamples {
+public final class RouteSamples {
   static final Duid REQUESTOR = Duid.parse("000300010a0b");
   static final RouteRules RULES = new RouteRules(RouteRules.SHORTEST_DEFAULT);
 
   private RouteSamples() {}
 
   /** Returns an interface that is up, with addresses such as {@code 2001:db8::1/64}. */
-  static HostInterface port(String name, int index, String... addresses) {
+  public static HostInterface port(String name, int index, String... addresses) {
     return device(name, index, HostInterface.Kind.PORT, Route.MAIN_TABLE, addresses);
   }
 
-  static HostInterface device(
+  public static HostInterface device(
       String name, int index, HostInterface.Kind kind, long table, String... addresses) {
     return new HostInterface(
         name,
@@ -50,7 +54,7 @@ final class RouteSamples {
         "");
   }
 
-  static InterfaceSnapshot host(HostInterface... devices) {
+  public static InterfaceSnapshot host(HostInterface... devices) {
     return new InterfaceSnapshot(List.of(devices));
   }
 

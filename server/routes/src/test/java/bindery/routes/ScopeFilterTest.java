@@ -6,6 +6,7 @@ import static bindery.routes.RouteSamples.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Duid;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import bindery.wire.MessageBuilder;
 import ch.qos.logback.classic.Logger;

@@ -2,7 +2,7 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.feed.ItemMapper;
+import bindery.feed.item.ItemMapper;
 import bindery.log.v1.Command;
 import bindery.log.v1.Group;
 import bindery.log.v1.GroupResult;

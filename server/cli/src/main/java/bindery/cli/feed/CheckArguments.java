@@ -2,11 +2,11 @@ package bindery.cli.feed;
 
 import bindery.base.Plural;
 import bindery.command.ExitCode;
-import bindery.kea.FeederChecks;
-import bindery.kea.KeaChecker;
-import bindery.kea.KeaConfigMonitor;
-import bindery.kea.KeaConfigState;
-import bindery.kea.KeaRequirement;
+import bindery.kea.check.FeederChecks;
+import bindery.kea.check.KeaChecker;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.config.KeaConfigState;
+import bindery.kea.config.KeaRequirement;
 import bindery.model.VisibleText;
 import bindery.v1.Finding;
 import java.io.IOException;

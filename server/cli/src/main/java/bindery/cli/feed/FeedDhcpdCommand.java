@@ -5,7 +5,7 @@ import bindery.command.Invocation;
 import bindery.dhcpd.DhcpdLeaseFileReader;
 import bindery.dhcpd.DhcpdLeaseJournal;
 import bindery.feeder.FeederId;
-import bindery.feeder.LeaseFileTailer;
+import bindery.feeder.tail.LeaseFileTailer;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;

@@ -1,8 +1,8 @@
 package bindery.cli.feed;
 
 import bindery.feeder.FeederId;
-import bindery.feeder.PositionFile;
-import bindery.feeder.TailerOptions;
+import bindery.feeder.tail.PositionFile;
+import bindery.feeder.tail.TailerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package bindery.cli.feed;
 
-import bindery.kea.JsonText;
+import bindery.kea.syntax.JsonText;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;

@@ -4,7 +4,7 @@ import bindery.argument.ArgumentConverters;
 import bindery.argument.ServerArguments;
 import bindery.cli.print.QueryFormat;
 import bindery.model.OptionCode;
-import bindery.routes.RouteRules;
+import bindery.routes.kernel.RouteRules;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package bindery.kea.ha;
 
 import bindery.apiclient.ServerList;
-import bindery.kea.FindingReporter;
-import bindery.kea.HaPeerChecks;
-import bindery.kea.KeaChecker;
+import bindery.kea.check.FindingReporter;
+import bindery.kea.check.HaPeerChecks;
+import bindery.kea.check.KeaChecker;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.HaMetrics;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package bindery.kea.ha;
 
-import bindery.kea.KeaLinkSync;
+import bindery.kea.link.KeaLinkSync;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package bindery.node.config;
 
-import bindery.kea.KeaRequirement;
+import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;

@@ -1,7 +1,7 @@
 package bindery.node.config;
 
 import bindery.base.NameSuggester;
-import bindery.feed.LinkHandler;
+import bindery.feed.link.LinkHandler;
 import bindery.leasequery.admission.AccessList;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.model.Duid;

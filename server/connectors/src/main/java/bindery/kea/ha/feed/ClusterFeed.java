@@ -1,7 +1,7 @@
 package bindery.kea.ha.feed;
 
 import bindery.feeder.FeedStream;
-import bindery.kea.MalformedLeaseException;
+import bindery.kea.lease.MalformedLeaseException;
 import bindery.v1.BeginSync;
 import bindery.v1.Item;
 import java.util.List;

@@ -1,8 +1,8 @@
 package bindery.kea.ha.listener;
 
-import bindery.kea.KeaLease;
-import bindery.kea.LeaseJsonParser;
-import bindery.kea.MalformedLeaseException;
+import bindery.kea.lease.KeaLease;
+import bindery.kea.lease.LeaseJsonParser;
+import bindery.kea.lease.MalformedLeaseException;
 import bindery.v1.Exchange;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package bindery.kea.ha.listener;
 
 import bindery.http.PageResponse;
-import bindery.kea.JsonText;
 import bindery.kea.ha.state.GapTracker;
+import bindery.kea.syntax.JsonText;
 import bindery.model.LineLimit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

@@ -1,7 +1,5 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.kea.KeaLease;
-import bindery.kea.MalformedLeaseException;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.SyncAbortedException;
 import bindery.kea.ha.server.KeaServer;
@@ -10,6 +8,8 @@ import bindery.kea.ha.server.LeaseLookup;
 import bindery.kea.ha.server.LeaseVersions;
 import bindery.kea.ha.server.UnsyncedServerTracker;
 import bindery.kea.ha.state.HaContext;
+import bindery.kea.lease.KeaLease;
+import bindery.kea.lease.MalformedLeaseException;
 import bindery.model.LeaseKey;
 import bindery.model.LineLimit;
 import bindery.v1.Conflict;

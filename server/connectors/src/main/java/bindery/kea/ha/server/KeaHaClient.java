@@ -2,12 +2,12 @@ package bindery.kea.ha.server;
 
 import bindery.base.DaemonThreads;
 import bindery.base.PortProbe;
-import bindery.kea.JsonText;
-import bindery.kea.KeaConfigParser;
-import bindery.kea.KeaEndpoint;
-import bindery.kea.KeaRefusedException;
+import bindery.kea.config.KeaConfigParser;
+import bindery.kea.config.KeaEndpoint;
+import bindery.kea.config.KeaRefusedException;
 import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.syntax.JsonText;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.core.JsonProcessingException;

@@ -1,8 +1,8 @@
 package bindery.kea.ha.server;
 
-import bindery.kea.KeaLease;
-import bindery.kea.LeaseJsonParser;
-import bindery.kea.MalformedLeaseException;
+import bindery.kea.lease.KeaLease;
+import bindery.kea.lease.LeaseJsonParser;
+import bindery.kea.lease.MalformedLeaseException;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package bindery.kea.ha.server;
 
-import bindery.kea.KeaLease;
-import bindery.kea.MalformedLeaseException;
+import bindery.kea.lease.KeaLease;
+import bindery.kea.lease.MalformedLeaseException;
 import bindery.v1.Exchange;
 import java.util.HashSet;
 import java.util.Map;

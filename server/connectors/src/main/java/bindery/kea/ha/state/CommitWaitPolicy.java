@@ -1,6 +1,6 @@
 package bindery.kea.ha.state;
 
-import bindery.kea.BackupAck;
+import bindery.kea.config.BackupAck;
 import bindery.kea.ha.options.CommitWait;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package bindery.kea.ha.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import bindery.kea.KeaRefusedException;
+import bindery.kea.config.KeaRefusedException;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.model.Ipv6Address;

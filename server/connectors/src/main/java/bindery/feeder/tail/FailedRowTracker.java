@@ -1,0 +1,98 @@
+package bindery.feeder.tail;
+
+import bindery.model.Backoff;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Remembers the leases whose rows could not be fed, and decides when to retry with a full resync.
+ *
+ * <p>A new failure during tailing makes a resync due after a minute. The delay doubles after each
+ * incomplete resync, up to an hour. A cleanup by the server also triggers one, since it may have
+ * removed the row. A row that fails again after a cleanup is considered permanent and triggers no
+ * more resyncs. Holds at most {@value #LEASES_MAX} leases. Thread-safe.
+ */
+final class FailedRowTracker {
+  /** Failures beyond this number trigger no resync. */
+  static final int LEASES_MAX = 10_000;
+
+  static final Duration RESYNC_DELAY_MIN = Duration.ofMinutes(1);
+  static final Duration RESYNC_DELAY_MAX = Duration.ofHours(1);
+
+  private final LongSupplier nanoClock;
+
+  @GuardedBy("this") private final Set<String> failedLeases = new HashSet<>();
+
+  @GuardedBy("this") private Duration resyncDelay = RESYNC_DELAY_MIN;
+
+  @GuardedBy("this") private long firstFailureNanos;
+
+  @GuardedBy("this") private boolean isResyncing;
+
+  @GuardedBy("this") private boolean hasNewFailure; // since the last resync began
+
+  @GuardedBy("this") private boolean hasFailedWhileTailing; // since the last resync ended
+
+  @GuardedBy("this") private boolean isAfterCleanup;
+
+  @GuardedBy("this") private boolean mayCleanupHelp = true;
+
+  FailedRowTracker(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /** Records a failed row and returns whether its lease had not failed before. */
+  synchronized boolean add(String lease) {
+    if (failedLeases.contains(lease)) {
+      return false;
+    }
+    if (failedLeases.size() < LEASES_MAX) {
+      failedLeases.add(lease);
+      hasNewFailure = true;
+      mayCleanupHelp = true;
+      if (!isResyncing && !hasFailedWhileTailing) {
+        hasFailedWhileTailing = true;
+        firstFailureNanos = nanoClock.getAsLong();
+      }
+    }
+    return true;
+  }
+
+  synchronized void beginResync(boolean isCleanedUp) {
+    isResyncing = true;
+    hasNewFailure = false;
+    hasFailedWhileTailing = false;
+    isAfterCleanup = isCleanedUp;
+  }
+
+  /**
+   * Records the end of a resync.
+   *
+   * @param isComplete whether every row could be fed
+   * @return whether a lease failed that had not failed before
+   */
+  synchronized boolean endResync(boolean isComplete) {
+    isResyncing = false;
+    if (isComplete) {
+      failedLeases.clear();
+      resyncDelay = RESYNC_DELAY_MIN;
+    } else {
+      resyncDelay = Backoff.longer(resyncDelay, RESYNC_DELAY_MAX);
+      mayCleanupHelp = hasNewFailure || !isAfterCleanup;
+    }
+    return hasNewFailure;
+  }
+
+  synchronized boolean isResyncDue() {
+    return hasFailedWhileTailing
+        && nanoClock.getAsLong() - firstFailureNanos >= resyncDelay.toNanos();
+  }
+
+  /** Returns whether a resync after the server's next cleanup may do better than the last one. */
+  synchronized boolean mayCleanupHelp() {
+    return mayCleanupHelp;
+  }
+}

@@ -1,0 +1,87 @@
+package bindery.feeder.tail;
+
+import bindery.base.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+
+/**
+ * Loads and saves a tailer's position in a file. Each save is atomic and durable, so a crash leaves
+ * the old or the new position. A damaged or foreign file is never overwritten, but renamed to
+ * {@code FILE.aside}. Not thread-safe.
+ */
+public final class PositionFile {
+  private static final int BYTES_MAX = 64 << 10;
+
+  private final Path file;
+  private final SavedPosition.Owner owner;
+
+  PositionFile(Path file, SavedPosition.Owner owner) {
+    this.file = file.toAbsolutePath();
+    this.owner = owner;
+  }
+
+  /**
+   * Returns the saved position, or empty if there is none.
+   *
+   * @throws UnusablePositionException if the file is damaged or belongs to another tailer; it has
+   *     then been renamed
+   */
+  Optional<SavedPosition> load() throws IOException, UnusablePositionException {
+    try {
+      SavedPosition saved = SavedPosition.parse(readText(file));
+      if (!saved.owner().equals(owner)) {
+        throw new UnusablePositionException(
+            "the position file belongs to " + saved.owner() + " (expected " + owner + ")");
+      }
+      return Optional.of(saved);
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (UnusablePositionException e) {
+      Path aside = file.resolveSibling(file.getFileName() + ".aside");
+      Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
+      throw new UnusablePositionException(
+          file + ": " + e.getMessage() + "; renamed it to " + aside, e);
+    }
+  }
+
+  /** Returns the lease file that a position file belongs to; empty if it cannot be read. */
+  public static Optional<Path> leaseFileOf(Path file) {
+    try {
+      return Optional.of(Path.of(SavedPosition.parse(readText(file)).owner().file()));
+    } catch (IOException | UnusablePositionException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String readText(Path file) throws IOException, UnusablePositionException {
+    if (Files.size(file) > BYTES_MAX) {
+      throw new UnusablePositionException(
+          "not a position file (expected at most " + BYTES_MAX + " bytes)");
+    }
+    try {
+      return StandardCharsets.UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+          .toString();
+    } catch (CharacterCodingException e) {
+      throw new UnusablePositionException("not a position file (expected UTF-8)", e);
+    }
+  }
+
+  /** Durably replaces the saved position. After a failure, the old one may remain. */
+  void save(SavedPosition position) throws IOException {
+    DurableFiles.write(file, position.format());
+  }
+
+  /** Deletes the saved position, so that the next start runs a full resync. */
+  void delete() throws IOException {
+    DurableFiles.deleteDurably(file);
+  }
+}

@@ -1,0 +1,91 @@
+package bindery.feeder.tail;
+
+import bindery.feeder.CoverageSupport;
+import bindery.feeder.EndTimes;
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Update;
+import bindery.v1.Item;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * Tracks for which time a tailer has read every row, and so knows when a row was written. Not
+ * thread-safe.
+ */
+final class TailerCoverage {
+  static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final CoverageSupport support;
+  private final InstantSource clock;
+  private final Duration pollInterval;
+  private Instant since = Instant.EPOCH; // stays so after resuming from a position
+  private Instant lastRead = Instant.EPOCH;
+  private Instant lastEndOfFile = Instant.EPOCH;
+  private Instant reported = Instant.EPOCH;
+
+  /**
+   * Creates the tracker for one session.
+   *
+   * @param pollInterval for this long, the rows of a new file can go unnoticed
+   */
+  TailerCoverage(CoverageSupport support, InstantSource clock, Duration pollInterval) {
+    this.support = support;
+    this.clock = clock;
+    this.pollInterval = pollInterval;
+  }
+
+  /** Call this after the files were opened. */
+  void onResyncBegun() {
+    since = clock.instant();
+    lastEndOfFile = Instant.EPOCH;
+    reported = Instant.EPOCH;
+  }
+
+  /** Notes the time before a read, because the process may be frozen after it. */
+  void beforeRead() {
+    lastRead = clock.instant();
+  }
+
+  void onEndOfFile() {
+    lastEndOfFile = lastRead;
+  }
+
+  /** Returns a new row with the time of its ends, if it was written just now. */
+  FeedEntry withEndTimes(FeedEntry entry) {
+    if (entry instanceof Update update && EndTimes.hasEnd(update.exchange())) {
+      Instant now = clock.instant();
+      if (Duration.between(lastEndOfFile, now).abs().compareTo(EndTimes.DELAY_MAX) <= 0) {
+        return new Update(update.lines(), EndTimes.stamp(update.exchange(), now));
+      }
+    }
+    return entry;
+  }
+
+  /** Returns the item that confirms the rows up to the last end of the file, if one is due. */
+  Optional<Item> takeDue() {
+    if (!isDue()) {
+      return Optional.empty();
+    }
+    if (lastEndOfFile.isBefore(since)) {
+      since = lastEndOfFile; // the clock was set back
+    }
+    Optional<Item> item = support.item(since, lastEndOfFile.minus(pollInterval));
+    reported = item.isPresent() ? lastEndOfFile : reported;
+    return item;
+  }
+
+  /** Returns an item that confirms no time, if one is due. It only carries the server's clock. */
+  Optional<Item> takeEmptyDue() {
+    if (!isDue()) {
+      return Optional.empty();
+    }
+    reported = lastEndOfFile;
+    return support.item(lastEndOfFile, lastEndOfFile);
+  }
+
+  private boolean isDue() {
+    return Duration.between(reported, lastEndOfFile).abs().compareTo(INTERVAL) >= 0;
+  }
+}

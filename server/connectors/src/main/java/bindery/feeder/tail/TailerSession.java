@@ -1,0 +1,476 @@
+package bindery.feeder.tail;
+
+import bindery.apiclient.ApiException;
+import bindery.feeder.CoverageSupport;
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Ignored;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntryWriter;
+import bindery.feeder.FeedStream;
+import bindery.feeder.FeedTracker;
+import bindery.feeder.FeedTracker.AckedProgress;
+import bindery.feeder.FeedTracker.EntryLocation;
+import bindery.model.Backoff;
+import bindery.model.LineLimit;
+import bindery.v1.Item;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds a lease file over one feed stream: runs a full resync or resumes from a saved position,
+ * then sends each new row, and resyncs after every gap.
+ *
+ * <p>Runs on one thread that never blocks on the cluster. While the window is full it stops reading
+ * but keeps polling the file, so that the server can rotate it meanwhile.
+ */
+final class TailerSession {
+  private static final Logger LOG = LoggerFactory.getLogger(TailerSession.class);
+
+  private static final int ROWS_PER_STEP = 1_000;
+  private static final long SAVE_INTERVAL_NANOS = 1_000_000_000L;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MISSING_WARNING_DELAY = Duration.ofSeconds(2);
+  private static final Duration RESYNC_DELAY_MIN = Duration.ofSeconds(1);
+  private static final Duration RESYNC_DELAY_MAX = Duration.ofSeconds(30);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
+
+  private final TailerOptions options;
+  private final LeaseJournal journal;
+  private final FeedStream stream;
+  private final FeedEntryWriter writer;
+  private final long epoch;
+  private final FeedTracker tracker;
+  private final FailedRowTracker failedRows;
+  private final TailerState state;
+  private final Consumer<String> reporter;
+  private final Optional<PositionFile> positionFile;
+  private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit missingWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
+  private final LineLimit unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
+  private final LineLimit saveWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
+  private final TailerDelay delay = new TailerDelay(InstantSource.system(), System::nanoTime);
+
+  private final TailerCoverage coverage;
+  private LeaseJournal.@Nullable Tail tail;
+  private Phase phase = Phase.READING;
+  private boolean isSwept; // the last resync was complete and no row has failed since
+  private long failedFileNumber; // number of the file with the last failed row
+  private boolean isCleanedUp;
+  private boolean hasSentHeartbeat;
+  private boolean isClean = true; // every row of this resync could be fed
+  private long rejectedBefore;
+  private long unfinishedBytes; // at the end of the file, when a resync last reached it
+  private Duration resyncDelay = Duration.ZERO; // before the next resync
+  private long savedNanos = System.nanoTime() - SAVE_INTERVAL_NANOS;
+  private AckedProgress saved = AckedProgress.NONE;
+  private boolean isSavedClean;
+
+  private enum Phase {
+    /** Reading the rows that existed when the resync began. */
+    READING,
+    /** Waiting for all acknowledgements before ending the resync. */
+    DRAINING,
+    /** Waiting for the end of the resync to be acknowledged. */
+    ENDING,
+    /** The resync is finished or was not needed. */
+    TAILING
+  }
+
+  /**
+   * The state shared by all sessions of a tailer.
+   *
+   * @param positionFile empty if the position is not saved
+   * @param reporter receives status lines for the operator
+   */
+  record Context(
+      TailerOptions options,
+      LeaseJournal journal,
+      FeedTracker tracker,
+      FailedRowTracker failedRows,
+      TailerState state,
+      CoverageSupport coverage,
+      Optional<PositionFile> positionFile,
+      Consumer<String> reporter) {}
+
+  TailerSession(Context context, FeedStream stream, long epoch) {
+    options = context.options();
+    journal = context.journal();
+    tracker = context.tracker();
+    failedRows = context.failedRows();
+    state = context.state();
+    positionFile = context.positionFile();
+    reporter = context.reporter();
+    writer = new FeedEntryWriter(stream, tracker);
+    coverage =
+        new TailerCoverage(context.coverage(), InstantSource.system(), options.pollInterval());
+    this.stream = stream;
+    this.epoch = epoch;
+  }
+
+  /**
+   * Feeds until the tailer is stopped, then saves the position.
+   *
+   * @param from the position to resume from; empty for a full resync
+   * @throws ApiException if the stream has failed permanently
+   */
+  void run(Optional<SavedPosition> from) throws ApiException, InterruptedException, IOException {
+    stream.reportLag(delay::millis);
+    stream.paceBatches(() -> false); // the server never waits for a tailer
+    try {
+      if (from.isPresent()) {
+        resumeFrom(from.get());
+      }
+      while (!state.isStopping()) {
+        stream.throwIfFailed();
+        step();
+      }
+      drainAndSave();
+    } finally {
+      closeTail();
+    }
+  }
+
+  private void resumeFrom(SavedPosition from) {
+    try {
+      tail = journal.resume(from.position());
+      isSwept = from.isSwept();
+      rejectedBefore = tracker.counts().rejected();
+      enter(Phase.TAILING);
+      reporter.accept("resuming from " + from.position() + " without a resync");
+    } catch (GapException | IOException e) {
+      onGap(e);
+    }
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    delay.setResyncing(next != Phase.TAILING);
+    state.setCaughtUp(next == Phase.TAILING);
+  }
+
+  private void step() throws ApiException, InterruptedException {
+    try {
+      LeaseJournal.Tail current = tail;
+      if (current == null) {
+        beginResync();
+        return;
+      }
+      var unused = writer.sendFollowUps();
+      if (tracker.hasCapacity() && state.takeHeartbeatRequest()) {
+        writer.sendHeartbeat();
+        hasSentHeartbeat = true;
+      }
+      if (phase == Phase.READING || phase == Phase.TAILING) {
+        read(current);
+      } else {
+        finishResync(current);
+      }
+      if (tail == current) {
+        state.setUnreadBytes(current.unreadBytes());
+        warnIfMissing(current);
+        saveIfDue();
+      }
+    } catch (GapException | IOException e) {
+      if (!state.isStopping()) {
+        onGap(e);
+      }
+    }
+  }
+
+  private void beginResync() throws IOException, ApiException, InterruptedException {
+    // Drain first, so that rejects from before the gap do not count against the new resync.
+    if (tracker.hasInFlight()) {
+      tracker.awaitProgress(options.pollInterval().toMillis());
+      return;
+    }
+    state.sleep(resyncDelay);
+    Duration previousDelay = resyncDelay;
+    // reset when a resync finishes
+    resyncDelay =
+        resyncDelay.isZero() ? RESYNC_DELAY_MIN : Backoff.longer(resyncDelay, RESYNC_DELAY_MAX);
+    long initialBytes;
+    try {
+      LeaseJournal.Tail opened = journal.open();
+      tail = opened;
+      initialBytes = opened.unreadBytes();
+    } catch (NoSuchFileException e) {
+      resyncDelay = previousDelay;
+      if (missingWarnings.admits()) {
+        LOG.warn(
+            "event=lease_file_missing {}: the lease file does not exist; waiting for it"
+                + " to be created; check the path and that the DHCP server is running",
+            options.file());
+      }
+      state.sleep(options.pollInterval());
+      return;
+    }
+    coverage.onResyncBegun();
+    deleteSavedPosition();
+    isClean = true;
+    isSwept = false;
+    rejectedBefore = tracker.counts().rejected();
+    failedRows.beginResync(isCleanedUp);
+    isCleanedUp = false;
+    failedFileNumber = 0;
+    enter(Phase.READING);
+    state.beginResync(initialBytes, tracker.counts().read());
+    reporter.accept("starting a full resync of " + options.file());
+    if (options.isAuthoritative()) {
+      writer.beginSync(state::resyncShare);
+    }
+  }
+
+  private void read(LeaseJournal.Tail current)
+      throws IOException, GapException, ApiException, InterruptedException {
+    for (int i = 0; i < ROWS_PER_STEP; i++) {
+      if (!tracker.hasCapacity()) {
+        current.pollIfDue();
+        tracker.awaitProgress(options.pollInterval().toMillis());
+        return;
+      }
+      coverage.beforeRead();
+      FeedEntry entry = current.next();
+      if (entry == null) {
+        delay.recordEndOfFile();
+        coverage.onEndOfFile();
+      } else {
+        delay.record(entry);
+        feedEntry(
+            coverage.withEndTimes(entry),
+            new EntryLocation(current.fileNumber(), current.position()));
+      }
+      if (phase == Phase.READING
+          && (entry == null ? isAtCleanEnd(current) : current.hasReadInitialContent())) {
+        enter(Phase.DRAINING);
+        return;
+      }
+      if (entry == null) {
+        // A requested resync waits until all rows are read and the file exists, because closing
+        // the tail loses the rows that only its open files have.
+        if (phase == Phase.TAILING && Files.exists(options.file()) && state.takeResyncRequest()) {
+          closeTail();
+        } else if (phase == Phase.TAILING) {
+          sendCoverage(current);
+          resyncIfWorthwhile(current);
+        }
+        state.sleep(options.pollInterval());
+        return;
+      }
+    }
+  }
+
+  private void sendCoverage(LeaseJournal.Tail current) throws ApiException, InterruptedException {
+    if (current.missingFor().compareTo(options.pollInterval()) > 0) {
+      return;
+    }
+    Optional<Item> due = Optional.empty();
+    if (options.isAuthoritative() && isSwept && tracker.counts().rejected() == rejectedBefore) {
+      due = coverage.takeDue();
+    } else if (!hasSentHeartbeat && stream.isClockSampleDue()) {
+      // Heartbeats carry the clock too, and would stop confirming history after this item.
+      due = coverage.takeEmptyDue();
+    }
+    if (due.isPresent()) {
+      writer.put(due.get());
+    }
+  }
+
+  // A file that ends within an entry may be a truncated copy, so the resync waits for the rest.
+  private boolean isAtCleanEnd(LeaseJournal.Tail current) throws IOException, GapException {
+    if (!current.hasHeader()) {
+      return false;
+    }
+    long unread = current.unreadBytes();
+    if (unread > 0 && unread == unfinishedBytes && unfinishedWarnings.admits()) {
+      LOG.warn(
+          "event=resync_incomplete {} ends in the middle of an entry; the resync removes no leases"
+              + " until the DHCP server writes the rest",
+          options.file());
+    }
+    unfinishedBytes = unread;
+    return unread == 0;
+  }
+
+  // A cleanup may have removed the failed row; otherwise retry after a delay.
+  private void resyncIfWorthwhile(LeaseJournal.Tail current) throws IOException {
+    long rejected = tracker.counts().rejected();
+    if (rejected != rejectedBefore) {
+      rejectedBefore = rejected;
+      isSwept = false;
+      failedFileNumber = tracker.rejectedFile();
+    }
+    boolean mayHelp = options.isAuthoritative() && !isSwept && failedRows.mayCleanupHelp();
+    isCleanedUp = mayHelp && current.isCleanedUp(failedFileNumber);
+    if (isCleanedUp || failedRows.isResyncDue()) {
+      reporter.accept(
+          "retrying with a full resync because some rows were malformed or rejected"
+              + (isCleanedUp ? ", and the DHCP server has since cleaned up its lease file" : ""));
+      closeTail();
+    }
+  }
+
+  private void finishResync(LeaseJournal.Tail current)
+      throws IOException, GapException, ApiException, InterruptedException {
+    current.pollIfDue();
+    if (!tracker.isIdle()) {
+      tracker.awaitProgress(options.pollInterval().toMillis());
+      return;
+    }
+    boolean isComplete = isClean && tracker.counts().rejected() == rejectedBefore;
+    if (phase == Phase.DRAINING && options.isAuthoritative()) {
+      writer.endSync(isComplete);
+      enter(Phase.ENDING);
+      return;
+    }
+    isSwept = isComplete;
+    rejectedBefore = tracker.counts().rejected();
+    resyncDelay = Duration.ZERO;
+    enter(Phase.TAILING);
+    boolean hasNewFailure = failedRows.endResync(isComplete);
+    if (isComplete || !options.isAuthoritative() || !hasNewFailure) {
+      reporter.accept(
+          (isComplete ? "resynced: " : "resynced, except for rows that also failed before: ")
+              + tracker.counts().summary());
+    } else {
+      LOG.warn(
+          "event=resync_incomplete some rows were malformed or rejected, so the resync"
+              + " removes no leases; it will be retried after the DHCP server's next lease"
+              + " file cleanup; see the row_malformed and row_rejected lines");
+    }
+  }
+
+  private void feedEntry(FeedEntry entry, EntryLocation location)
+      throws ApiException, InterruptedException {
+    boolean isTruncated =
+        entry instanceof Ignored ignored && ignored.kind().equals(Ignored.UNFINISHED);
+    Malformed malformed =
+        writer.put(
+            isTruncated
+                ? new Malformed(
+                    entry.lines(),
+                    "unfinished",
+                    "the last row of a rotated lease file is incomplete")
+                : entry,
+            location);
+    if (malformed == null) {
+      return;
+    }
+    isClean = false;
+    isSwept = false;
+    if (phase == Phase.TAILING) {
+      failedFileNumber = location.fileNumber();
+    }
+    if (failedRows.add(malformed.lease()) && rowWarnings.admits()) {
+      LOG.warn(
+          "event=row_malformed {}: {}; skipped{}",
+          malformed.lines(),
+          malformed.reason(),
+          rowWarnings.countedOnly());
+    }
+  }
+
+  private void onGap(Exception reason) {
+    state.countGap();
+    // The message of an IOException may be only the file name.
+    String text = reason instanceof IOException ? reason.toString() : reason.getMessage();
+    LOG.warn("event=lease_file_gap {}; running a full resync", text);
+    try {
+      closeTail();
+    } catch (IOException e) {
+      LOG.warn(
+          "event=lease_file_gap cannot close the lease file: {}; the resync opens it again",
+          e.getMessage());
+    }
+  }
+
+  private void closeTail() throws IOException {
+    LeaseJournal.Tail current = tail;
+    tail = null;
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  private void warnIfMissing(LeaseJournal.Tail current) {
+    if (current.missingFor().compareTo(MISSING_WARNING_DELAY) > 0 && missingWarnings.admits()) {
+      LOG.warn(
+          "event=lease_file_missing {}: the lease file was deleted or renamed; still reading the"
+              + " open file, and waiting for a new one",
+          options.file());
+    }
+  }
+
+  private void deleteSavedPosition() {
+    saved = AckedProgress.NONE;
+    try {
+      if (positionFile.isPresent()) {
+        positionFile.get().delete();
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "event=position_not_saved cannot delete the old position file: {}; the resync"
+              + " continues; check the permissions of the file's directory",
+          e.getMessage());
+    }
+  }
+
+  private void saveIfDue() {
+    if (System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS) {
+      save();
+    }
+  }
+
+  // Saves only acknowledged progress, and not during a resync, which a restart must repeat.
+  private void save() {
+    AckedProgress acked = tracker.acked();
+    if (positionFile.isEmpty() || phase != Phase.TAILING || acked.position().isEmpty()) {
+      return;
+    }
+    boolean isClean =
+        isSwept && tracker.counts().rejected() == rejectedBefore && !tracker.isAwaitingOutcome();
+    if (acked.position().equals(saved.position()) && isClean == isSavedClean) {
+      return;
+    }
+    savedNanos = System.nanoTime();
+    try {
+      positionFile
+          .get()
+          .save(
+              new SavedPosition(
+                  options.positionOwner(),
+                  epoch,
+                  acked.sequence(),
+                  stream.opened().getIncarnation(),
+                  isClean,
+                  acked.position().get()));
+      saved = acked;
+      isSavedClean = isClean;
+    } catch (IOException e) {
+      if (saveWarnings.admits()) {
+        LOG.warn(
+            "event=position_not_saved {}; feeding continues, but after a restart some"
+                + " rows will be read again; check the space and permissions of the position"
+                + " file's directory",
+            e.toString());
+      }
+    }
+  }
+
+  // Gives items in flight a few seconds to be acknowledged.
+  private void drainAndSave() throws ApiException, InterruptedException {
+    long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+    while (!tracker.isIdle() && System.nanoTime() - deadline < 0) {
+      var unused = writer.sendFollowUps();
+      tracker.awaitProgress(options.pollInterval().toMillis());
+    }
+    save();
+  }
+}

@@ -1,8 +1,0 @@
-package bindery.kea;
-
-/** Reports a syntax error in Kea's configuration file, with its location. */
-final class KeaSyntaxException extends KeaFormatException {
-  KeaSyntaxException(String message, Throwable cause) {
-    super(message, cause);
-  }
-}

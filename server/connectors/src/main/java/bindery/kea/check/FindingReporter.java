@@ -1,0 +1,116 @@
+package bindery.kea.check;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.apiclient.SourceClient;
+import bindery.base.DaemonThreads;
+import bindery.model.LineLimit;
+import bindery.v1.Finding;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks Kea on a background thread, logs each change, and reports the findings to the cluster. */
+public final class FindingReporter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FindingReporter.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
+  // A restore of the cluster brings back older findings.
+  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("kea-checks"));
+  private final LineLimit warnings = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
+  private final KeaChecker checker;
+  private final SourceClient cluster;
+  private final String source;
+  private final String feeder;
+
+  // Confined to the scheduler's thread.
+  private List<Finding> findings = List.of();
+  private Consumer<List<Finding>> changeListener = unused -> {};
+  private long dueNanos = System.nanoTime();
+
+  /** Creates a reporter without starting it. The caller closes the servers. */
+  public FindingReporter(KeaChecker checker, ServerList servers, String source, String feeder) {
+    this.checker = checker;
+    cluster = new SourceClient(servers, CALL_TIMEOUT);
+    this.source = source;
+    this.feeder = feeder;
+  }
+
+  /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
+  public void onChange(Consumer<List<Finding>> listener) {
+    changeListener = listener;
+  }
+
+  public void start() {
+    var unused =
+        scheduler.scheduleWithFixedDelay(
+            this::run, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void run() {
+    try {
+      List<Finding> next = checker.check();
+      if (!next.equals(findings)) {
+        logChanges(next);
+        changeListener.accept(next);
+        findings = next;
+        dueNanos = System.nanoTime();
+      }
+      if (System.nanoTime() - dueNanos >= 0) {
+        report();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      warnNotReported(e + " (this is a bug, please report it)");
+    }
+  }
+
+  private void logChanges(List<Finding> next) {
+    for (Finding finding : next) {
+      if (!findings.contains(finding)) {
+        LOG.warn("event=kea_check_failed check={} {}", finding.getName(), finding.getMessage());
+      }
+    }
+    for (Finding finding : findings) {
+      if (next.stream().noneMatch(other -> other.getName().equals(finding.getName()))) {
+        LOG.info("event=kea_check_passed check={} Kea passes this check again", finding.getName());
+      }
+    }
+  }
+
+  private void report() throws InterruptedException {
+    try {
+      cluster.reportFindings(source, feeder, findings);
+    } catch (ApiException e) {
+      if (e.kind() == ApiException.Kind.NOT_FOUND || e.kind() == ApiException.Kind.UNREACHABLE) {
+        return; // the feed has no session either, and logs why
+      }
+      if (!findings.isEmpty()) {
+        warnNotReported(String.valueOf(e.getMessage()));
+      }
+    }
+    dueNanos = System.nanoTime() + REPEAT_INTERVAL.toNanos();
+  }
+
+  private void warnNotReported(String reason) {
+    if (!scheduler.isShutdown() && warnings.admits()) {
+      LOG.warn(
+          "event=kea_check_not_reported {}; the nodes do not show the results of the feeder's checks of Kea until a retry succeeds",
+          reason);
+    }
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

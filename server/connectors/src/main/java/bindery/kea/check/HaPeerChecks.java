@@ -1,0 +1,126 @@
+package bindery.kea.check;
+
+import bindery.kea.config.KeaRequirement;
+import bindery.kea.config.KeaSettings;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Checks that Kea sends its updates to the HA feeder, and lets the feeder read its leases. */
+public final class HaPeerChecks extends FeederChecks {
+  private static final int HEARTBEAT_MILLIS_DEFAULT = 10_000;
+  private static final int HEARTBEAT_MILLIS_MAX = 15_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+  private final int listenPort;
+  private final List<URI> keaUrls;
+  private final LongSupplier updateCount;
+
+  /**
+   * Creates the checks.
+   *
+   * @param keaUrls where the feeder reads leases; empty if that is not known yet
+   * @param updateCount returns how many updates Kea has sent
+   */
+  public HaPeerChecks(int listenPort, List<URI> keaUrls, LongSupplier updateCount) {
+    this.listenPort = listenPort;
+    this.keaUrls = List.copyOf(keaUrls);
+    this.updateCount = updateCount;
+  }
+
+  @Override
+  void check(KeaSettings settings, Map<KeaRequirement, String> problems) {
+    if (settings.hook("lease_cmds").isEmpty()) {
+      problems.put(KeaRequirement.LEASE_COMMANDS, "Kea does not load the lease_cmds hook");
+    }
+    Optional<JsonNode> hook = settings.hook("ha");
+    if (hook.isEmpty()) {
+      problems.put(KeaRequirement.HA_HOOK, "Kea does not load the ha hook");
+      return;
+    }
+    int servers = 1;
+    for (JsonNode relationship : hook.get().at("/parameters/high-availability")) {
+      checkRelationship(settings, relationship, problems);
+      if (!relationship.path("mode").asText().equals("passive-backup")) {
+        servers++;
+        checkPair(settings, relationship, problems);
+      }
+    }
+    int listed = Set.copyOf(keaUrls).size();
+    if (listed > 0 && listed < servers) {
+      problems.put(
+          KeaRequirement.PAIR_URLS,
+          "the feeder reads " + listed + " of " + servers + " Kea servers");
+    }
+  }
+
+  private void checkRelationship(
+      KeaSettings settings, JsonNode relationship, Map<KeaRequirement, String> problems) {
+    String server = "server " + relationship.path("this-server-name").asText();
+    if (!hasFeederAsPeer(relationship)) {
+      problems.put(
+          KeaRequirement.BACKUP_PEER, server + " has no backup peer on port " + listenPort);
+    }
+    if (!relationship.path("send-lease-updates").asBoolean(true)) {
+      problems.put(KeaRequirement.SEND_LEASE_UPDATES, server + " has send-lease-updates off");
+    }
+    boolean byDefault = !settings.isOlderThan(2, 4);
+    boolean hasListener =
+        settings.global().at("/multi-threading/enable-multi-threading").asBoolean(byDefault)
+            && relationship.at("/multi-threading/enable-multi-threading").asBoolean(byDefault)
+            && relationship.at("/multi-threading/http-dedicated-listener").asBoolean(byDefault);
+    if (!hasListener && keaUrls.stream().noneMatch(HaPeerChecks::acceptsConnections)) {
+      problems.put(KeaRequirement.HA_LISTENER, server + " opens no HA listener");
+    }
+  }
+
+  private boolean hasFeederAsPeer(JsonNode relationship) {
+    for (JsonNode peer : relationship.path("peers")) {
+      // A proxy or a container can map the port, which an update proves.
+      if (peer.path("role").asText().equals("backup")
+          && (peer.path("url").asText().matches(".*:" + listenPort + "(/.*)?")
+              || updateCount.getAsLong() > 0)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean acceptsConnections(URI url) {
+    try (Socket socket = new Socket()) {
+      int port = url.getPort() < 0 ? url.toURL().getDefaultPort() : url.getPort();
+      socket.connect(new InetSocketAddress(url.getHost(), port), CONNECT_TIMEOUT_MILLIS);
+      return true;
+    } catch (IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static void checkPair(
+      KeaSettings settings, JsonNode relationship, Map<KeaRequirement, String> problems) {
+    long delay = relationship.path("heartbeat-delay").asLong(HEARTBEAT_MILLIS_DEFAULT);
+    if (delay == 0 || delay > HEARTBEAT_MILLIS_MAX) {
+      problems.put(KeaRequirement.HEARTBEAT_DELAY, "heartbeat-delay is " + delay + " ms");
+    }
+    if (relationship.path("mode").asText().equals("load-balancing")) {
+      settings
+          .describeSubnets(subnet -> subnet.hasOpenPool() && !subnet.requiresClass())
+          .ifPresent(
+              where ->
+                  problems.put(
+                      KeaRequirement.SPLIT_POOLS, "both servers use the same pool in " + where));
+    }
+  }
+
+  @Override
+  String activityToken() {
+    return Long.toString(updateCount.getAsLong());
+  }
+}

@@ -1,0 +1,75 @@
+package bindery.kea.config;
+
+import bindery.kea.syntax.KeaPrefixParser;
+import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the parts of a Kea configuration that the checks and the links need. Nothing changes it
+ * after parsing, so threads can share it.
+ *
+ * @param origin the file or server, for messages
+ * @param isFromServer whether it is a response to {@code config-get}
+ * @param global the {@code Dhcp6} object without its subnets, with the keys that {@link
+ *     KeaConfigParser} keeps
+ * @param subnets the subnets outside shared networks
+ * @param problems one message for each invalid entry
+ * @param isTruncated whether entries were skipped because of the size limit
+ */
+public record KeaConfig(
+    String origin,
+    boolean isFromServer,
+    JsonNode global,
+    List<Subnet> subnets,
+    List<Network> networks,
+    List<String> problems,
+    boolean isTruncated) {
+  /**
+   * A subnet.
+   *
+   * @param text the prefix as written
+   * @param id 0 if Kea assigns it, or {@link #INVALID_ID}
+   * @param prefix null if it is invalid
+   * @param pools the prefix delegation pools
+   */
+  record Subnet(
+      String text,
+      long id,
+      KeaPrefixParser.@Nullable Written prefix,
+      List<Ipv6Prefix> pools,
+      Selectors selectors,
+      SubnetSettings settings) {
+    static final long INVALID_ID = -1;
+  }
+
+  /** A shared network. Its name is empty if the configuration lacks it. */
+  record Network(String name, List<Subnet> subnets, Selectors selectors, SubnetSettings settings) {}
+
+  /** The relay addresses and interface-ids by which Kea chooses a subnet or shared network. */
+  record Selectors(List<Ipv6Address> relays, List<Bytes> interfaceIds) {}
+
+  Stream<Subnet> allSubnets() {
+    return Stream.concat(
+        subnets.stream(), networks.stream().flatMap(network -> network.subnets().stream()));
+  }
+
+  boolean hasConfigDatabase() {
+    return !global.at("/config-control/config-databases").isEmpty();
+  }
+
+  /** Returns the entry of a hook library, such as {@code ha}. */
+  Optional<JsonNode> hook(String name) {
+    for (JsonNode hook : global.path("hooks-libraries")) {
+      if (hook.path("library").asText().contains("libdhcp_" + name + ".")) {
+        return Optional.of(hook);
+      }
+    }
+    return Optional.empty();
+  }
+}

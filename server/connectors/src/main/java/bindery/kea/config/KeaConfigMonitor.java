@@ -1,0 +1,268 @@
+package bindery.kea.config;
+
+import bindery.v1.Exchange;
+import bindery.v1.Item;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Follows the configuration of one Kea server, for both the checks and the links. The running
+ * server comes first: on the given control socket, or else on the one that Kea's file names. The
+ * file counts while the server cannot be read, if it has changed since the last fetch.
+ *
+ * <p>Kea logs every command, so the server is asked much less often than this class is polled.
+ * Thread-safe. All methods but {@link #onItem} and {@link #onExchange} block while a configuration
+ * is being read.
+ */
+public final class KeaConfigMonitor {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  // Longer than the interval of the liveness probe, whose responses count too.
+  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(18);
+  private static final Duration SHORT_STATUS_INTERVAL = Duration.ofSeconds(2);
+  // A reload usually follows a change of the file.
+  private static final Duration RELOAD_EXPECTED_FOR = Duration.ofMinutes(1);
+
+  private final Optional<Path> givenSocket;
+  private final Optional<Path> filePath;
+  private final Optional<KeaConfigFile> file;
+  private final List<KeaEndpoint> listeners;
+  private final InstalledKea installed;
+  private final UnknownSubnetDetector unknownSubnets = new UnknownSubnetDetector();
+  private final ConfigFetcher fetcher;
+  private final Cooldown nextStatus;
+  private final Cooldown reloadExpected;
+  private final Cooldown nextListenerStatus;
+
+  private KeaPaths paths;
+  private Optional<KeaConfig> current = Optional.empty();
+  private Optional<KeaConfig> changedFile = Optional.empty();
+  private OptionalLong fileChangedMillis = OptionalLong.empty();
+  private Optional<KeaEndpoint> server = Optional.empty();
+  // The failure of the first endpoint, even if another one responds.
+  private Optional<IOException> statusFailure = Optional.empty();
+  private String socketToken = "";
+  private String serverVersion = "";
+
+  /**
+   * Creates a monitor without reading anything.
+   *
+   * @param listeners Kea's HA listeners, which supply the configuration if there is neither a
+   *     socket nor a file
+   */
+  public KeaConfigMonitor(
+      Optional<Path> controlSocket,
+      Optional<Path> configFile,
+      List<? extends KeaEndpoint> listeners,
+      Map<String, String> environment,
+      LongSupplier nanoClock) {
+    givenSocket = controlSocket;
+    filePath = configFile;
+    file = configFile.map(path -> new KeaConfigFile(path, nanoClock));
+    this.listeners = List.copyOf(listeners);
+    installed = new InstalledKea(environment);
+    paths = new KeaPaths(MissingNode.getInstance(), environment);
+    fetcher = new ConfigFetcher(unknownSubnets, nanoClock);
+    nextStatus = new Cooldown(nanoClock);
+    reloadExpected = new Cooldown(nanoClock);
+    nextListenerStatus = new Cooldown(nanoClock);
+  }
+
+  /** Looks for a lease in an unknown subnet, which shows that the configuration has changed. */
+  public void onItem(Item item) {
+    onExchange(item.getExchange());
+  }
+
+  public void onExchange(Exchange exchange) {
+    if (exchange.hasSubnetId()) {
+      unknownSubnets.onLease(exchange.getSubnetId(), exchange.getCltt());
+    }
+  }
+
+  /** Reads what has changed, and returns the result. */
+  public synchronized KeaConfigState poll() throws InterruptedException {
+    file.flatMap(KeaConfigFile::readIfChanged).ifPresent(this::onFileChanged);
+    if (nextStatus.isOver() || !socketToken.equals(readSocketToken())) {
+      fetchStatus();
+    }
+    if (server.isPresent()) {
+      fetchConfig(server.get());
+    }
+    Optional<IOException> serverFailure = server.isEmpty() ? statusFailure : fetcher.failure();
+    boolean hasServer = server.isPresent() && serverFailure.isEmpty();
+    if (!hasServer && changedFile.isPresent()) {
+      use(changedFile.get(), OptionalLong.of(file.orElseThrow().changedMillis()));
+      fetcher.invalidate();
+    }
+    Optional<String> error = hasServer ? Optional.empty() : findError(serverFailure);
+    boolean needsInstalledVersion = serverVersion.isEmpty() && current.isPresent();
+    return new KeaConfigState(
+        current,
+        needsInstalledVersion ? installed.version() : serverVersion,
+        fileChangedMillis,
+        error.isPresent() ? BackupAck.UNKNOWN : backupAck(),
+        findProblems(error),
+        error,
+        serverFailure);
+  }
+
+  private void onFileChanged(KeaConfig config) {
+    changedFile = Optional.of(config);
+    paths = new KeaPaths(config.global(), paths.environment());
+    nextStatus.end();
+    if (current.isPresent()) {
+      reloadExpected.start(RELOAD_EXPECTED_FOR);
+    }
+  }
+
+  private void use(KeaConfig config, OptionalLong changedMillis) {
+    current = current.filter(config::equals).or(() -> Optional.of(config));
+    fileChangedMillis = changedMillis;
+    changedFile = Optional.empty();
+  }
+
+  private List<Path> sockets() {
+    return Stream.concat(givenSocket.stream(), paths.controlSocket().stream()).distinct().toList();
+  }
+
+  // Kea creates its socket at each start, so this shows a restart without a command.
+  private String readSocketToken() {
+    return sockets().stream().map(socket -> socket.toFile().lastModified()).toList().toString();
+  }
+
+  private boolean usesListeners() {
+    return givenSocket.isEmpty() && file.isEmpty();
+  }
+
+  private void fetchStatus() throws InterruptedException {
+    socketToken = readSocketToken();
+    server = Optional.empty();
+    statusFailure = Optional.empty();
+    List<? extends KeaEndpoint> endpoints =
+        usesListeners()
+            ? listeners
+            : sockets().stream().map(socket -> new KeaControlSocket(socket, TIMEOUT)).toList();
+    for (KeaEndpoint kea : endpoints) {
+      try {
+        fetcher.onStatus(kea.name() + socketToken, kea.execute("status-get").path("arguments"));
+        server = Optional.of(kea);
+        nextStatus.start(reloadExpected.isOver() ? STATUS_INTERVAL : SHORT_STATUS_INTERVAL);
+        return;
+      } catch (IOException e) {
+        statusFailure = statusFailure.or(() -> Optional.of(e));
+      }
+    }
+    boolean isDown = statusFailure.filter(ConnectException.class::isInstance).isPresent();
+    nextStatus.start(isDown ? Duration.ZERO : SHORT_STATUS_INTERVAL);
+  }
+
+  private void fetchConfig(KeaEndpoint kea) throws InterruptedException {
+    Optional<KeaConfig> fetched = fetcher.fetchIfChanged(kea);
+    if (fetched.isEmpty()) {
+      return;
+    }
+    if (!usesListeners() && !fetched.equals(current)) {
+      try {
+        serverVersion = kea.execute("version-get").path("text").asText();
+      } catch (IOException e) {
+        serverVersion = ""; // the installed program's version is used instead
+      }
+    }
+    use(fetched.get(), OptionalLong.empty());
+  }
+
+  private Optional<String> findError(Optional<IOException> serverFailure) {
+    if (file.isPresent()) {
+      // While Kea restarts, its last configuration is still the best one.
+      return file.get().error().filter(text -> current.isEmpty() || fileChangedMillis.isPresent());
+    }
+    return serverFailure
+        .filter(e -> current.isEmpty() || server.isPresent())
+        .map(e -> String.valueOf(e.getMessage()));
+  }
+
+  private Map<KeaRequirement, String> findProblems(Optional<String> error) {
+    Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
+    if (file.isPresent() && file.get().hasSyntaxError()) {
+      problems.put(KeaRequirement.CONFIG_SYNTAX, file.get().error().orElseThrow());
+    } else if (file.isPresent() || usesListeners()) {
+      error.ifPresent(text -> problems.put(KeaRequirement.CONFIG_FILE, text));
+    }
+    if (!usesListeners()) {
+      statusFailure
+          .filter(e -> givenSocket.isPresent())
+          .or(() -> server.flatMap(kea -> fetcher.failure()))
+          .ifPresent(
+              e -> problems.put(KeaRequirement.CONTROL_SOCKET, String.valueOf(e.getMessage())));
+    }
+    return problems;
+  }
+
+  // The file counts too, so that the feeder already waits when Kea loads that setting.
+  private BackupAck backupAck() {
+    return BackupAck.of(paths.global()) == BackupAck.AWAITED
+        ? BackupAck.AWAITED
+        : current.map(config -> BackupAck.of(config.global())).orElse(BackupAck.UNKNOWN);
+  }
+
+  /** Sends {@code status-get} now, and throws unless Kea responds. */
+  public synchronized void checkStatus() throws IOException, InterruptedException {
+    fetchStatus();
+    if (server.isEmpty()) {
+      throw statusFailure.orElseGet(() -> new IOException("Kea has no control socket"));
+    }
+  }
+
+  /** Returns how many leases Kea has granted since its start; empty if it cannot be asked. */
+  public synchronized OptionalLong countGrants() {
+    try {
+      return server.orElse(null) instanceof KeaControlSocket kea
+          ? OptionalLong.of(
+              kea.fetchStatistic("cumulative-assigned-nas")
+                  + kea.fetchStatistic("cumulative-assigned-pds"))
+          : OptionalLong.empty();
+    } catch (IOException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /**
+   * Returns when Kea's files show its last start or reload, in milliseconds since 1970; 0 if
+   * unknown.
+   */
+  public synchronized long loadedMillis() {
+    return filePath.map(paths::loadedMillis).orElse(0L);
+  }
+
+  /** Returns whether Kea's files or all HA listeners show a start or reload since that time. */
+  public synchronized boolean hasLoadedSince(long unixMillis) throws InterruptedException {
+    if (loadedMillis() >= unixMillis) {
+      return true;
+    }
+    if (listeners.isEmpty() || !nextListenerStatus.isOver()) {
+      return false;
+    }
+    nextListenerStatus.start(STATUS_INTERVAL);
+    try {
+      for (KeaEndpoint kea : listeners) {
+        long ageSeconds = kea.execute("status-get").at("/arguments/reload").asLong(Long.MAX_VALUE);
+        if (ageSeconds > Instant.now().getEpochSecond() - unixMillis / 1_000) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

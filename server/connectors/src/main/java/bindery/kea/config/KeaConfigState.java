@@ -1,0 +1,30 @@
+package bindery.kea.config;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Describes what a feeder knows about Kea's configuration after one poll.
+ *
+ * @param config the latest readable one, and the same instance until it changes
+ * @param version Kea's version; empty if it is unknown
+ * @param fileChangedMillis when the file changed, in milliseconds since 1970; empty if the
+ *     configuration is from the running server
+ * @param problems what is wrong with the file or the control socket
+ * @param error why the configuration is missing or outdated
+ * @param serverFailure why the running server could not be read
+ */
+public record KeaConfigState(
+    Optional<KeaConfig> config,
+    String version,
+    OptionalLong fileChangedMillis,
+    BackupAck backupAck,
+    Map<KeaRequirement, String> problems,
+    Optional<String> error,
+    Optional<IOException> serverFailure) {
+  public Optional<KeaSettings> settings() {
+    return config.map(known -> new KeaSettings(known, version));
+  }
+}

@@ -1,0 +1,246 @@
+package bindery.kea.config;
+
+import bindery.model.VisibleText;
+import bindery.v1.Finding;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Lists what Bindery's answers need from Kea. Each feeder checks these requirements, and the table
+ * in docs/kea-reference.md is generated from them. In the texts, backticks mark code.
+ */
+public enum KeaRequirement {
+  STORE_EXTENDED_INFO(
+      Feeders.BOTH,
+      "`store-extended-info` is on in every subnet",
+      Impact.DETAILS,
+      "Routers get no next hop, and queries by relay-ID or remote-ID find nothing",
+      "Set `\"store-extended-info\": true`"),
+  // Kea 2 does not start with "cache-threshold": 0.0, which is what Kea 3's manual suggests.
+  LEASE_CACHE(
+      Feeders.BOTH,
+      "The lease cache is off in every subnet. Kea 3 enables it by default",
+      Impact.LEASES,
+      "Kea extends leases without reporting it, so Bindery expires them early",
+      "Set `\"cache-max-age\": 0`"),
+  CONFIG_FILE(
+      Feeders.BOTH,
+      "The feeder can read Kea's configuration",
+      Impact.DETAILS,
+      "Kea's settings are not checked, and no links are imported",
+      "Set `--kea-config` to Kea's file, let the feeder's user read it, and restart the feeder"),
+  CONFIG_SYNTAX(
+      Feeders.BOTH,
+      "Kea's file has no syntax error",
+      Impact.DETAILS,
+      "Kea cannot start with this file, and the feeder ignores it",
+      "Correct the file, and test it with `kea-dhcp6 -t FILE`"),
+  CONFIG_SIZE(
+      Feeders.BOTH,
+      "The subnets [fit in the feeder's heap](#large-configurations)",
+      Impact.DETAILS,
+      "The remaining subnets are not checked, and get no links",
+      "Raise the heap, such as with `BINDERY_JAVA_OPTS=-Xmx512m`, and restart the feeder"),
+  CONTROL_SOCKET(
+      Feeders.BOTH,
+      "Kea responds on the socket in `--control-socket`, and returns its configuration",
+      Impact.DETAILS,
+      "The checks and links may not match the running server",
+      "Start Kea. If it is running, set `--control-socket` to its `socket-name`, let the feeder's user write to that socket, and restart the feeder"),
+  CONFIG_DATABASE(
+      Feeders.BOTH,
+      "With `config-databases`, the feeder can use Kea's control socket",
+      Impact.DETAILS,
+      "Subnets in the database are not checked, and get no links",
+      "Set `--control-socket`, let the feeder's user write to it, and restart the feeder"),
+  REMOVED_SUBNETS(
+      Feeders.BOTH,
+      "Kea's configuration has the subnets and relays that live leases use",
+      Impact.DETAILS,
+      "The links keep them until those leases end, so routers still get their routes",
+      "Correct the configuration and reload Kea, or wait. To remove them now, run `bindery link import-kea`"),
+  LINK_IMPORT(
+      Feeders.BOTH,
+      "The cluster accepts the links of all subnets",
+      Impact.DETAILS,
+      "Queries by link may not find the leases of these subnets",
+      "Correct the cause, or define the links with `bindery link put`"),
+  MISSED_GRANTS(
+      Feeders.BOTH,
+      "Updates arrive while Kea counts new grants. Needs the control socket",
+      Impact.UPDATES,
+      "New leases are missing",
+      "Check that the feeder reads this server's lease file, or is its HA peer, and read Kea's log"),
+  MEMFILE(
+      Feeders.CSV,
+      "Kea writes a lease file",
+      Impact.UPDATES,
+      "New leases are missing",
+      "Use `kea-ha`, or set `\"type\": \"memfile\", \"persist\": true` in `lease-database`"),
+  LEASE_FILE(
+      Feeders.CSV,
+      "The feeder reads the file that `lease-database` names",
+      Impact.UPDATES,
+      "New leases are missing",
+      "Restart the feeder with Kea's file, or without a file (in the service, without `KEA_LEASES`)"),
+  LEASE_COMMANDS(
+      Feeders.HA,
+      "Kea loads the `lease_cmds` hook",
+      Impact.LEASES,
+      "The feeder cannot read existing leases, or repair missed updates",
+      "Add `libdhcp_lease_cmds.so` to `hooks-libraries`"),
+  HA_HOOK(
+      Feeders.HA,
+      "Kea loads the `ha` hook",
+      Impact.UPDATES,
+      "Kea sends no lease updates",
+      "Add `libdhcp_ha.so` to `hooks-libraries`, with the feeder as a backup peer"),
+  BACKUP_PEER(
+      Feeders.HA,
+      "The feeder is a backup peer in every HA relationship",
+      Impact.UPDATES,
+      "Kea sends no lease updates",
+      "Add `{ \"name\": \"bindery\", \"url\": \"http://127.0.0.1:8765/\", \"role\": \"backup\" }` to `peers`, with the address of `--listen`"),
+  SEND_LEASE_UPDATES(
+      Feeders.HA,
+      "`send-lease-updates` is on",
+      Impact.UPDATES,
+      "New leases are missing until the next reconciliation",
+      "Set `\"send-lease-updates\": true`"),
+  HA_LISTENER(
+      Feeders.HA,
+      "Kea opens its HA listener, unless a control agent answers. Kea 2.2 has none by default",
+      Impact.LEASES,
+      "The feeder cannot read existing leases, or repair missed updates",
+      "Set `\"multi-threading\": { \"enable-multi-threading\": true }` in `Dhcp6`, and the same with `\"http-dedicated-listener\": true` next to `peers`"),
+  PAIR_URLS(
+      Feeders.HA,
+      "`--kea` lists every server of a pair or hub",
+      Impact.LEASES,
+      "Reconciliation removes the leases that only another server has",
+      "List the `url` of each server in `--kea` (`BINDERY_KEA`), and restart the feeder"),
+  HEARTBEAT_DELAY(
+      Feeders.HA,
+      "A pair exchanges heartbeats at least every 15 s",
+      Impact.DETAILS,
+      "The feeder assumes a partition, and reconciles repeatedly",
+      "Set `\"heartbeat-delay\": 10000`"),
+  SPLIT_POOLS(
+      Feeders.HA,
+      "With load balancing, each pool has a client class",
+      Impact.DETAILS,
+      "Both servers can grant one address, and answers have only the later client",
+      "Give each server its own pools, such as with `\"client-class\": \"HA_kea1\"`");
+
+  private static final int PROBLEM_LENGTH_MAX = 500;
+
+  private enum Feeders {
+    BOTH("both"),
+    CSV("`kea-csv`"),
+    HA("`kea-ha`");
+
+    final String text;
+
+    Feeders(String text) {
+      this.text = text;
+    }
+  }
+
+  /** Says what may be missing. Each value includes those before it. */
+  private enum Impact {
+    DETAILS,
+    LEASES,
+    UPDATES
+  }
+
+  private final Feeders feeders;
+  private final String condition;
+  private final Impact impact;
+  private final String effect;
+  private final String remedy;
+
+  KeaRequirement(Feeders feeders, String condition, Impact impact, String effect, String remedy) {
+    this.feeders = feeders;
+    this.condition = condition;
+    this.impact = impact;
+    this.effect = effect;
+    this.remedy = remedy;
+  }
+
+  /** Returns the name that operators see and accept. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the requirement with this label, or throws {@link IllegalArgumentException}. */
+  public static KeaRequirement parse(String label) {
+    List<String> labels = Arrays.stream(values()).map(KeaRequirement::label).toList();
+    int index = labels.indexOf(label.strip());
+    if (index < 0) {
+      throw new IllegalArgumentException(
+          "unknown check \"" + label + "\" (expected one of " + String.join(", ", labels) + ")");
+    }
+    return values()[index];
+  }
+
+  public boolean stopsUpdates() {
+    return impact == Impact.UPDATES;
+  }
+
+  /** Returns whether leases are lost until Kea loads a correction of its file. */
+  public boolean needsProofOfFix() {
+    return impact != Impact.DETAILS && (isFixedInKeasFile() || this == LEASE_FILE);
+  }
+
+  private boolean isFixedInKeasFile() {
+    return switch (this) {
+      case STORE_EXTENDED_INFO,
+          LEASE_CACHE,
+          CONFIG_SYNTAX,
+          MEMFILE,
+          LEASE_COMMANDS,
+          HA_HOOK,
+          BACKUP_PEER,
+          SEND_LEASE_UPDATES,
+          HA_LISTENER,
+          HEARTBEAT_DELAY,
+          SPLIT_POOLS ->
+          true;
+      case CONFIG_FILE,
+          CONFIG_SIZE,
+          CONTROL_SOCKET,
+          CONFIG_DATABASE,
+          REMOVED_SUBNETS,
+          LINK_IMPORT,
+          MISSED_GRANTS,
+          LEASE_FILE,
+          PAIR_URLS ->
+          false;
+    };
+  }
+
+  private String fullRemedy() {
+    return isFixedInKeasFile() ? remedy + ". Then restart or reload Kea" : remedy;
+  }
+
+  /** Builds the finding for a problem, whose text may quote Kea's configuration. */
+  public Finding violatedBy(String problem) {
+    String visible = VisibleText.of(problem);
+    String shown =
+        visible.length() > PROBLEM_LENGTH_MAX
+            ? visible.substring(0, PROBLEM_LENGTH_MAX) + "..."
+            : visible;
+    return Finding.newBuilder()
+        .setName(label())
+        .setMessage(shown + ". " + effect + ". " + fullRemedy().replace("`", ""))
+        .setHidesLeases(impact != Impact.DETAILS)
+        .setMissesUpdates(stopsUpdates())
+        .build();
+  }
+
+  public String toMarkdownRow() {
+    return "| `%s` | %s | %s. | %s. | %s. |"
+        .formatted(label(), feeders.text, condition, effect, fullRemedy());
+  }
+}

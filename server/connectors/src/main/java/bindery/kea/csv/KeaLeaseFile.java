@@ -1,0 +1,378 @@
+package bindery.kea.csv;
+
+import bindery.base.Plural;
+import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.Ignored;
+import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntry.Update;
+import bindery.feeder.FileIdentity;
+import bindery.feeder.FilePosition;
+import bindery.feeder.LineReader;
+import bindery.feeder.tail.FileSignature;
+import bindery.feeder.tail.IdentifiedFile;
+import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.syntax.KeaFormatException;
+import bindery.v1.Exchange;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rows of one Kea lease file through an open descriptor, so that renames do not affect
+ * it. Text after the last line feed is held back until the row is complete. Rows come in file
+ * order, except for the {@link SortedRows} at the start. Not thread-safe; the caller closes it.
+ */
+final class KeaLeaseFile implements Closeable {
+  private static final int CHUNK_BYTES = 64 << 10;
+
+  private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
+  private static final String HEADER_START = "address,duid,";
+
+  private final String name;
+  private final FileChannel channel;
+  private final FileIdentity identity;
+  private final long sizeAtOpen;
+  private final int sortBufferBytes;
+  private LineReader lines;
+  private boolean isScanned; // for sorted rows
+  private @Nullable SortedRows sorted; // null unless some of them are unread
+  private volatile long bytesRead;
+  private long startOffset; // offset at which reading started
+  private long verifiedSize;
+  private @Nullable LeaseFileColumns columns; // null until the header is read
+  private @Nullable FilePosition position; // null until all rows up to one are read
+
+  private @Nullable LastRowIndex lastRows; // null once the indexed rows are read
+  private long rowsBefore; // in earlier files
+  private long indexedLines;
+
+  private KeaLeaseFile(Path path, IdentifiedFile opened, int sortBufferBytes) throws IOException {
+    name = path.toString();
+    channel = opened.channel();
+    identity = opened.identity();
+    sizeAtOpen = channel.size();
+    this.sortBufferBytes = sortBufferBytes;
+    lines = new LineReader(Channels.newInputStream(channel));
+  }
+
+  static KeaLeaseFile open(Path path) throws IOException {
+    return open(path, SortedRows.BUFFER_BYTES_MAX);
+  }
+
+  static KeaLeaseFile open(Path path, int sortBufferBytes) throws IOException {
+    IdentifiedFile opened = IdentifiedFile.open(path);
+    try {
+      return new KeaLeaseFile(path, opened, sortBufferBytes);
+    } catch (IOException e) {
+      opened.channel().close();
+      throw e;
+    }
+  }
+
+  String name() {
+    return name;
+  }
+
+  FileIdentity identity() {
+    return identity;
+  }
+
+  long size() throws IOException {
+    return channel.size();
+  }
+
+  /** Returns the number of bytes read so far. Thread-safe. */
+  long bytesRead() {
+    return bytesRead;
+  }
+
+  /** Returns the size of the header and the rows returned so far. */
+  long offset() {
+    return sorted == null ? lines.offset() : sorted.end().offset() - sorted.unreadBytes();
+  }
+
+  /** Returns the position before which all rows have been returned, or empty if there is none. */
+  Optional<FilePosition> position() {
+    return Optional.ofNullable(position);
+  }
+
+  /**
+   * Reads the header unless it has been read already.
+   *
+   * @return false if there is no complete header yet; Kea creates the file before it writes the
+   *     header
+   * @throws KeaFormatException if this is not a DHCPv6 lease file
+   */
+  boolean readHeader() throws IOException, KeaFormatException {
+    if (columns != null) {
+      return true;
+    }
+    if (nextLine()) {
+      checkSignature();
+      columns = LeaseFileColumns.parseHeader(name + ":" + lines.lineNumber(), header());
+    } else if (lines.hasPartialLine()) {
+      checkSignature();
+      String part = header();
+      if (lines.isTooLong() || !(HEADER_START.startsWith(part) || part.startsWith(HEADER_START))) {
+        throw new KeaFormatException(name + ": no header line (expected address,duid,...)");
+      }
+    }
+    return columns != null;
+  }
+
+  private String header() {
+    String text = LeaseFileColumns.text(lines.bytes());
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
+  }
+
+  private void checkSignature() throws IOException, KeaFormatException {
+    ByteBuffer head = ByteBuffer.allocate(FileSignature.HEAD_BYTES);
+    int size = Math.max(0, channel.read(head, 0));
+    Optional<String> problem = FileSignature.problem(Arrays.copyOf(head.array(), size));
+    if (problem.isPresent()) {
+      throw new KeaFormatException(name + ": not a Kea lease file: " + problem.get());
+    }
+  }
+
+  /**
+   * Returns the next complete row, or null if there is none yet.
+   *
+   * @throws KeaFormatException if this is not a DHCPv6 lease file
+   */
+  @Nullable FeedEntry next() throws IOException, KeaFormatException {
+    if (!readHeader()) {
+      return null;
+    }
+    if (!isScanned) {
+      scanSortedRows();
+    }
+    FeedEntry entry = nextSortedRow();
+    if (entry == null && nextLine()) {
+      position = lines.position(identity);
+      LineRange line = LineRange.of(name, lines.lineNumber());
+      entry =
+          lines.isTooLong()
+              ? new Malformed(
+                  line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
+              : parseRow(lines.bytes(), line);
+    }
+    bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
+    return entry;
+  }
+
+  /**
+   * Adds the unread rows to the index, so that a row with a later one is not returned as current.
+   *
+   * @param before the number of lines in earlier files
+   * @return that number including this file
+   */
+  long addTo(LastRowIndex index, long before) throws IOException, KeaFormatException {
+    if (!readHeader()) {
+      return before;
+    }
+    if (!isScanned) {
+      scanSortedRows();
+    }
+    long offset = lines.offset();
+    long line = lines.lineNumber();
+    if (before == 0 && sorted != null) {
+      seek(sorted.end().offset(), sorted.end().line()); // these supersede no row
+    }
+    long size = channel.size();
+    while (lines.offset() < size && nextLine()) {
+      String address = addressOf(lines.bytes());
+      if (!address.isEmpty()) {
+        index.add(address, before + lines.lineNumber());
+      }
+    }
+    lastRows = index;
+    rowsBefore = before;
+    indexedLines = lines.lineNumber();
+    seek(offset, line);
+    return before + indexedLines;
+  }
+
+  private String addressOf(byte[] row) {
+    try {
+      return requireColumns().splitRequired(row).text("address");
+    } catch (MalformedLeaseException e) {
+      return ""; // reported when the row is read
+    }
+  }
+
+  private boolean isCurrent(LeaseRowCells row, long line) {
+    if (line > indexedLines) {
+      lastRows = null;
+    }
+    return lastRows == null || lastRows.isLast(row.text("address"), rowsBefore + line);
+  }
+
+  // Rows appended after the file was opened are left out. Otherwise offset() could reach the size
+  // at opening, which ends a resync, before all older rows have been returned.
+  private void scanSortedRows() throws IOException {
+    isScanned = true;
+    sorted =
+        new SortedRows.Scan(name, channel, identity, requireColumns())
+            .run(lines.offset(), lines.lineNumber(), sizeAtOpen, sortBufferBytes);
+    seek(lines.offset(), lines.lineNumber());
+  }
+
+  private @Nullable FeedEntry nextSortedRow() throws IOException {
+    while (sorted != null) {
+      SortedRows.Row row = sorted.next();
+      FeedEntry entry = isBlank(row.bytes) ? null : parseSortedRow(row, sorted);
+      if (sorted.unreadBytes() == 0) {
+        FilePosition end = sorted.end();
+        sorted = null;
+        position = end;
+        seek(end.offset(), end.line());
+      }
+      if (entry != null) {
+        return entry;
+      }
+    }
+    return null;
+  }
+
+  /** Parses a row, together with the next one if both come from the same exchange. */
+  private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows) throws IOException {
+    SortedRows.Row following = rows.peekSameClient(row);
+    Exchange joined = following == null ? null : join(row, following);
+    if (joined == null) {
+      return parseRow(row.bytes, LineRange.of(name, row.line));
+    }
+    var unused = rows.next();
+    return new Update(new LineRange(name, row.line, row.line, 2), joined);
+  }
+
+  private @Nullable Exchange join(SortedRows.Row first, SortedRows.Row second) {
+    try {
+      LeaseRowCells one = requireColumns().split(first.bytes);
+      LeaseRowCells other = requireColumns().split(second.bytes);
+      boolean isCurrent = isCurrent(one, first.line);
+      return isCurrent == isCurrent(other, second.line)
+          ? LeaseRowParser.of(one).toExchangeWith(LeaseRowParser.of(other), isCurrent)
+          : null;
+    } catch (MalformedLeaseException e) {
+      return null; // parsing the rows one by one reports the error with its line
+    }
+  }
+
+  // Skips blank lines, as Kea does.
+  private boolean nextLine() throws IOException {
+    boolean hasLine;
+    do {
+      hasLine = lines.nextComplete();
+    } while (hasLine && lines.lineBytes() <= 2 && isBlank(lines.bytes()));
+    return hasLine;
+  }
+
+  private static boolean isBlank(byte[] line) {
+    return LeaseFileColumns.lengthWithoutReturn(line) == 0;
+  }
+
+  /**
+   * Returns an entry for the text after the last line feed. Call it once the file has stopped
+   * growing.
+   */
+  Optional<FeedEntry> partialRow() {
+    return lines.hasPartialLine()
+        ? Optional.of(new Ignored(LineRange.of(name, lines.lineNumber() + 1), Ignored.UNFINISHED))
+        : Optional.empty();
+  }
+
+  private FeedEntry parseRow(byte[] row, LineRange line) {
+    return LeaseRowParser.toEntry(
+        requireColumns(), row, line, cells -> isCurrent(cells, line.first()));
+  }
+
+  private LeaseFileColumns requireColumns() {
+    if (columns == null) {
+      throw new IllegalStateException(name + ": a row was parsed before the header was read");
+    }
+    return columns;
+  }
+
+  /**
+   * Resumes after a row that was read earlier, possibly by another process.
+   *
+   * @return false if that row is not at the position
+   * @throws KeaFormatException if this is not a DHCPv6 lease file
+   */
+  boolean resumeFrom(FilePosition from) throws IOException, KeaFormatException {
+    if (!readHeader() || !hasRowAt(from)) {
+      return false;
+    }
+    isScanned = true;
+    seek(from.offset(), from.line());
+    position = from;
+    return true;
+  }
+
+  /** Returns the raw lines from the start of the file. Call it only before {@link #readHeader}. */
+  LineReader rewind() throws IOException {
+    seek(0, 0);
+    return lines;
+  }
+
+  private void seek(long offset, long linesBefore) throws IOException {
+    channel.position(offset);
+    startOffset = offset;
+    lines = new LineReader(Channels.newInputStream(channel), offset, linesBefore);
+  }
+
+  private boolean hasRowAt(FilePosition rowEnd) throws IOException {
+    CRC32 crc = new CRC32();
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    long readOffset = rowEnd.offset() - rowEnd.rowBytes();
+    while (readOffset < rowEnd.offset()) {
+      chunk.clear().limit((int) Math.min(CHUNK_BYTES, rowEnd.offset() - readOffset));
+      if (channel.read(chunk, readOffset) <= 0) {
+        return false;
+      }
+      readOffset += chunk.position();
+      crc.update(chunk.flip());
+    }
+    return (int) crc.getValue() == rowEnd.rowCrc();
+  }
+
+  /** Returns a message if the file was truncated or rewritten, or empty if it has only grown. */
+  Optional<String> detectModification() throws IOException {
+    long size = channel.size();
+    long consumed = sorted == null ? startOffset + lines.bytesRead() : sorted.end().offset();
+    if (size < consumed) {
+      return Optional.of(
+          name
+              + " was truncated to "
+              + Plural.of(size, "byte")
+              + " (expected at least the "
+              + consumed
+              + " already read)");
+    }
+    FilePosition last = position;
+    if (size != verifiedSize && last != null) {
+      if (!hasRowAt(last)) {
+        return Optional.of(
+            name
+                + ": line "
+                + last.line()
+                + " has changed since it was read (expected Kea to only append rows)");
+      }
+      verifiedSize = size;
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,50 @@
+package bindery.kea.csv;
+
+import bindery.feeder.FilePosition;
+import bindery.feeder.tail.GapException;
+import bindery.feeder.tail.LeaseJournal;
+import bindery.kea.syntax.KeaFormatException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Opens a Kea memfile lease file and its cleanup files for tailing. */
+public final class KeaLeaseJournal implements LeaseJournal {
+  private final Path file;
+  private final Duration pollInterval;
+
+  public KeaLeaseJournal(Path file, Duration pollInterval) {
+    this.file = file;
+    this.pollInterval = pollInterval;
+  }
+
+  @Override
+  public void check() throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + ": is a directory (expected a lease file)");
+    }
+    if (Files.exists(file)) {
+      Iterable<KeaLeaseFile> set = LeaseFileSet.open(file);
+      try {
+        for (KeaLeaseFile leaseFile : set) {
+          var unused = leaseFile.readHeader();
+        }
+      } catch (KeaFormatException e) {
+        throw new IOException(e.getMessage(), e);
+      } finally {
+        LeaseFileSet.close(set);
+      }
+    }
+  }
+
+  @Override
+  public Tail open() throws IOException {
+    return KeaLeaseTail.open(file, pollInterval, System::nanoTime);
+  }
+
+  @Override
+  public Tail resume(FilePosition position) throws IOException, GapException {
+    return KeaLeaseTail.resume(file, position, pollInterval, System::nanoTime);
+  }
+}

@@ -1,0 +1,5 @@
+/** Reads and follows Kea's lease files. */
+@NullMarked
+package bindery.kea.csv;
+
+import org.jspecify.annotations.NullMarked;

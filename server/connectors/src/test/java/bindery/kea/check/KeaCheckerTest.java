@@ -1,0 +1,286 @@
+package bindery.kea.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.Checkout;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.config.KeaRequirement;
+import bindery.v1.Finding;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Breaks each {@link KeaRequirement}, and tests setups that look wrong but are right. */
+final class KeaCheckerTest {
+  private static final String CONFIG =
+      """
+      { "Dhcp6": { "store-extended-info": true, "cache-max-age": 0,
+        "lease-database": { "type": "memfile" },
+        "client-classes": [ { "name": "modems" } ],
+        "hooks-libraries": [ { "library": "/hooks/libdhcp_lease_cmds.so" },
+          { "library": "libdhcp_ha.so", "parameters": { "high-availability": [ {
+            "this-server-name": "a", "mode": "load-balancing",
+            "peers": [ { "url": "http://127.0.0.1:8765/", "role": "backup" } ] } ] } } ],
+        "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64", "pd-pools": [ { "client-class": "HA_a" } ] } ],
+        "shared-networks": [ { "name": "n", "subnet6": [ { "id": 2, "subnet": "2001:db8:2::/64" } ] } ] } }
+      """;
+
+  private final Path directory;
+  private final Path config;
+  private final Path leases;
+  private final Map<String, String> environment;
+
+  KeaCheckerTest(@TempDir Path directory) throws IOException {
+    this.directory = directory;
+    config = Files.writeString(directory.resolve("kea.conf"), CONFIG);
+    leases = Files.createFile(directory.resolve("kea-leases6.csv"));
+    environment = Map.of("PATH", directory.toString(), "KEA_DHCP_DATA_DIR", directory.toString());
+    install("3.0.4");
+  }
+
+  private void install(String version) throws IOException {
+    Path program =
+        Files.writeString(directory.resolve("kea-dhcp6"), "#!/bin/sh\necho " + version + "\n");
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    Files.setLastModifiedTime(program, FileTime.fromMillis(version.hashCode()));
+  }
+
+  private void edit(String from, String to) throws IOException {
+    assertThat(CONFIG).contains(from);
+    Files.writeString(config, CONFIG.replace(from, to.replace("&", from)));
+  }
+
+  private KeaChecker checker(FeederChecks checks, KeaRequirement... accepted) {
+    return new KeaChecker(
+        new KeaConfigMonitor(
+            Optional.empty(), Optional.of(config), List.of(), environment, () -> 0),
+        checks,
+        Set.of(accepted),
+        Optional.of(directory.resolve(checks.getClass().getSimpleName())),
+        () -> 0);
+  }
+
+  private void reloadKea() throws IOException {
+    Files.writeString(directory.resolve("kea-dhcp6-serverid"), "00:01");
+  }
+
+  // Change times have a resolution of some milliseconds.
+  private void correctFile() throws IOException {
+    Object broken = Files.getAttribute(config, "unix:ctime");
+    await()
+        .until(
+            () ->
+                !Files.getAttribute(Files.writeString(config, CONFIG), "unix:ctime")
+                    .equals(broken));
+  }
+
+  private KeaChecker csv(Path file, KeaRequirement... accepted) {
+    return checker(new LeaseFileChecks(file, environment), accepted);
+  }
+
+  private KeaChecker ha(long updates, URI... urls) {
+    return checker(new HaPeerChecks(8_765, List.of(urls), () -> updates));
+  }
+
+  private static List<String> names(KeaChecker checker) throws InterruptedException {
+    return checker.check().stream().map(Finding::getName).toList();
+  }
+
+  // In the second column, & stands for the first.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "store-extended-info": true, | ''                                 | store-extended-info | all subnets
+          "id": 1,            | & "store-extended-info": false,             | store-extended-info | in 2001:db8:1::/64,
+          "name": "n",        | & "store-extended-info": false,             | store-extended-info | in 2001:db8:2::/64,
+          "cache-max-age": 0, | ''                                          | lease-cache         | all subnets.
+          "cache-max-age": 0  | "cache-threshold": .1                       | lease-cache         | all subnets.
+          "id": 2,            | & "cache-max-age": 60,                      | lease-cache         | in 2001:db8:2::/64.
+          "Dhcp6":            | Dhcp6                                       | config-syntax       | kea.conf:1
+          "Dhcp6": {          | & "config-control": { "config-databases": [ {} ] }, | config-database | --control-socket
+          memfile             | mysql                                       | memfile             | in mysql
+          "memfile"           | &, "persist": false                         | memfile             | only in memory
+          "memfile"           | &, "name": "other\\u001b.csv"               | lease-file          | other\\u001b.csv
+          lease_cmds          | stat_cmds                                   | lease-commands      | libdhcp_lease_cmds.so
+          libdhcp_ha          | libdhcp_hat                                 | ha-hook             | libdhcp_ha.so
+          8765                | 18765                                       | backup-peer         | port 8765
+          "backup"            | "standby"                                   | backup-peer         | port 8765
+          "mode"              | "send-lease-updates": false, &              | send-lease-updates  | server a
+          "mode"              | "multi-threading": { "http-dedicated-listener": false }, & | ha-listener | server a
+          "mode"              | "heartbeat-delay": 15001, &                 | heartbeat-delay     | 15001 ms
+          "client-class": "HA_a" | ''                                       | split-pools         | in 2001:db8:1::/64.
+          """)
+  void brokenSetting_isTheOnlyFindingUntilItIsRepaired(
+      String from, String to, String name, String text) throws Exception {
+    KeaChecker csv = csv(leases);
+    KeaChecker ha = ha(0);
+    edit(from, to);
+
+    List<Finding> findings =
+        Stream.concat(csv.check().stream(), ha.check().stream()).distinct().toList();
+    assertThat(findings).extracting(Finding::getName).containsExactly(name);
+    assertThat(findings.get(0).getMessage()).contains(text);
+
+    Files.writeString(config, CONFIG);
+    reloadKea();
+    assertThat(names(csv)).isEmpty();
+    assertThat(names(ha)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "cache-max-age": 0     | "cache-max-age": 60, "cache-threshold": 0.0
+          "id": 1,               | & "cache-threshold": 0.25,
+          "memfile"              | &, "name": "/in/a/container/kea-leases6.csv"
+          "client-class": "HA_a" | "client-classes": [ "HA_a" ]
+          """)
+  void rightSetting_hasNoFinding(String from, String to) throws Exception {
+    edit(from, to);
+
+    assertThat(names(csv(leases))).isEmpty();
+    assertThat(names(ha(0))).isEmpty();
+  }
+
+  @Test
+  void correctedFile_keepsTheFindingUntilKeaReloads_evenAcrossARestart() throws Exception {
+    reloadKea();
+    edit("\"store-extended-info\": true, \"cache-max-age\": 0,", "");
+    KeaChecker checker = csv(leases);
+    assertThat(names(checker)).containsExactly("store-extended-info", "lease-cache");
+
+    correctFile();
+    Files.writeString(leases, "an update does not show that the cache is off");
+    assertThat(names(checker)).containsExactly("lease-cache");
+    KeaChecker restarted = csv(leases);
+    assertThat(restarted.check())
+        .singleElement()
+        .extracting(Finding::getMessage)
+        .asString()
+        .contains("Kea's file is corrected", "restart or reload Kea");
+
+    reloadKea();
+    assertThat(names(restarted)).isEmpty();
+  }
+
+  @Test
+  void correctedPersist_missesUpdatesUntilKeaWritesItsFile() throws Exception {
+    edit("\"memfile\"", "&, \"persist\": false");
+    KeaChecker checker = csv(leases);
+    assertThat(names(checker)).containsExactly("memfile");
+
+    correctFile();
+    assertThat(checker.check()).singleElement().matches(Finding::getMissesUpdates);
+
+    Files.writeString(leases, "address,duid");
+    assertThat(names(checker)).isEmpty();
+    assertThat(names(csv(leases))).isEmpty();
+  }
+
+  @Test
+  void damagedStateFile_doesNotStopTheChecks() throws Exception {
+    Files.writeString(directory.resolve("LeaseFileChecks"), "memfile\n");
+    edit("\"cache-max-age\": 0,", "");
+
+    assertThat(names(csv(leases))).containsExactly("lease-cache");
+  }
+
+  @Test
+  void defaults_followAnUpgradeOfKea() throws Exception {
+    edit("\"cache-max-age\": 0,", "");
+    KeaChecker checker = ha(0);
+    install("2.2.0");
+    assertThat(names(checker)).containsExactly("ha-listener");
+    install("2.6.3");
+    assertThat(names(checker)).isEmpty();
+    install("3.0.4");
+    assertThat(names(checker)).containsExactly("lease-cache");
+    assertThat(names(csv(leases, KeaRequirement.LEASE_CACHE))).isEmpty();
+
+    Files.delete(config);
+    assertThat(names(checker)).containsExactly("lease-cache", "config-file");
+  }
+
+  @Test
+  void pairBehindControlAgentAndMappedPort_needsOnlyBothUrls() throws Exception {
+    install("2.2.0");
+    edit("8765", "18765");
+    try (ServerSocket agent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      URI url = URI.create("http://localhost:" + agent.getLocalPort() + "/");
+
+      assertThat(names(ha(1, url))).containsExactly("pair-urls");
+      assertThat(names(ha(1, url, url.resolve("partner")))).isEmpty();
+    }
+  }
+
+  @Test
+  void sameNameInAnotherDirectory_isAFindingOnlyIfItIsAbandoned() throws Exception {
+    Path other =
+        Files.createFile(
+            Files.createDirectory(directory.resolve("other")).resolve("kea-leases6.csv"));
+    Files.setLastModifiedTime(other, FileTime.fromMillis(1_000));
+    KeaChecker checker = csv(other);
+    assertThat(names(checker)).containsExactly("lease-file");
+
+    Files.setLastModifiedTime(other, FileTime.fromMillis(2_000));
+    assertThat(names(checker)).isEmpty();
+    assertThat(names(csv(Files.createSymbolicLink(directory.resolve("link"), leases)))).isEmpty();
+  }
+
+  @Test
+  void grants_areMissedOnlyIfNothingArrivesInTime() {
+    MissedGrantDetector detector = new MissedGrantDetector();
+    long step = MissedGrantDetector.DELAY_MAX.toNanos();
+    assertThat(detector.update("a", OptionalLong.of(9), 0)).isFalse();
+    assertThat(detector.update("a", OptionalLong.of(0), step)).isFalse(); // Kea has restarted
+    assertThat(detector.update("a", OptionalLong.of(1), 2 * step)).isFalse();
+    assertThat(detector.update("a", OptionalLong.of(2), 3 * step - 1)).isFalse();
+    assertThat(detector.update("a", OptionalLong.empty(), 3 * step)).isTrue();
+    assertThat(detector.update("b", OptionalLong.of(3), 4 * step)).isFalse();
+    assertThat(detector.update("b", OptionalLong.of(3), 9 * step)).isFalse();
+  }
+
+  @Test
+  void manual_listsTheRequirements() throws IOException {
+    Path file = Checkout.file("docs", "kea-reference.md");
+    String page = Files.readString(file);
+    String header = "| check | feeder | requirement | otherwise | remedy |";
+    int begin = page.indexOf(header);
+    String rows =
+        Arrays.stream(KeaRequirement.values())
+            .map(KeaRequirement::toMarkdownRow)
+            .collect(Collectors.joining("\n"));
+    String expected =
+        page.substring(0, begin)
+            + header
+            + "\n|---|---|---|---|---|\n"
+            + rows
+            + page.substring(page.indexOf("\n\n", begin));
+    if (Boolean.getBoolean("pages.write")) {
+      Files.writeString(file, expected);
+    }
+
+    assertThat(file).as("regenerate the table with -Dpages.write=true").hasContent(expected);
+  }
+}

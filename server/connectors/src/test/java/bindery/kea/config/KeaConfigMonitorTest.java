@@ -1,0 +1,241 @@
+package bindery.kea.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.kea.check.KeaChecker;
+import bindery.kea.check.LeaseFileChecks;
+import bindery.v1.Exchange;
+import bindery.v1.Finding;
+import bindery.v1.Item;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which configuration a feeder uses and how often it asks Kea, with a fake clock. */
+final class KeaConfigMonitorTest {
+  private static final String RIGHT = "'store-extended-info': true, 'cache-max-age': 0";
+  private static final String CHANGEABLE =
+      RIGHT + ", 'hooks-libraries': [{'library': 'libdhcp_subnet_cmds.so'}]";
+  private static final String LARGE =
+      CHANGEABLE + ", 'reservations': [" + "{'duid': '01:02:03'},".repeat(30_000) + "{}]";
+
+  private final Path directory;
+  private final Path file;
+  private final FakeKeaControlSocket kea;
+  private final KeaConfigMonitor monitor;
+  private final KeaChecker checker;
+  private long nanos;
+
+  KeaConfigMonitorTest(@TempDir Path directory) throws IOException {
+    this.directory = directory;
+    file = directory.resolve("kea.conf");
+    writeFile(RIGHT);
+    kea = new FakeKeaControlSocket(directory.resolve("socket"), "");
+    setStatus(100, "a");
+    serve(RIGHT);
+    monitor = monitor(Optional.empty());
+    checker = checker(monitor);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    kea.close();
+  }
+
+  private KeaConfigMonitor monitor(Optional<Path> socket) {
+    return new KeaConfigMonitor(
+        socket,
+        Optional.of(file),
+        List.of(),
+        Map.of("KEA_CONTROL_SOCKET_DIR", directory.toString()),
+        () -> nanos);
+  }
+
+  private KeaChecker checker(KeaConfigMonitor source) {
+    return new KeaChecker(
+        source,
+        new LeaseFileChecks(
+            directory.resolve("kea-leases6.csv"),
+            Map.of("KEA_DHCP_DATA_DIR", directory.toString())),
+        Set.of(),
+        Optional.empty(),
+        () -> nanos);
+  }
+
+  private static String json(String text) {
+    return text.replace('\'', '"');
+  }
+
+  private void writeFile(String settings) throws IOException {
+    Files.writeString(
+        file,
+        json(
+            "{'Dhcp6': {'control-sockets': [{'socket-type': 'http'}, {'socket-type': 'unix', 'socket-name': 'socket'}], "
+                + settings
+                + "}}"));
+  }
+
+  private void serve(String settings) {
+    kea.setConfigResponse(
+        json("{'arguments': {'Dhcp6': {" + settings + "}, 'hash': 'a'}, 'result': 0}"));
+  }
+
+  private void setStatus(int secondsSinceReload, String hash) {
+    kea.setResponse(
+        json(
+            "{'result': 0, 'arguments': {'uptime': 100, 'reload': %s, 'hash': '%s'}}"
+                .formatted(secondsSinceReload, hash)));
+  }
+
+  /** Checks every 3 s like a feeder, and returns the last findings. */
+  private List<String> runFor(int seconds) throws InterruptedException {
+    for (int elapsed = 0; elapsed < seconds; elapsed += 3) {
+      var unused = checker.check();
+      nanos += Duration.ofSeconds(3).toNanos();
+    }
+    return checker.check().stream().map(Finding::getName).toList();
+  }
+
+  private long fetchCount() {
+    return kea.commands.stream().filter(command -> command.contains("config-get")).count();
+  }
+
+  private void grant(long subnetId, Instant time) {
+    monitor.onItem(
+        Item.newBuilder()
+            .setExchange(Exchange.newBuilder().setSubnetId(subnetId).setCltt(time.getEpochSecond()))
+            .build());
+  }
+
+  @Test
+  void socketInTheFile_showsTheRunningServerUntilItReloads() throws Exception {
+    serve(RIGHT + ", 'lease-database': {'persist': false}");
+    assertThat(runFor(0)).containsExactly("memfile");
+    writeFile(RIGHT + ", 'lease-database': {'persist': true}");
+    assertThat(runFor(120)).containsExactly("memfile");
+
+    serve(RIGHT);
+    setStatus(1, "a");
+    assertThat(runFor(21)).isEmpty();
+    assertThat(fetchCount()).isEqualTo(2);
+  }
+
+  @Test
+  void largeConfiguration_isFetchedAgainOnlyForANewLeaseInAnUnknownSubnet() throws Exception {
+    serve(LARGE + ", 'subnet6': [{'id': 1, 'subnet': '2001:db8::/64'}]");
+    assertThat(runFor(0)).isEmpty();
+    grant(1, Instant.now());
+    grant(2, Instant.now().minusSeconds(3_600));
+    assertThat(runFor(600)).isEmpty();
+    assertThat(fetchCount()).isOne();
+    assertThat(kea.commands).hasSizeLessThan(90).noneMatch(command -> command.contains("hash"));
+
+    for (int i = 0; i < 3; i++) {
+      grant(2, Instant.now());
+      assertThat(runFor(30)).isEmpty();
+      assertThat(fetchCount()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void smallConfiguration_isFetchedAgainWhenItsHashChanges() throws Exception {
+    serve(CHANGEABLE);
+    assertThat(runFor(120)).isEmpty();
+    assertThat(fetchCount()).isOne();
+
+    serve(CHANGEABLE.replace("true", "false"));
+    setStatus(100, "b");
+    assertThat(runFor(30)).containsExactly("store-extended-info");
+  }
+
+  @Test
+  void failingFetch_backsOffAndUsesTheFile() throws Exception {
+    writeFile("'cache-max-age': 0");
+    kea.setConfigResponse(json("{'arguments': {'Dhcp6': {'subnet6': ["));
+
+    assertThat(runFor(600)).containsExactly("store-extended-info", "control-socket");
+    assertThat(fetchCount()).isEqualTo(7);
+
+    serve(RIGHT);
+    assertThat(runFor(120)).isEmpty();
+  }
+
+  @Test
+  void stoppedKea_keepsItsConfigurationUntilTheFileChanges() throws Exception {
+    serve("'cache-max-age': 0");
+    assertThat(runFor(0)).containsExactly("store-extended-info");
+    kea.close();
+    assertThat(runFor(60)).containsExactly("store-extended-info");
+
+    writeFile(CHANGEABLE);
+    assertThat(runFor(0)).isEmpty();
+  }
+
+  @Test
+  void wrongGivenSocket_isAFindingAfterTheTimeOfARestart() throws Exception {
+    KeaChecker wrong = checker(monitor(Optional.of(directory.resolve("wrong"))));
+    assertThat(wrong.check()).isEmpty();
+
+    nanos += Duration.ofSeconds(30).toNanos();
+    assertThat(wrong.check())
+        .singleElement()
+        .extracting(Finding::getMessage)
+        .asString()
+        .startsWith(directory + "/wrong: ");
+  }
+
+  @Test
+  void syntaxError_isAFindingEvenIfTheServerIsRight() throws Exception {
+    assertThat(runFor(0)).isEmpty();
+    writeFile("/* ");
+
+    assertThat(runFor(60)).containsExactly("config-syntax");
+  }
+
+  @Test
+  void waitBackupAck_countsBeforeKeaLoadsIt() throws Exception {
+    String hook =
+        "'hooks-libraries': [{'parameters': {'high-availability': [{'wait-backup-ack': false}]}}]";
+    serve(hook);
+    assertThat(monitor.poll().backupAck()).isEqualTo(BackupAck.NOT_AWAITED);
+
+    writeFile(hook.replace("false", "true"));
+    assertThat(monitor.poll().backupAck()).isEqualTo(BackupAck.AWAITED);
+  }
+
+  @Test
+  void networkName_fromTheServer_isDecodedAsUtf8() throws Exception {
+    serve(
+        "'shared-networks': [{'name': 'S\\u00c3\\u00bcd', 'subnet6': [{'subnet': '2001:db8::/64'}]}]");
+
+    assertThat(KeaConfigReader.read(monitor.poll().config().orElseThrow(), "kea").links())
+        .extracting(KeaLink::name)
+        .containsExactly("S\u00fcd");
+  }
+
+  @Test
+  void subnetsBeyondTheLimit_areAFindingAndTheRestIsRead() throws Exception {
+    writeFile(
+        "'subnet6': [{'subnet': '2001:db8:1::/64'}, {'subnet': '2001:db8:2::/64'}], " + RIGHT);
+    assertThat(KeaConfigParser.parseFile(file, path -> {}, 2).isTruncated()).isFalse();
+
+    KeaConfig config = KeaConfigParser.parseFile(file, path -> {}, 1);
+    Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
+    new KeaSettings(config, "3.0.4").check(problems);
+
+    assertThat(problems).containsOnlyKeys(KeaRequirement.CONFIG_SIZE);
+    KeaConfigLinks links = KeaConfigReader.read(config, "kea");
+    assertThat(links.links()).hasSize(1);
+    assertThat(links.problems()).singleElement().asString().contains("too large");
+  }
+}

@@ -1,0 +1,55 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.util.List;
+
+/**
+ * Describes one network interface of this host.
+ *
+ * @param index the kernel's interface index
+ * @param isUp whether it is administratively up; its routes survive a loss of carrier
+ * @param table the routing table of its VRF, else the main table
+ * @param addresses its IPv6 addresses, except link-local ones
+ * @param parent the interface whose link a macvlan or ipvlan shares; otherwise empty
+ */
+public record HostInterface(
+    String name,
+    int index,
+    Kind kind,
+    boolean isUp,
+    long table,
+    List<Address> addresses,
+    String parent) {
+  public enum Kind {
+    /** The loopback interface or a VRF device: it has addresses, but no clients. */
+    LOOPBACK,
+    /** A dummy interface, which lends its addresses to the ports. */
+    DUMMY,
+    /** A member of a bridge or bond, which does the routing for it. */
+    MEMBER,
+    /** A PPP session. The next session may get the same name. */
+    PPP,
+    PORT
+  }
+
+  public record Address(Ipv6Address address, int length) {
+    Ipv6Prefix network() {
+      return new Ipv6Prefix(address.masked(length), length);
+    }
+  }
+
+  public HostInterface {
+    addresses = List.copyOf(addresses);
+  }
+
+  /** Returns whether routes to clients can use this interface now. */
+  public boolean canRoute() {
+    return isUp && (kind == Kind.PORT || kind == Kind.PPP);
+  }
+
+  /** Returns whether the address is in one of this interface's networks. */
+  public boolean isOnLink(Ipv6Address address) {
+    return addresses.stream().anyMatch(own -> own.network().contains(address));
+  }
+}

@@ -1,0 +1,168 @@
+package bindery.routes.kernel;
+
+import bindery.base.PrefixTable;
+import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds an immutable snapshot of this host's network interfaces, and finds the interface for a
+ * name, an index or a link-address.
+ */
+public final class InterfaceSnapshot {
+  private final List<HostInterface> devices;
+  private final Map<String, HostInterface> byName = new HashMap<>();
+  private final Map<Integer, HostInterface> byIndex = new HashMap<>();
+  private final Map<Ipv6Address, List<HostInterface>> owners = new HashMap<>();
+  private final PrefixTable<HostInterface> networks = new PrefixTable<>();
+  private final Set<Ipv6Address> shared = new HashSet<>();
+  private final Map<Integer, Long> createdAfter = new HashMap<>();
+
+  public InterfaceSnapshot(List<HostInterface> devices) {
+    this.devices = List.copyOf(devices);
+    for (HostInterface device : devices) {
+      byName.put(device.name(), device);
+      byIndex.put(device.index(), device);
+      for (HostInterface.Address address : device.addresses()) {
+        List<HostInterface> others =
+            owners.computeIfAbsent(address.address(), key -> new ArrayList<>(1));
+        if (device.canRoute()) {
+          others.add(device);
+          networks.add(address.network(), device);
+        }
+        if (others.size() > 1) {
+          shared.add(address.address());
+        }
+      }
+    }
+  }
+
+  /**
+   * Creates the snapshot that follows another.
+   *
+   * @param second when the previous snapshot was last known to be current
+   */
+  public InterfaceSnapshot(List<HostInterface> devices, InterfaceSnapshot previous, long second) {
+    this(devices);
+    previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
+    for (HostInterface device : devices) {
+      createdAfter.put(
+          device.index(),
+          previous.byIndex.containsKey(device.index()) ? previous.createdAfter(device) : second);
+    }
+  }
+
+  List<HostInterface> devices() {
+    return devices;
+  }
+
+  public boolean hasAddress(Ipv6Address address) {
+    return owners.containsKey(address);
+  }
+
+  public boolean hasAddressIn(Ipv6Prefix network) {
+    return owners.keySet().stream().anyMatch(network::contains);
+  }
+
+  /** Returns whether several interfaces have this address, or had it in an earlier snapshot. */
+  public boolean isShared(Ipv6Address address) {
+    return shared.contains(address);
+  }
+
+  /** Returns a time at which the interface did not exist yet; {@code Long.MIN_VALUE} if unknown. */
+  public long createdAfter(HostInterface device) {
+    return createdAfter.getOrDefault(device.index(), Long.MIN_VALUE);
+  }
+
+  /**
+   * Returns the interfaces that have this address, else those on the smallest network with it. If
+   * they all share one link, as a port and its macvlans do, returns only the port.
+   */
+  public List<HostInterface> onLink(Ipv6Address address) {
+    List<HostInterface> own = owners.get(address);
+    List<HostInterface> found =
+        own == null ? networks.longestMatch(address).values().stream().distinct().toList() : own;
+    if (found.size() < 2) {
+      return found;
+    }
+    HostInterface port = portOf(found.get(0));
+    return found.stream().allMatch(device -> portOf(device).index() == port.index())
+        ? List.of(port)
+        : found;
+  }
+
+  /** Returns the parent of a macvlan or ipvlan, and any other interface itself. */
+  public HostInterface portOf(HostInterface device) {
+    return findByName(device.parent())
+        .filter(parent -> parent.canRoute() && parent.table() == device.table())
+        .orElse(device);
+  }
+
+  /** Returns the smallest connected network that contains the address. */
+  public Optional<Ipv6Prefix> network(Ipv6Address address) {
+    int length = networks.longestMatch(address).length();
+    return length < 0
+        ? Optional.empty()
+        : Optional.of(new Ipv6Prefix(address.masked(length), length));
+  }
+
+  public Optional<HostInterface> findByName(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** Returns the routing table of an interface; the main table if there is no such interface. */
+  public long table(String name) {
+    return findByName(name).map(HostInterface::table).orElse(Route.MAIN_TABLE);
+  }
+
+  /** Returns the interface whose name or else whose index is this Interface-ID. */
+  public Optional<HostInterface> findById(@Nullable Bytes interfaceId) {
+    return interfaceId == null
+        ? Optional.empty()
+        : findByNameId(interfaceId).or(() -> findByIndexId(interfaceId));
+  }
+
+  /** Returns the interface whose name is this Interface-ID. */
+  public Optional<HostInterface> findByNameId(Bytes interfaceId) {
+    return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
+  }
+
+  /**
+   * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
+   * it.
+   */
+  private Optional<HostInterface> findByIndexId(Bytes interfaceId) {
+    if (interfaceId.size() != Integer.BYTES) {
+      return Optional.empty();
+    }
+    int index = ByteBuffer.wrap(interfaceId.toArray()).order(ByteOrder.nativeOrder()).getInt();
+    return Optional.ofNullable(byIndex.get(index));
+  }
+
+  /**
+   * Returns one address of each connected network, by which its link can be queried.
+   *
+   * @param only restricts the result to this interface; empty for all interfaces
+   */
+  public List<Ipv6Address> links(Optional<String> only) {
+    Set<Ipv6Prefix> seen = new HashSet<>();
+    return devices.stream()
+        .filter(device -> device.isUp() && device.kind() != HostInterface.Kind.LOOPBACK)
+        .filter(device -> only.map(device.name()::equals).orElse(true))
+        .flatMap(device -> device.addresses().stream())
+        .filter(address -> seen.add(address.network()))
+        .map(HostInterface.Address::address)
+        .toList();
+  }
+}

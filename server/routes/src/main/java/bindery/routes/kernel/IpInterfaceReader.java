@@ -1,0 +1,150 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Address;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Reads network interfaces from {@code ip}. Java's own API knows neither VRFs nor PPP. */
+public final class IpInterfaceReader {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  // Printable ASCII, without the characters that ip -batch takes for comments and quoting.
+  private static final Pattern USABLE_NAME = Pattern.compile("[!-~&&[^#\"'\\\\]]+");
+
+  private IpInterfaceReader() {}
+
+  public static List<HostInterface> read(IpCommand ip) throws IOException {
+    List<Link> links = new ArrayList<>();
+    ip.list("interfaces", in -> parse(in, links), "-j", "-d", "address", "show");
+    Map<String, Long> vrfs = new HashMap<>();
+    links.stream()
+        .filter(link -> link.kind.equals("vrf"))
+        .forEach(link -> vrfs.put(link.name, link.table));
+    return links.stream()
+        .filter(link -> USABLE_NAME.matcher(link.name).matches())
+        .map(link -> link.device(vrfs))
+        .toList();
+  }
+
+  private static void parse(InputStream in, List<Link> links) throws IOException {
+    try (JsonParser json = JSON.createParser(in)) {
+      if (json.nextToken() != JsonToken.START_ARRAY) {
+        throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
+      }
+      while (json.nextToken() == JsonToken.START_OBJECT) {
+        Link link = new Link();
+        link.read(json);
+        links.add(link);
+      }
+    }
+  }
+
+  private static final class Link {
+    private final List<HostInterface.Address> addresses = new ArrayList<>();
+    private String name = "";
+    private String master = "";
+    private String type = "";
+    private String kind = "";
+    private String masterKind = "";
+    private String lower = "";
+    private int index;
+    private long table;
+    private boolean isUp;
+
+    void read(JsonParser json) throws IOException {
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String field = json.currentName();
+        json.nextToken();
+        switch (field) {
+          case "ifindex" -> index = json.getValueAsInt();
+          case "ifname" -> name = json.getText();
+          case "master" -> master = json.getText();
+          case "link_type" -> type = json.getText();
+          case "link" -> lower = json.getText();
+          case "linkinfo" -> readDetails(json);
+          case "flags" -> {
+            while (json.nextToken() == JsonToken.VALUE_STRING) {
+              isUp |= json.getText().equals("UP");
+            }
+          }
+          case "addr_info" -> {
+            while (json.nextToken() == JsonToken.START_OBJECT) {
+              readAddress(json);
+            }
+          }
+          default -> json.skipChildren();
+        }
+      }
+    }
+
+    private void readDetails(JsonParser json) throws IOException {
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String field = json.currentName();
+        json.nextToken();
+        switch (field) {
+          case "info_kind" -> kind = json.getText();
+          case "info_slave_kind" -> masterKind = json.getText();
+          case "table" -> table = json.getValueAsLong();
+          case "info_data" -> readDetails(json);
+          default -> json.skipChildren();
+        }
+      }
+    }
+
+    private void readAddress(JsonParser json) throws IOException {
+      Map<String, String> fields = new HashMap<>();
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String field = json.currentName();
+        json.nextToken();
+        fields.put(field, json.getText());
+        json.skipChildren();
+      }
+      if (!"inet6".equals(fields.get("family"))) {
+        return;
+      }
+      try {
+        Ipv6Address address = Ipv6Address.parse(fields.getOrDefault("local", ""));
+        if (!RouteRules.isLinkLocal(address)) {
+          addresses.add(
+              new HostInterface.Address(
+                  address, Integer.parseInt(fields.getOrDefault("prefixlen", ""))));
+        }
+      } catch (IllegalArgumentException e) {
+        throw new IOException(
+            "cannot parse an address of interface " + name + ": " + e.getMessage(), e);
+      }
+    }
+
+    HostInterface device(Map<String, Long> vrfs) {
+      return new HostInterface(
+          name,
+          index,
+          hostKind(),
+          isUp,
+          vrfs.getOrDefault(kind.equals("vrf") ? name : master, Route.MAIN_TABLE),
+          addresses,
+          kind.equals("macvlan") || kind.equals("ipvlan") ? lower : "");
+    }
+
+    private HostInterface.Kind hostKind() {
+      if (kind.equals("vrf") || type.equals("loopback")) {
+        return HostInterface.Kind.LOOPBACK;
+      }
+      if (kind.equals("dummy")) {
+        return HostInterface.Kind.DUMMY;
+      }
+      if (addresses.isEmpty() && (masterKind.equals("bridge") || masterKind.equals("bond"))) {
+        return HostInterface.Kind.MEMBER;
+      }
+      return type.equals("ppp") ? HostInterface.Kind.PPP : HostInterface.Kind.PORT;
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Prefix;
+import bindery.model.LineLimit;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes the kernel's routes through the {@code ip} command. One process reads all
+ * routes; one process applies up to {@value #LINES_MAX} changes.
+ *
+ * <p>Java cannot use netlink without native code, and every Linux relay has iproute2. The process
+ * starts while the answer is still arriving. In return, a single change takes a few milliseconds,
+ * and detecting foreign changes requires parsing all routes as JSON.
+ */
+public final class IpRoutes implements KernelRoutes {
+  static final int LINES_MAX = 50_000;
+
+  private static final int CHUNK = 1_024;
+  private static final Logger LOG = LoggerFactory.getLogger(IpRoutes.class);
+  private static final Path STATISTICS = Path.of("/proc/net/rt6_stats");
+  private static final int ROUTE_COUNT_FIELD =
+      3; // index of the route count; all fields are hexadecimal
+  // the error for removing an absent route
+  private static final String NO_SUCH_ROUTE = "No such process";
+  private static final String FORBIDDEN = "Operation not permitted";
+
+  private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
+  private final IpCommand ip;
+  private final int protocol;
+
+  public IpRoutes(IpCommand ip, int protocol) {
+    this.ip = ip;
+    this.protocol = protocol;
+  }
+
+  @Override
+  public void read(Consumer<KernelRoute> receiver) throws IOException {
+    ip.list(
+        "routes",
+        in -> IpRouteParser.read(in, receiver, this::logSkipped),
+        "-N",
+        "-j",
+        "-6",
+        "route",
+        "show",
+        "table",
+        "all");
+  }
+
+  private void logSkipped(String reason) {
+    if (warningLimit.admits()) {
+      LOG.warn(
+          "event=route_unreadable skipping a kernel route that cannot be parsed: {};"
+              + " please report this as a bug, with the output of ip -V and ip -j -6 route"
+              + " show table all",
+          reason);
+    }
+  }
+
+  @Override
+  public List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException {
+    List<RouteChange> changes = next.apply(CHUNK);
+    if (changes.isEmpty()) {
+      return List.of();
+    }
+    Process process = ip.start("-6", "-force", "-batch", "-");
+    CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
+    List<Ipv6Prefix> submitted = new ArrayList<>();
+    BitSet removed = new BitSet();
+    IOException failure = null;
+    try (Writer lines = process.outputWriter(StandardCharsets.US_ASCII)) {
+      while (!changes.isEmpty()) {
+        for (RouteChange change : changes) {
+          removed.set(submitted.size(), change.kind() == RouteChange.Kind.REMOVE);
+          submitted.add(change.route().prefix());
+          lines.write(change.toBatchLine(protocol));
+          lines.write('\n');
+        }
+        changes = next.apply(Math.min(CHUNK, LINES_MAX - submitted.size()));
+      }
+    } catch (IOException e) {
+      failure = e;
+    }
+    IpBatchErrors errorOutput = IpCommand.awaitExit(process, errors);
+    if (failure != null || (process.exitValue() != 0 && errorOutput.reasons().isEmpty())) {
+      throw new IOException(
+          "the ip command could not change routes: " + errorOutput.trailingMessage(), failure);
+    }
+    return refusals(errorOutput, submitted, removed);
+  }
+
+  private static List<Refusal> refusals(
+      IpBatchErrors errors, List<Ipv6Prefix> submitted, BitSet removed) throws IOException {
+    List<Refusal> refusals = new ArrayList<>();
+    errors
+        .reasons()
+        .forEach(
+            (line, reason) -> {
+              if (line <= submitted.size()
+                  && !(removed.get(line - 1) && reason.equals(NO_SUCH_ROUTE))) {
+                refusals.add(new Refusal(submitted.get(line - 1), reason));
+              }
+            });
+    if (refusals.stream().anyMatch(refusal -> refusal.reason().equals(FORBIDDEN))) {
+      throw new RoutesForbiddenException();
+    }
+    return refusals;
+  }
+
+  @Override
+  public long count() throws IOException {
+    try {
+      return Long.parseLong(
+          Files.readString(STATISTICS).strip().split(" ", -1)[ROUTE_COUNT_FIELD], 16);
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      throw new IOException("cannot parse the route count in " + STATISTICS, e);
+    }
+  }
+}

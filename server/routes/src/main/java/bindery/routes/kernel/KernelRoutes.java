@@ -1,0 +1,27 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Prefix;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/** Reads and changes the kernel's IPv6 routes in all routing tables. Not thread-safe. */
+public interface KernelRoutes {
+  record Refusal(Ipv6Prefix prefix, String reason) {}
+
+  /** Reads all routes, including foreign ones. A failure may come after some were received. */
+  void read(Consumer<KernelRoute> receiver) throws IOException;
+
+  /**
+   * Applies changes in order.
+   *
+   * @param next supplies at most the given number of changes; an empty list after the last
+   * @return the refused changes, except removals of absent routes
+   * @throws IOException if the result of the changes is unknown
+   */
+  List<Refusal> change(IntFunction<List<RouteChange>> next) throws IOException;
+
+  /** Counts the routes, to detect changes cheaply; throws if the system has no such count. */
+  long count() throws IOException;
+}

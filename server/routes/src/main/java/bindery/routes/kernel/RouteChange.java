@@ -1,0 +1,47 @@
+package bindery.routes.kernel;
+
+/**
+ * Describes the addition, replacement or removal of one kernel route.
+ *
+ * @param expires seconds until the route expires; {@link KernelRoute#NEVER} if it is permanent;
+ *     ignored for a removal
+ */
+public record RouteChange(Kind kind, Route route, long expires) {
+  /**
+   * The metric of this program's routes. Manual routes default to 1024, so they take precedence.
+   * The kernel distinguishes routes to one prefix by metric, so a manual route is never replaced.
+   */
+  public static final int METRIC = 2_048;
+
+  public enum Kind {
+    ADD("add"),
+    /** Changes the next hop, interface or expiry of an existing route. */
+    REPLACE("replace"),
+    REMOVE("del");
+
+    private final String keyword;
+
+    Kind(String keyword) {
+      this.keyword = keyword;
+    }
+  }
+
+  /**
+   * Returns a line for {@code ip -6 -batch}: {@code route add 3fff:0:100::/56 via fe80::1 dev eth1
+   * proto 154 metric 2048 expires 7265}.
+   *
+   * @param protocol the routing protocol number of this program's routes; other routes are never
+   *     removed
+   */
+  public String toBatchLine(int protocol) {
+    return "route "
+        + kind.keyword
+        + " "
+        + (kind == Kind.REMOVE ? route.prefix() + route.tableArgument() : route.toString())
+        + " proto "
+        + protocol
+        + " metric "
+        + METRIC
+        + (kind == Kind.REMOVE || expires == KernelRoute.NEVER ? "" : " expires " + expires);
+  }
+}
