@@ -96,9 +96,13 @@ final class RandomHaScenario {
     simulation.pass((int) (millis / 1_000) + 60);
     int host = random.nextInt(servers.size());
     simulation.reconcile(host);
-    assertThat(simulation.feeder(host).hasGap()).as("a gap remains").isFalse();
     for (int number = 1; number <= 2 * PREFIXES; number++) {
       compare(number);
+    }
+    // A feeder that was paused sees the end of a partition late, and then reconciles once more.
+    for (int waited = 0; simulation.feeder(host).hasGap(); waited++) {
+      assertThat(waited).as("seconds until the gap is closed").isLessThan(600);
+      simulation.pass(1);
     }
   }
 

@@ -98,7 +98,7 @@ public final class FeedJsonCommand extends BaseCommand {
       throw new IOException(file + ": is a directory (expected a file of JSON lines)");
     }
     if (Files.exists(path) && !Files.isRegularFile(path)) {
-      // A pipe cannot be read twice, and only this stream can tell whether it has input.
+      // A pipe cannot be read twice, and only this stream reports whether it has input.
       return new JsonUpdateReader(file, new LineReader(new FileInputStream(file)), 0);
     }
     try (InputStream in = Files.newInputStream(path)) {

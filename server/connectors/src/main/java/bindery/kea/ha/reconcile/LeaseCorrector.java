@@ -222,8 +222,9 @@ public final class LeaseCorrector {
   }
 
   /**
-   * Returns the grant to send. If the servers have different grants of one second, Kea cannot tell
-   * which is later, so the stored client stays. Returns empty if both grants are that client's.
+   * Returns the grant to send. If the servers have different grants of one second, Kea does not
+   * record which is later, so the stored client stays. Returns empty if both grants are that
+   * client's.
    */
   private static Optional<Exchange> breakTie(KeaLease held, LeaseVersions versions, Conflict stored)
       throws MalformedLeaseException {

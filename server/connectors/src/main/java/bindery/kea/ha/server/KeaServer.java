@@ -33,7 +33,7 @@ public interface KeaServer {
   /**
    * Returns the lease with the key's address; empty only if Kea certainly has none.
    *
-   * @throws LookupUnsupportedException if only reading all pages can tell
+   * @throws LookupUnsupportedException if only reading all pages can show that
    */
   Optional<JsonNode> fetchLease(LeaseKey key) throws IOException, InterruptedException;
 
