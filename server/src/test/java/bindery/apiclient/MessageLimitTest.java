@@ -1,6 +1,7 @@
 package bindery.apiclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import bindery.apiclient.ApiException.Kind;
@@ -54,6 +55,9 @@ final class MessageLimitTest {
             .start();
     try (ServerList servers =
         new ServerList(List.of(new HostPort("127.0.0.1", server.getPort())))) {
+      // A cold JVM can need longer than the timeout below for its first connection.
+      AdminClient admin = new AdminClient(servers, Duration.ofMinutes(1));
+      assertThatThrownBy(admin::status).isInstanceOf(ApiException.class);
       return catchThrowableOfType(
           ApiException.class,
           () ->
