@@ -2,11 +2,13 @@ package bindery.feeder;
 
 import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,10 +37,12 @@ public final class ArrivalDelay {
     this.nanoClock = nanoClock;
   }
 
-  public synchronized void record(Exchange exchange) {
+  /** Records an exchange that has just arrived, and returns its age if it is a grant. */
+  @CanIgnoreReturnValue
+  public synchronized Optional<Duration> record(Exchange exchange) {
     if (exchange.getLeasesCount() == 0
         || exchange.getLeases(0).getOperation() != LeaseUpdate.Operation.PUT) {
-      return;
+      return Optional.empty();
     }
     if (samples.size() == SAMPLES_MAX) {
       samples.remove();
@@ -46,6 +50,7 @@ public final class ArrivalDelay {
     // The grant may have been at the very end of its second.
     long ageMillis = serverClock.millis() - (exchange.getCltt() + 1) * 1_000;
     samples.add(new Sample(Math.max(0, ageMillis), nanoClock.getAsLong()));
+    return Optional.of(Duration.ofMillis(Math.max(0, ageMillis)));
   }
 
   /** Adds the time of its ends to an exchange that just arrived, unless there is a backlog. */

@@ -83,6 +83,16 @@ final class HaReorderTest extends SimulatedPairTestBase {
   }
 
   @Test
+  void grant_stillInKeasQueueWhenItsEndWasLost_isRemoved() {
+    SimulatedLease released = lease(9, 5);
+    simulation.startFeeder(0, false);
+    simulation.pass(10);
+    report(released);
+    assertLeases();
+    assertThat(simulation.feeder(0).hasGap()).isFalse();
+  }
+
+  @Test
   void move_inTheSecondOfTheGrant_outlastsEachLaterGrant() {
     SimulatedLease lease = lease(9, 0);
     grant(lease.withLine(2));

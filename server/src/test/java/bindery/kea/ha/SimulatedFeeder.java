@@ -148,7 +148,7 @@ final class SimulatedFeeder implements ClusterFeed {
   @Override
   public CompletableFuture<DeliveryResult> submit(List<Item> items) {
     if (isFull()) {
-      context.gaps().open("the feed is full");
+      context.gaps().open("the feed is full", time.instant());
       return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
     }
     return send(items, true);

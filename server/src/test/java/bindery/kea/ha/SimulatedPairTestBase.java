@@ -26,7 +26,7 @@ abstract class SimulatedPairTestBase {
     second = simulation.servers.get(1);
     simulation.startFeeder(0, false);
     simulation.startFeeder(1, false);
-    simulation.pass(20);
+    simulation.pass(370); // past the extra reconciliations that can follow a start
   }
 
   SimulatedPairTestBase(Path directory) {

@@ -127,7 +127,7 @@ public final class HaCommandHandler {
     }
     unreported.recordReport();
     update.invalidLeases().forEach(problem -> logRefusedLease(problem.address(), problem.reason()));
-    update.exchanges().forEach(arrivalDelay::record);
+    update.exchanges().forEach(exchange -> arrivalDelay.record(exchange).ifPresent(gaps::onGrant));
     List<Item> items =
         update.exchanges().stream()
             .map(arrivalDelay::withEndTimes)

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class GapTracker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GapTracker.class);
 
+  // A greater age is more likely due to a wrong clock, which must not keep the gap open.
+  private static final Duration BACKLOG_MAX = Duration.ofMinutes(5);
+
   private final Scheduler scheduler;
   private final Path file;
   private final HaMetrics metrics;
@@ -39,6 +43,8 @@ public final class GapTracker implements AutoCloseable {
   @GuardedBy("this") private @Nullable Gap current;
 
   @GuardedBy("this") private long causeCount;
+
+  private volatile long lastLossNanos;
 
   public record Gap(Instant since, String reason) {
     /** Returns the start in seconds since 1970, no earlier than 2000 as the API requires. */
@@ -50,6 +56,7 @@ public final class GapTracker implements AutoCloseable {
   /** Loads the gap left by an earlier run, if any. */
   public GapTracker(Path directory, HaMetrics metrics, Scheduler scheduler) throws IOException {
     this.scheduler = scheduler;
+    lastLossNanos = scheduler.nanoTime();
     Files.createDirectories(directory);
     this.file = directory.resolve("gap");
     this.metrics = metrics;
@@ -89,6 +96,7 @@ public final class GapTracker implements AutoCloseable {
 
   /** Opens a gap for the time before this process started. That needs no operator. */
   public void openAtStart() {
+    lastLossNanos = scheduler.nanoTime();
     open(
         "the Kea HA connector has just started and may have missed earlier lease updates",
         scheduler.instant(),
@@ -96,7 +104,7 @@ public final class GapTracker implements AutoCloseable {
   }
 
   public void open(String reason) {
-    open(reason, scheduler.instant());
+    open(reason, scheduler.instant(), false);
   }
 
   /** Opens a gap for a lasting cause, which must not make a failed reconciliation retry sooner. */
@@ -106,9 +114,21 @@ public final class GapTracker implements AutoCloseable {
     }
   }
 
-  /** Opens a gap that starts at an earlier time, unless one is open. */
+  /** Opens a gap because the updates from that time until now may be lost, unless one is open. */
   public void open(String reason, Instant since) {
+    lastLossNanos = scheduler.nanoTime();
     open(reason, since, false);
+  }
+
+  /**
+   * Requires another reconciliation if a grant that arrives now is older than the last loss of
+   * updates. Its end may have bypassed Kea's queue, and be among the lost ones.
+   */
+  public void onGrant(Duration age) {
+    if (age.compareTo(BACKLOG_MAX) < 0
+        && age.toMillis() > (scheduler.nanoTime() - lastLossNanos) / 1_000_000) {
+      open("Kea is still sending updates that are older than those that were lost");
+    }
   }
 
   private synchronized void open(String reason, Instant since, boolean isExpected) {
