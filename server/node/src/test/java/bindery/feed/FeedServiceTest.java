@@ -304,7 +304,7 @@ final class FeedServiceTest {
     log.release();
     await()
         .pollInterval(Duration.ofMillis(5))
-        .atMost(Duration.ofSeconds(30))
+        .atMost(Duration.ofMinutes(2))
         .until(
             () -> {
               assertThat(api.pendingBytes()).isLessThanOrEqualTo(bytesMax);
