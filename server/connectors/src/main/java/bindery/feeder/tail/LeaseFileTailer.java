@@ -291,7 +291,7 @@ public final class LeaseFileTailer {
               "event=position_unusable another program has used this feeder name since the position"
                   + " was saved: {}; running a full resync",
               e.getMessage());
-        } else if (heldEpoch > 0 && heldEpoch < startMillis) {
+        } else if (heldEpoch > epoch && heldEpoch < startMillis) {
           reporter.accept("the clock was behind when this feeder started; using a higher epoch");
         } else if (e.kind() == Kind.RESTORED) {
           state.countGap();
