@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ final class RoutesCommandTest {
   }
 
   @Test
+  @Tag("root") // runs the ip command
   void dryRun_onePrefix_printsIpBatchInput() throws IOException {
     CommandRun run =
         runAgainst(
@@ -62,6 +64,7 @@ final class RoutesCommandTest {
   }
 
   @Test
+  @Tag("root") // runs the ip command
   void dryRun_refusedOrUnreachable_usesQueryExitCodes() throws IOException {
     assertThat(
             runAgainst(
@@ -85,6 +88,7 @@ final class RoutesCommandTest {
 
   // An empty plan would wrongly suggest that no route is missing.
   @Test
+  @Tag("root") // runs the ip command
   void dryRun_noLinkOrRelay_fails() {
     CommandRun run = run("--interface", "none0", "--server", "127.0.0.1:1");
     assertThat(run.exit()).isEqualTo(1);
@@ -93,6 +97,7 @@ final class RoutesCommandTest {
   }
 
   @Test
+  @Tag("root") // runs the ip command
   void server_fromEnvironment_usesQueryServerVariable() throws IOException {
     try (StubLeasequeryServer server = StubLeasequeryServer.start(RoutesCommandTest::onePrefix)) {
       CommandRun run =

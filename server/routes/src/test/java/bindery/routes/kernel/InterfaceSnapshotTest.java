@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how interfaces are listed, refreshed and found. */
@@ -110,6 +111,7 @@ final class InterfaceSnapshotTest {
   }
 
   @Test
+  @Tag("root") // runs the ip command
   void interfaces_ofThisHost_canBeRead() throws IOException {
     assertThat(IpInterfaceReader.read(IpCommand.DEFAULT))
         .anyMatch(device -> device.name().equals("lo") && !device.canRoute());
