@@ -94,7 +94,8 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
         && decision.update.operation() == Operation.END
         && decision.update.reason() == EndReason.EXPIRED
         && stored.isLive(now)
-        && (!stored.isLive(now + origin.state().futureAfter()) || expiresByReportedClock(stored));
+        && (!stored.isLive(now + origin.state().futureAfter())
+            || (decision.update.isReasonAssumed() && expiresByReportedClock(stored)));
   }
 
   // A lease file keeps an early expiry after the clock is corrected. With another CLT, the server

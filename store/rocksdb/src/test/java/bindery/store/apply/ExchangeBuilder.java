@@ -79,6 +79,12 @@ public final class ExchangeBuilder {
     return this;
   }
 
+  /** Marks the reasons of the ends so far as assumed, as the Kea feeders do. */
+  public ExchangeBuilder reasonAssumed() {
+    exchange.getLeasesBuilderList().forEach(lease -> lease.setEndReasonAssumed(true));
+    return this;
+  }
+
   /** Sets the flags that the Kea feeders set. */
   public ExchangeBuilder fromKea() {
     exchange.setRelaysUnknown(true).setOneLeasePerAddress(true);

@@ -24,7 +24,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
   @CsvSource({
     "8, 7200, EXPIRED, true",
     "8, 7200, RELEASED, false",
-    "8, 0, EXPIRED, true", // the clock was corrected before the feeder read the row
+    "8, 0, EXPIRED, false",
     "7, 0, EXPIRED, false",
     "7, 7200, EXPIRED, false"
   })
@@ -61,7 +61,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
       assertThat(kea.sendWithClock(alive(0), NOW + 20).hasRefusal()).isFalse();
     }
 
-    send(kea, 20, at(cltt, X).end(P, EndReason.EXPIRED).current().item());
+    send(kea, 20, at(cltt, X).end(P, EndReason.EXPIRED).reasonAssumed().current().item());
 
     assertThat(cluster.binding(0, X)).isEmpty();
   }
@@ -75,7 +75,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
     for (int i = 1; i <= count; i++) {
       LeaseKey lease = StoreSamples.address("2001:db8::" + i);
       grants.put(lease, 1_000, 1_000);
-      expiries.end(lease, EndReason.EXPIRED);
+      expiries.end(lease, EndReason.EXPIRED).reasonAssumed();
     }
     send(kea, 10, grants.item());
     assertThat(kea.sendWithClock(alive(0), NOW + 10).hasRefusal()).isFalse();
