@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each source warning when it appears, hourly while it persists, and when it clears. A
- * flapping warning is logged at most every ten minutes, but every disconnection is logged. A gap is
- * logged only after a minute, because each start of a feeder opens one and then repairs it.
+ * flapping warning is logged at most every ten minutes, but every disconnection is logged. A
+ * warning that feeders usually repair is logged only after a minute.
  */
 public final class SourceWarningLogger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceWarningLogger.class);
@@ -28,7 +28,11 @@ public final class SourceWarningLogger implements AutoCloseable {
 
   static final Duration FLAP_INTERVAL = Duration.ofMinutes(10);
 
-  static final Duration GAP_DELAY = Duration.ofMinutes(1);
+  private static final Duration REPAIR_DELAY = Duration.ofMinutes(1);
+  // Each start of a feeder opens a gap, and a lease can arrive before the import of its subnet.
+  private static final Set<SourceWarning.Kind> REPAIRED_BY_FEEDERS =
+      Set.of(
+          SourceWarning.Kind.GAP, SourceWarning.Kind.UNKNOWN_LINK, SourceWarning.Kind.SUBNET_IDS);
 
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("source-watch"));
@@ -82,7 +86,7 @@ public final class SourceWarningLogger implements AutoCloseable {
       WarningKey key = WarningKey.of(warning);
       active.add(key);
       long activeNanos = nanos - activeSinceNanos.computeIfAbsent(key, unused -> nanos);
-      if (warning.kind() == SourceWarning.Kind.GAP && activeNanos < GAP_DELAY.toNanos()) {
+      if (REPAIRED_BY_FEEDERS.contains(warning.kind()) && activeNanos < REPAIR_DELAY.toNanos()) {
         continue;
       }
       LastLogged last = logged.get(key);

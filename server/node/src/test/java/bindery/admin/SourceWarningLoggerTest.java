@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests when a source warning is logged. */
@@ -90,13 +92,14 @@ final class SourceWarningLoggerTest {
     assertThat(update(Duration.ofMinutes(26), CLOCK)).hasSize(1);
   }
 
-  @Test
-  void update_gap_isLoggedOnlyIfItLasts() {
-    SourceWarning gap = warning(SourceWarning.Kind.GAP, "open");
-    assertThat(update(Duration.ZERO, gap)).isEmpty();
+  @ParameterizedTest
+  @EnumSource(names = {"GAP", "UNKNOWN_LINK", "SUBNET_IDS"})
+  void update_warningThatFeedersRepair_isLoggedOnlyIfItLasts(SourceWarning.Kind kind) {
+    SourceWarning active = warning(kind, "open");
+    assertThat(update(Duration.ZERO, active)).isEmpty();
     assertThat(update(Duration.ofSeconds(10))).isEmpty();
 
-    assertThat(update(Duration.ofMinutes(2), gap)).isEmpty();
-    assertThat(update(Duration.ofMinutes(3), gap)).hasSize(1);
+    assertThat(update(Duration.ofMinutes(2), active)).isEmpty();
+    assertThat(update(Duration.ofMinutes(3), active)).hasSize(1);
   }
 }
