@@ -110,12 +110,16 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    */
   boolean isExpiredOlderCopy(LeaseDecision lost) {
     LeaseRecord stored = lost.existing;
-    long slowerNow = now + Math.min(0, origin.state().futureAfter());
     return copy
         && stored != null
         && lost.update.operation() == Operation.PUT
         && lost.update.granted() < stored.granted()
-        && DhcpTime.end(lost.update.granted(), lost.update.valid()) <= slowerNow;
+        && DhcpTime.end(lost.update.granted(), lost.update.valid()) <= slowerNow();
+  }
+
+  /** Returns the time by the cluster's clock or the source's, whichever is behind. */
+  long slowerNow() {
+    return now + Math.min(0, origin.state().futureAfter());
   }
 
   boolean endBeats(Tombstone tombstone) {

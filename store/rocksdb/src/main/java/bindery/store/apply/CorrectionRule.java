@@ -45,27 +45,31 @@ final class CorrectionRule {
   private final Overlay overlay;
   private final DecodedExchange exchange;
   private final CurrentStateRule current;
+  private final ExchangeSizeCheck sizeCheck;
   private final ItemOrigin origin;
   private final long now;
+  private final long slowerNow;
   private final List<LeaseDecision> doubted = new ArrayList<>();
 
   CorrectionRule(
       Overlay overlay,
       DecodedExchange exchange,
       ConflictResolver resolver,
-      CurrentStateRule current) {
+      CurrentStateRule current,
+      ExchangeSizeCheck sizeCheck) {
+    this.sizeCheck = sizeCheck;
     this.overlay = overlay;
     this.exchange = exchange;
     this.current = current;
     origin = resolver.origin();
     now = resolver.now();
+    slowerNow = resolver.slowerNow();
   }
 
   /**
    * Decides the corrections and notes the doubts. Call it after the other rules, before any change.
    */
-  void check(List<LeaseDecision> decisions, ExchangeSizeCheck sizeCheck)
-      throws RejectedItemException {
+  void check(List<LeaseDecision> decisions) throws RejectedItemException {
     if (!overlay.rules().acceptsCorrections()) {
       return;
     }
@@ -118,12 +122,8 @@ final class CorrectionRule {
     return lease != null ? lease.cltt() : tombstone != null ? tombstone.cltt() : 0;
   }
 
-  private long slowerNow() {
-    return now + Math.min(0, origin.state().futureAfter());
-  }
-
   private boolean differs(LeaseDecision decision) {
-    if (CurrentStateRule.differsUntil(decision, exchange) > slowerNow()) {
+    if (CurrentStateRule.differsUntil(decision, exchange) > slowerNow) {
       return true;
     }
     DecodedLease update = decision.update;
@@ -132,7 +132,7 @@ final class CorrectionRule {
     return update.operation() == Operation.PUT
         && stored != null
         && holder != null
-        && stored.isLive(slowerNow())
+        && stored.isLive(slowerNow)
         && (stored.iaid() != update.iaid()
             || !stored.hostname().equals(update.hostname())
             || (exchange.relayed()
@@ -216,6 +216,7 @@ final class CorrectionRule {
 
   private List<BindingKey> allLines(BindingKey primary) {
     return overlay.linesOf(primary).stream()
+        .filter(key -> overlay.isLoaded(key) || sizeCheck.hasRoom())
         .filter(key -> !overlay.binding(key).leases().isEmpty())
         .limit(LINES_MAX)
         .toList();
@@ -244,7 +245,7 @@ final class CorrectionRule {
         if (lease.key().kind() == kind
             && lease.iaid() == iaid
             && lease.onlySource() == origin.source()
-            && lease.isLive(slowerNow())) {
+            && lease.isLive(slowerNow)) {
           found.add(lease);
         }
       }

@@ -134,8 +134,9 @@ final class ExchangeApplier {
     if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
       ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
     }
-    CorrectionRule corrections = new CorrectionRule(overlay, exchange, resolver, current);
-    corrections.check(decisions, sizeCheck);
+    CorrectionRule corrections =
+        new CorrectionRule(overlay, exchange, resolver, current, sizeCheck);
+    corrections.check(decisions);
     chooseBindings(exchange, decisions, sizeCheck);
     sizeCheck.check(exchange, decisions);
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);

@@ -48,8 +48,17 @@ final class ExchangeSizeCheck {
   void checkLoaded(@Nullable BindingRecord last) throws RejectedItemException {
     if (last != null) {
       largestBytes = Math.max(largestBytes, last.rowBytes());
-      checkTotal(overlay.bytes() - initialBytes - largestBytes);
+      checkTotal(loadedBytes());
     }
+  }
+
+  /** Returns whether an optional search may load another binding. */
+  boolean hasRoom() {
+    return loadedBytes() <= limits.exchangeBytes();
+  }
+
+  private long loadedBytes() {
+    return overlay.bytes() - initialBytes - largestBytes;
   }
 
   void check(DecodedExchange exchange, BindingRecord binding) throws RejectedItemException {

@@ -193,6 +193,10 @@ final class Overlay {
     return entry.record;
   }
 
+  boolean isLoaded(BindingKey key) {
+    return bindings.containsKey(key);
+  }
+
   private void addEntry(BindingKey key, Entry entry) {
     bindings.put(key, entry);
     if (!key.isPrimary()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
+import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
@@ -12,6 +13,7 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
 import bindery.v1.RejectReason;
 import java.nio.file.Path;
@@ -64,6 +66,26 @@ class EntryLimitRulesTest {
     assertThat(result.getOutcome()).isEqualTo(ItemResult.Outcome.REJECTED);
     assertThat(result.getReason()).isEqualTo(reason.getNumber());
     assertThat(result.getMessage()).contains(message);
+  }
+
+  @Test
+  void searchForOlderLeases_loadsOnlyTheBindingsThatFit() {
+    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_DOUBT));
+    ApplyFixture.Feed feed = store.feed("kea", "a");
+    for (int line = 1; line <= 8; line++) {
+      assertThat(feed.send(onLine(line, 10)).getMessage()).isEmpty();
+    }
+    Item.Builder newest = onLine(9, 20).copy().item().toBuilder();
+    newest.getExchangeBuilder().setReportConflicts(true);
+
+    ItemResult result = feed.send(newest.build());
+
+    assertThat(result.getOutcome()).isEqualTo(ItemResult.Outcome.ACCEPTED);
+    assertThat(result.getConflictsCount()).isBetween(1, 4);
+  }
+
+  private static ExchangeBuilder onLine(int line, long clt) {
+    return ExchangeBuilder.of(ALICE, clt).line("port" + line, "fe80::" + line).put(address(line));
   }
 
   @Test
