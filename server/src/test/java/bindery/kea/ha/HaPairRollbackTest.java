@@ -171,12 +171,33 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
   }
 
   @Test
-  void oldLeaseFile_withExpiredLeases_isStoppedByTheSweepLimit() {
+  void restartWithoutLeases_whileConflictsWait_isStoppedByTheSweepLimit() {
+    SimulatedLease[] leases = grantMoreThanTheSweepLimit();
+    for (SimulatedLease lease : leases) {
+      report(lease(lease.number(), 300));
+    }
+    simulation.time.sleep(Duration.ofMillis(900));
+
+    for (SimulatedKea kea : simulation.servers) {
+      kea.leases.clear();
+      kea.start();
+    }
+
+    assertLeases(leases);
+  }
+
+  private SimulatedLease[] grantMoreThanTheSweepLimit() {
     SimulatedLease[] leases =
         IntStream.rangeClosed(1, 30)
             .mapToObj(number -> lease(number, 0))
             .toArray(SimulatedLease[]::new);
     grant(leases);
+    return leases;
+  }
+
+  @Test
+  void oldLeaseFile_withExpiredLeases_isStoppedByTheSweepLimit() {
+    SimulatedLease[] leases = grantMoreThanTheSweepLimit();
     for (SimulatedLease lease : leases) {
       bothHold(lease(lease.number(), 2L * SimulatedLease.LIFETIME_SECONDS));
     }

@@ -30,7 +30,8 @@ public final class ConflictQueue {
   private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
   /** A conflict, and whether the update that caused it has had time to reach both servers. */
-  record Entry(LeaseKey key, Conflict conflict, long dueNanos, boolean hasPropagated) {}
+  record Entry(
+      LeaseKey key, Conflict conflict, long reportedNanos, long dueNanos, boolean hasPropagated) {}
 
   private final int capacity;
   private final HaContext context;
@@ -66,7 +67,8 @@ public final class ConflictQueue {
     if (waiting == null || !waiting.conflict().equals(conflict)) {
       postponed.remove(key);
       fresh.remove(key);
-      fresh.put(key, new Entry(key, conflict, after(FIRST_DELAY), false));
+      fresh.put(
+          key, new Entry(key, conflict, context.scheduler().nanoTime(), after(FIRST_DELAY), false));
     }
   }
 
@@ -81,7 +83,13 @@ public final class ConflictQueue {
   synchronized void postpone(Entry entry) {
     if (!fresh.containsKey(entry.key())) {
       postponed.put(
-          entry.key(), new Entry(entry.key(), entry.conflict(), after(PROPAGATION_DELAY), true));
+          entry.key(),
+          new Entry(
+              entry.key(),
+              entry.conflict(),
+              entry.reportedNanos(),
+              after(PROPAGATION_DELAY),
+              true));
     }
   }
 

@@ -26,8 +26,8 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
-  // Reconciliation runs for at most a fifth of the time.
-  private static final int PAUSE_FACTOR = 4;
+  // Kea serves no clients while it reads a page, so scans take at most a fifth of the time.
+  static final int PAUSE_FACTOR = 4;
   private static final long NONE = -1;
 
   private final Scheduler scheduler;
@@ -175,7 +175,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     return lastNanos == null || scheduler.nanoTime() - lastNanos >= interval.toNanos();
   }
 
-  // Pause between scheduled runs: Kea serves no clients while it reads a page.
   private void reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = scheduler.nanoTime();
     long causeCount = gaps.causeCount();

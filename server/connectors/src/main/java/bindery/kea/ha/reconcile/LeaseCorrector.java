@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * sends their state as a correction. The cluster applies that only if its version is unchanged, and
  * otherwise reports a new conflict. So a correction never undoes an update that came after it.
  *
- * <p>A conflict that cannot be resolved opens a gap, and the reconciliation finds it again. Not
+ * <p>If Kea's state is unknown, it opens a gap, and the reconciliation finds the conflict again. A
+ * correction that the cluster rejects is only logged, because a retry would fail too. Not
  * thread-safe.
  */
 public final class LeaseCorrector {
@@ -45,8 +46,6 @@ public final class LeaseCorrector {
   // A batch delays the polls and heartbeats by about a second.
   private static final int BATCH_MAX = 500;
 
-  // Kea serves no clients while it reads a page, so scans take at most a fifth of the time.
-  private static final int SCAN_PAUSE_FACTOR = 4;
   private static final Duration WAIT = Duration.ofMillis(100);
 
   private final HaContext context;
@@ -133,7 +132,8 @@ public final class LeaseCorrector {
       long generation = feed.awaitStream();
       LeaseLookup found = new LeaseLookup(poll.toRead(), keys, pageLeases);
       long now = context.scheduler().nanoTime();
-      pausedUntilNanos = now + (found.hasScanned() ? SCAN_PAUSE_FACTOR * (now - startNanos) : 0);
+      pausedUntilNanos =
+          now + (found.hasScanned() ? HaMaintenanceLoop.PAUSE_FACTOR * (now - startNanos) : 0);
       boolean isComplete = poll.isStillComplete();
       for (ConflictQueue.Entry entry : due) {
         try {
@@ -150,7 +150,7 @@ public final class LeaseCorrector {
         }
       }
     } catch (IOException | SyncAbortedException e) {
-      // Each further call might wait for its timeout, or reach a Kea that has lost its leases.
+      // Each further call might wait for its timeout.
       queue.clear();
       context.gaps().open("cannot compare single leases with Kea: " + e.getMessage());
     }
@@ -169,7 +169,7 @@ public final class LeaseCorrector {
 
   private void correct(
       ConflictQueue.Entry entry, LeaseLookup found, boolean isComplete, long generation)
-      throws MalformedLeaseException, SyncAbortedException, InterruptedException {
+      throws IOException, MalformedLeaseException, SyncAbortedException, InterruptedException {
     Conflict stored = entry.conflict();
     LeaseVersions versions = found.get(entry.key());
     KeaLease held = versions.held().filter(lease -> lease.key().equals(entry.key())).orElse(null);
@@ -190,7 +190,13 @@ public final class LeaseCorrector {
         send(entry, state.get(), isOlder, generation);
       }
     } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
-      send(entry, removalOf(stored), false, generation);
+      Duration waited = Duration.ofNanos(context.scheduler().nanoTime() - entry.reportedNanos());
+      if (found.hasRestartedWithin(waited)) {
+        // Kea may have lost all leases, so the sweep's limit must apply.
+        context.gaps().open("Kea restarted before lease " + entry.key() + " was compared");
+      } else {
+        send(entry, removalOf(stored), false, generation);
+      }
     }
   }
 

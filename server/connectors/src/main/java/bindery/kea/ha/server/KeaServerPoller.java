@@ -47,7 +47,7 @@ public final class KeaServerPoller {
       Set.of("partner-down", "communication-recovery", "terminated");
   private static final String BACKUP = "backup";
   // Kea reports both its clock and its uptime in whole seconds.
-  private static final long ROUNDING_SECONDS = 2;
+  static final long ROUNDING_SECONDS = 2;
 
   private final Scheduler scheduler;
   private final List<KeaServer> servers;

@@ -7,6 +7,8 @@ import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +24,14 @@ import java.util.stream.Collectors;
 public final class LeaseLookup {
   private final Map<Ipv6Address, Map<KeaServer, KeaLease>> found = new HashMap<>();
   private final Map<String, MalformedLeaseException> malformed = new HashMap<>();
+  private final List<KeaServer> servers;
+  private final Map<KeaServer, Long> uptimeSeconds = new HashMap<>();
   private boolean hasScanned;
 
   /** Blocks until all are read, or the first call fails. */
   public LeaseLookup(List<KeaServer> servers, Set<LeaseKey> keys, int pageLeases)
       throws IOException, InterruptedException {
+    this.servers = servers;
     keys.forEach(key -> found.put(key.prefix().address(), new LinkedHashMap<>()));
     for (KeaServer kea : servers) {
       try {
@@ -74,6 +79,17 @@ public final class LeaseLookup {
     if (versions != null) {
       versions.put(kea, lease);
     }
+  }
+
+  /** Returns whether a server may have started within this time. Blocks to ask each server once. */
+  public boolean hasRestartedWithin(Duration time) throws IOException, InterruptedException {
+    for (KeaServer kea : servers) {
+      if (!uptimeSeconds.containsKey(kea)) {
+        uptimeSeconds.put(kea, kea.fetchStatus().uptimeSeconds());
+      }
+    }
+    return Collections.min(uptimeSeconds.values())
+        <= time.toSeconds() + KeaServerPoller.ROUNDING_SECONDS;
   }
 
   public boolean hasScanned() {
