@@ -152,7 +152,7 @@ final class ApplyModelMachine {
       // otherwise it carries settings()
       case SET_CLUSTER -> setLevel(command.getSetCluster().getLevel());
       case REMOVE_SOURCE -> removeSource(command.getRemoveSource().getSource(), result);
-      case REMOVE_FEEDER, FORCE_RESYNC, REPORT_FINDINGS, KIND_NOT_SET ->
+      case CHANGE_LINKS, REMOVE_FEEDER, FORCE_RESYNC, REPORT_FINDINGS, KIND_NOT_SET ->
           throw new IllegalStateException();
     }
     return result.build();
