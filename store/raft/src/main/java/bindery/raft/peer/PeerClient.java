@@ -132,8 +132,10 @@ public final class PeerClient implements AutoCloseable {
     return unary(PeerMethods.LAST_QUERIES, LastQueriesRequest.getDefaultInstance(), timeout);
   }
 
+  /** Completes on a network thread, which saves queries a handoff. Callbacks must not block. */
   public CompletableFuture<ReadIndexReply> readIndex(ReadIndexRequest request, Duration timeout) {
-    return unary(PeerMethods.READ_INDEX, request, timeout);
+    return unary(
+        PeerMethods.READ_INDEX, request, withDeadline(timeout).withExecutor(Runnable::run));
   }
 
   /**
@@ -204,9 +206,14 @@ public final class PeerClient implements AutoCloseable {
 
   private <Q, R> CompletableFuture<R> unary(
       MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    return unary(method, request, withDeadline(timeout));
+  }
+
+  private <Q, R> CompletableFuture<R> unary(
+      MethodDescriptor<Q, R> method, Q request, CallOptions options) {
     CompletableFuture<R> reply = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
-        channel.newCall(method, withDeadline(timeout)), request, new UnaryObserver<>(reply));
+        channel.newCall(method, options), request, new UnaryObserver<>(reply));
     return reply;
   }
 
