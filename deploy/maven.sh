@@ -1,4 +1,4 @@
-# The Maven commands that deploy/test and deploy/verify share. Source this file from the root of the checkout.
+# The Maven commands that the test scripts share. Source this file from the root of the checkout.
 # shellcheck shell=bash disable=SC2034 # those scripts use the variables
 
 # Prints only warnings, errors and test results. The tests' own output is in target/*-reports.
@@ -6,10 +6,18 @@ log=-Dorg.slf4j.simpleLogger
 maven=(mvn -B --no-transfer-progress "$log.defaultLogLevel=warn" "$log.log.org.apache.maven.plugin.surefire=info"
   "$log.log.org.apache.maven.plugin.failsafe=info" "-Djava.util.logging.config.file=$PWD/.mvn/logging.properties")
 
+# Builds the tar and the tests, without the manual pages and the Debian packages.
+quick_build=(-q -T2 -Dquick -Dmaven.test.skip=false -DskipTests package)
+
 # Runs further goals on an existing build. The jar goals only tell Maven where the modules are.
 maven_on_build=("${maven[@]}" jar:jar jar:test-jar)
 
 system_tests=(-pl deploy -am -Dfailsafe.failIfNoSpecifiedTests=false failsafe:integration-test failsafe:verify)
+
+# Failsafe would add the failures of an earlier run to the next one.
+forget_system_test_results() {
+  rm -f deploy/target/failsafe-reports/failsafe-summary.xml
+}
 
 # deploy/test runs these system tests, and deploy/verify all others.
 basic_system_tests=ThreeNodesIT,ProtocolKeptIT
