@@ -48,7 +48,7 @@ final class HaSimulation {
 
   private final Path directory;
   private final Map<Integer, SimulatedFeeder> feeders = new TreeMap<>();
-  private final Map<Integer, Path> stateDirectories = new HashMap<>();
+  final Map<Integer, Path> stateDirectories = new HashMap<>();
   private final Map<Integer, Stored> stored = new TreeMap<>();
   private final Map<Integer, Long> disputedMillis = new HashMap<>();
   private final List<String> trace = new ArrayList<>();
