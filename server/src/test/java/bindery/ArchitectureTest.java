@@ -102,14 +102,16 @@ final class ArchitectureTest {
   /** The sub-packages of each large package. Each may use only those before it. */
   private static final List<String> LAYERS =
       List.of(
-          "store.model store.row store.rocks store.scan store.history store.apply store store.tool",
+          "store.model store.row store.rocks store.scan store.history"
+              + " store.apply.source store.apply.clock store.apply.lease store.apply.diagnostics store.apply.job store.apply"
+              + " store store.tool",
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
           "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
           "routes.kernel routes routes.command",
           "feeder feeder.tail",
           "feed.item feed.link feed",
           "query query.active",
-          "admin admin.metrics",
+          "admin.health admin admin.metrics",
           "kea.syntax kea.lease kea.csv kea.config kea.link kea.check kea"
               + " kea.ha.options kea.ha.state kea.ha.server kea.ha.feed kea.ha.reconcile kea.ha.listener kea.ha",
           "node.config node",
@@ -207,7 +209,7 @@ final class ArchitectureTest {
           .resideOutsideOfPackage("bindery.store..")
           .should()
           .dependOnClassesThat(
-              inOneOf("bindery.store.apply", "bindery.store.rocks", "bindery.store.row")
+              inOneOf("bindery.store.apply..", "bindery.store.rocks", "bindery.store.row")
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(

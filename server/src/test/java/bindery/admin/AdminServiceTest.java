@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.admin.health.FakeReadiness;
 import bindery.cli.Commands;
 import bindery.command.Invocation;
 import bindery.log.v1.Alive;

@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.base.DurationText;
 import bindery.log.v1.Settings;
 import bindery.v1.SetSettingsRequest;
 import java.util.ArrayList;
@@ -20,15 +21,17 @@ final class ClusterSettingsMapper {
   static Map<String, String> format(Settings settings) {
     Map<String, String> values = new LinkedHashMap<>();
     if (settings.hasRetainEndedSeconds()) {
-      values.put("retain-ended", formatDuration(settings.getRetainEndedSeconds()));
+      values.put("retain-ended", DurationText.ofSeconds(settings.getRetainEndedSeconds()));
     }
     if (settings.hasRetainHistorySeconds()) {
       long seconds = settings.getRetainHistorySeconds();
       boolean isDays = seconds > DAY_SECONDS && seconds % DAY_SECONDS == 0;
-      values.put("retain-history", isDays ? seconds / DAY_SECONDS + "d" : formatDuration(seconds));
+      values.put(
+          "retain-history", isDays ? seconds / DAY_SECONDS + "d" : DurationText.ofSeconds(seconds));
     }
     if (settings.hasSourceSilentAfterSeconds()) {
-      values.put("source-silent-after", formatDuration(settings.getSourceSilentAfterSeconds()));
+      values.put(
+          "source-silent-after", DurationText.ofSeconds(settings.getSourceSilentAfterSeconds()));
     }
     if (settings.hasSweepLimitPermille()) {
       values.put("sweep-limit", formatPercentage(settings.getSweepLimitPermille()));
@@ -95,14 +98,6 @@ final class ClusterSettingsMapper {
               .formatted(name, Long.toUnsignedString(seconds), SECONDS_MAX));
     }
     return seconds;
-  }
-
-  /** Formats in the largest exact unit up to hours; a day is 24h. */
-  static String formatDuration(long seconds) {
-    if (seconds % 3_600 == 0) {
-      return seconds / 3_600 + "h";
-    }
-    return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
   }
 
   private static String formatPercentage(int permille) {

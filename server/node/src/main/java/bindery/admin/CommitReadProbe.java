@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.admin.health.ClusterHealth;
 import bindery.base.DaemonThreads;
 import bindery.log.v1.Link;
 import bindery.raft.Replica;

@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.admin.health.Readiness;
 import bindery.log.v1.Settings;
 import java.util.List;
 import java.util.function.IntSupplier;

@@ -1,5 +1,11 @@
 package bindery.admin;
 
+import bindery.admin.health.ClockSkewWarning;
+import bindery.admin.health.ClusterHealth;
+import bindery.admin.health.FeederActivity;
+import bindery.admin.health.ReplicaHealthChecks;
+import bindery.admin.health.SourceDiagnostics;
+import bindery.admin.health.SourceWarning;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Settings;

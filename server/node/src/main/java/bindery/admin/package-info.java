@@ -1,4 +1,4 @@
-/** The gRPC admin service, and the status, health checks and metrics of a node. */
+/** The gRPC admin service, which reports the status of a node and changes the cluster. */
 @NullMarked
 package bindery.admin;
 

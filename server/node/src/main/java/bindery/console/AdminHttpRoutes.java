@@ -1,7 +1,7 @@
 package bindery.console;
 
-import bindery.admin.HealthCheck;
-import bindery.admin.Readiness;
+import bindery.admin.health.HealthCheck;
+import bindery.admin.health.Readiness;
 import bindery.http.Page;
 import bindery.http.PageProvider;
 import bindery.http.PageRequest;

@@ -1,6 +1,6 @@
 package bindery.console;
 
-import bindery.admin.Readiness;
+import bindery.admin.health.Readiness;
 import bindery.http.PageServer;
 import bindery.http.PageTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -1,8 +1,8 @@
 package bindery.console;
 
-import bindery.admin.HealthCheck;
 import bindery.admin.NodeInfo;
 import bindery.admin.StatusResponseFactory;
+import bindery.admin.health.HealthCheck;
 import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;

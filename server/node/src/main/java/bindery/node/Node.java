@@ -1,13 +1,13 @@
 package bindery.node;
 
 import bindery.admin.AdminService;
-import bindery.admin.FeederActivity;
-import bindery.admin.IdQueryTracker;
 import bindery.admin.NodeInfo;
-import bindery.admin.NodeReporter;
-import bindery.admin.ReadinessMonitor;
-import bindery.admin.SourceDiagnostics;
-import bindery.admin.SourceWarningLogger;
+import bindery.admin.health.FeederActivity;
+import bindery.admin.health.IdQueryTracker;
+import bindery.admin.health.NodeReporter;
+import bindery.admin.health.ReadinessMonitor;
+import bindery.admin.health.SourceDiagnostics;
+import bindery.admin.health.SourceWarningLogger;
 import bindery.admin.metrics.HealthMetrics;
 import bindery.admin.metrics.ReplicaMetrics;
 import bindery.admin.metrics.ScrubMetrics;

@@ -1,11 +1,11 @@
 package bindery.node;
 
-import bindery.admin.ClusterHealth;
-import bindery.admin.FeederActivity;
-import bindery.admin.HealthCheck;
-import bindery.admin.HealthCheck.CheckType;
-import bindery.admin.Readiness;
-import bindery.admin.ReplicaHealthChecks;
+import bindery.admin.health.ClusterHealth;
+import bindery.admin.health.FeederActivity;
+import bindery.admin.health.HealthCheck;
+import bindery.admin.health.HealthCheck.CheckType;
+import bindery.admin.health.Readiness;
+import bindery.admin.health.ReplicaHealthChecks;
 import bindery.leasequery.LeasequeryServer;
 import bindery.peer.v1.StoreState;
 import bindery.query.WithheldReason;

@@ -1,7 +1,7 @@
 package bindery.node;
 
-import bindery.admin.HealthCheck;
-import bindery.admin.HealthCheck.CheckType;
+import bindery.admin.health.HealthCheck;
+import bindery.admin.health.HealthCheck.CheckType;
 import bindery.apiclient.ApiSecurity;
 import bindery.base.DaemonThreads;
 import bindery.grpc.ApiTls;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import bindery.FreePorts;
+import bindery.admin.health.FakeReadiness;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
 import bindery.raft.Replica;

@@ -3,9 +3,9 @@ package bindery.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import bindery.admin.FakeReadiness;
-import bindery.admin.HealthCheck;
-import bindery.admin.HealthCheck.CheckType;
+import bindery.admin.health.FakeReadiness;
+import bindery.admin.health.HealthCheck;
+import bindery.admin.health.HealthCheck.CheckType;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

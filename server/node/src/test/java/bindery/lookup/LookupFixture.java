@@ -1,7 +1,7 @@
 package bindery.lookup;
 
-import bindery.admin.FeederActivity;
-import bindery.admin.SourceDiagnostics;
+import bindery.admin.health.FeederActivity;
+import bindery.admin.health.SourceDiagnostics;
 import bindery.log.v1.Exchange;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;

@@ -3,7 +3,7 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
-import bindery.store.apply.SourceLiveness;
+import bindery.store.apply.source.SourceLiveness;
 import bindery.store.model.ClusterTime;
 import java.util.List;
 

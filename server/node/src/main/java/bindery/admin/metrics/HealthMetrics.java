@@ -1,7 +1,7 @@
 package bindery.admin.metrics;
 
-import bindery.admin.HealthCheck;
-import bindery.admin.Readiness;
+import bindery.admin.health.HealthCheck;
+import bindery.admin.health.Readiness;
 import bindery.metric.CallbackMetrics;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;

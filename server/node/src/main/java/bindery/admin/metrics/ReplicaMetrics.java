@@ -1,7 +1,7 @@
 package bindery.admin.metrics;
 
-import bindery.admin.ClusterHealth;
-import bindery.admin.ReplicaHealthChecks;
+import bindery.admin.health.ClusterHealth;
+import bindery.admin.health.ReplicaHealthChecks;
 import bindery.metric.CallbackMetrics;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;

@@ -1,10 +1,10 @@
 package bindery.admin.metrics;
 
 import bindery.admin.BindingCounter;
-import bindery.admin.FeederActivity;
 import bindery.admin.JobStatusMapper;
-import bindery.admin.SourceDiagnostics;
-import bindery.admin.SourceWarning;
+import bindery.admin.health.FeederActivity;
+import bindery.admin.health.SourceDiagnostics;
+import bindery.admin.health.SourceWarning;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.metric.CallbackMetrics;

@@ -5,7 +5,7 @@ import static bindery.query.QueryStoreFixture.address;
 import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.admin.FeederActivity;
+import bindery.admin.health.FeederActivity;
 import bindery.log.v1.Exchange;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;

@@ -9,6 +9,15 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
+import bindery.store.apply.diagnostics.RecentLinkHints;
+import bindery.store.apply.lease.CurrentStateRule;
+import bindery.store.apply.lease.ExchangeApplier;
+import bindery.store.apply.lease.ExchangePrefetcher;
+import bindery.store.apply.lease.LeaseDecision;
+import bindery.store.apply.lease.LinkResolver;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.PendingJobs;
 import bindery.store.history.CoverageTracker;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
@@ -39,7 +48,7 @@ import java.util.Set;
  * {@link #lastSequence}. An update from another feeder simply counts as later. A sweep is the only
  * other change that matters, and the store detects it by {@code sweep_steps}.
  *
- * <p>A few exchanges are never replaced, so that every node's {@link SourceObserver} still sees
+ * <p>A few exchanges are never replaced, so that every node's {@code SourceObserver} still sees
  * samples. Not thread-safe.
  */
 public final class UnchangedDetector {

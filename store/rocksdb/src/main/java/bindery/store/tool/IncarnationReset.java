@@ -3,7 +3,7 @@ package bindery.store.tool;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
-import bindery.store.apply.FeederSessions;
+import bindery.store.apply.source.FeederSessions;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;

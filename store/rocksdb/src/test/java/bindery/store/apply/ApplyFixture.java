@@ -29,6 +29,8 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.apply.clock.ClockGuard;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.model.EntryLimits;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.StoreOptions;
@@ -215,7 +217,7 @@ public final class ApplyFixture implements AutoCloseable {
         .build();
   }
 
-  static SourceSubnet subnet(String source, long id) {
+  public static SourceSubnet subnet(String source, long id) {
     return SourceSubnet.newBuilder().setSource(source).setSubnetId(id).build();
   }
 

@@ -8,6 +8,7 @@ import bindery.log.v1.Sweep;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.apply.ApplyModelState.ModelLease;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.row.BindingKey;
 import bindery.store.row.Keys;
 import com.google.protobuf.ByteString;

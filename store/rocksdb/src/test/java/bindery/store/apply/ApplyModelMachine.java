@@ -21,6 +21,7 @@ import bindery.log.v1.Step;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.apply.job.JobLimits;
 import bindery.v1.RejectReason;
 import java.util.Map;
 import java.util.Set;

@@ -14,6 +14,7 @@ import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyModelState.Attributes;
 import bindery.store.apply.ApplyModelState.ModelLease;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LinkHint;
 import bindery.store.row.BindingKey;

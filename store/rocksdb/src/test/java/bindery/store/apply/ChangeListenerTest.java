@@ -13,6 +13,7 @@ import bindery.model.LeaseKey;
 import bindery.store.ChangeListener;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.job.JobStepRunner;
 import bindery.store.row.BindingChange;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;

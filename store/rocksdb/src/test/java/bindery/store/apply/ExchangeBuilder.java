@@ -101,7 +101,7 @@ public final class ExchangeBuilder {
     return this;
   }
 
-  ExchangeBuilder subnet(long id) {
+  public ExchangeBuilder subnet(long id) {
     exchange.setSubnetId(id);
     return this;
   }

@@ -12,6 +12,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.scan.BindingSelector;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;

@@ -16,6 +16,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.model.Topology;
 import bindery.store.row.BindingRecord;
 import bindery.store.scan.BindingSelector;

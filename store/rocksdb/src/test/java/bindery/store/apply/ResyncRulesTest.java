@@ -16,6 +16,7 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.apply.job.JobLimits;
 import bindery.v1.RejectReason;
 import java.nio.file.Path;
 import java.util.List;

@@ -12,6 +12,7 @@ import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;

@@ -18,6 +18,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;

@@ -1,0 +1,95 @@
+package bindery.admin.health;
+
+import bindery.base.DaemonThreads;
+import bindery.feed.SessionRegistry;
+import bindery.log.v1.Source;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.SourceReport;
+import bindery.raft.Replica;
+import bindery.raft.model.ReplicaStatus;
+import bindery.store.StoreView;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness and
+ * the state of the feeders. It has its own thread, so that a slow disk does not delay the
+ * heartbeats.
+ *
+ * <p>While the node is cut off from the cluster, it also makes long-running feeders fail over.
+ */
+public final class NodeReporter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeReporter.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("node-report"));
+  private final Replica replica;
+  private final Readiness readiness;
+  private final SessionRegistry sessions;
+  private final IdQueryTracker idQueries;
+  private final FeederTracker feeders = new FeederTracker(System.nanoTime());
+
+  private NodeReporter(
+      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
+    this.replica = replica;
+    this.readiness = readiness;
+    this.sessions = sessions;
+    this.idQueries = idQueries;
+  }
+
+  /** Starts reporting. Close the reporter before the replica. */
+  public static NodeReporter start(
+      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
+    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries);
+    var unused =
+        reporter.scheduler.scheduleWithFixedDelay(
+            reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return reporter;
+  }
+
+  private void publish() {
+    try {
+      NodeReport.Builder report = NodeReport.newBuilder();
+      readiness.readinessChecks().stream()
+          .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
+          .forEach(check -> report.addFailedChecks(check.type().label()));
+      ReplicaStatus status = replica.status();
+      idQueries.addTo(report, status.members(), System.currentTimeMillis());
+      report.setReady(report.getFailedChecksCount() == 0).addAllSources(trackFeeders(status));
+      replica.publishReport(report.build());
+    } catch (RuntimeException e) {
+      if (!scheduler.isShutdown()) {
+        LOG.warn(
+            "event=node_report_failed {}; the other members see an outdated state of this node"
+                + " until a retry succeeds; report a bug if it repeats",
+            e.toString());
+      }
+    }
+  }
+
+  private List<SourceReport> trackFeeders(ReplicaStatus status) {
+    List<Source> sources;
+    try (StoreView view = replica.store().view()) {
+      sources = view.sources();
+    }
+    long now = System.nanoTime();
+    List<SourceReport> reports =
+        feeders.update(
+            sources, sessions.poll(now), status.members(), !status.leader().isEmpty(), now);
+    if (feeders.isCutOff(now)) {
+      sessions.failOverLongRunning();
+    }
+    return reports;
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

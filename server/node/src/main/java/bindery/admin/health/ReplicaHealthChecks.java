@@ -1,0 +1,202 @@
+package bindery.admin.health;
+
+import bindery.admin.health.HealthCheck.CheckType;
+import bindery.base.Plural;
+import bindery.base.Quorum;
+import bindery.log.v1.Source;
+import bindery.raft.model.ApplyLag;
+import bindery.raft.model.ReplicaStatus;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.store.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Evaluates a node's health checks from the status of its replica and its store. */
+public final class ReplicaHealthChecks {
+  /** A node that has not reached a majority for this long is not ready. */
+  static final long BARRIER_AGE_MILLIS_MAX = 15_000;
+
+  /** A node with more unapplied entries is not ready, even if it has only just received them. */
+  static final long LAG_ENTRIES_MAX = 5_000;
+
+  private static final long LAST_SEEN_MILLIS_MAX = 10_000;
+  private static final long TIME_AHEAD_MILLIS_MAX = 60_000;
+  private static final int LISTED_SOURCES_MAX = 3;
+
+  private ReplicaHealthChecks() {}
+
+  public static List<HealthCheck> readinessChecks(ReplicaStatus status) {
+    return List.of(quorum(status), readBarrier(status), applyLag(status));
+  }
+
+  private static HealthCheck quorum(ReplicaStatus status) {
+    List<MemberStatus> voters =
+        status.members().stream().filter(member -> !member.member().isLearner()).toList();
+    long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
+    String voterSummary =
+        reachable
+            + " of "
+            + Plural.of(voters.size(), "voter")
+            + " seen in the last "
+            + LAST_SEEN_MILLIS_MAX / 1_000
+            + " s";
+    return status.leader().isEmpty()
+        ? HealthCheck.failed(
+            CheckType.QUORUM,
+            "no leader is known; "
+                + voterSummary
+                + " (expected at least "
+                + Quorum.of(voters.size())
+                + "); start the members that are down, and check the network between members")
+        : HealthCheck.ok(
+            CheckType.QUORUM, "the leader is " + status.leader() + "; " + voterSummary);
+  }
+
+  /** Returns true for this node, and for a member that it has heard from recently. */
+  public static boolean isRecentlySeen(MemberStatus member) {
+    return member.self()
+        || (member.lastSeenMillis() >= 0 && member.lastSeenMillis() <= LAST_SEEN_MILLIS_MAX);
+  }
+
+  private static HealthCheck readBarrier(ReplicaStatus status) {
+    long age = status.barrierAgeMillis();
+    if (age < 0 || age > BARRIER_AGE_MILLIS_MAX) {
+      String since = age < 0 ? "since startup" : "for " + age + " ms";
+      return HealthCheck.failed(
+          CheckType.READ_BARRIER,
+          isBehind(status)
+              ? "this node has not confirmed that its data is current "
+                  + since
+                  + ", because it is behind in applying the log"
+              : "no quorum has confirmed that this node's data is current "
+                  + since
+                  + "; check the other members and the network");
+    }
+    return HealthCheck.ok(
+        CheckType.READ_BARRIER,
+        "a quorum confirmed " + age + " ms ago that this node's data is current");
+  }
+
+  private static HealthCheck applyLag(ReplicaStatus status) {
+    ApplyLag lag = status.applyLag();
+    if (isBehind(status)) {
+      return HealthCheck.failed(
+          CheckType.APPLY_LAG,
+          "this node is "
+              + lag.text()
+              + " behind in applying the log. It catches up automatically; if the lag does not"
+              + " decrease, check its CPU, disk and network");
+    }
+    return HealthCheck.ok(
+        CheckType.APPLY_LAG,
+        lag.entries() == 0
+            ? "all committed entries are applied"
+            : lag.text() + " behind in applying the log");
+  }
+
+  private static boolean isBehind(ReplicaStatus status) {
+    return status.applyLag().isBehind() || status.applyLag().entries() > LAG_ENTRIES_MAX;
+  }
+
+  // Only a warning: the node still answers, and equal disks fill up on all nodes at the same time.
+  public static HealthCheck disk(ReplicaStatus status) {
+    ReplicaStatus.Disk disk = status.disk();
+    if (!disk.problem().isEmpty()) {
+      return HealthCheck.warning(CheckType.DISK, disk.problem());
+    }
+    return HealthCheck.ok(
+        CheckType.DISK,
+        disk.usableBytes() < 0
+            ? "not checked yet"
+            : String.format(
+                Locale.ROOT,
+                "%.1f GiB free; the last test write took %d ms",
+                disk.usableBytes() / (double) (1L << 30),
+                disk.syncMillis()));
+  }
+
+  public static HealthCheck feed(ReplicaStatus status, StoreView view, FeederActivity activity) {
+    if (status.leader().isEmpty() && !view.sources().isEmpty()) {
+      return HealthCheck.warning(
+          CheckType.FEED,
+          "this node receives no updates without a leader, so the state of the sources is unknown");
+    }
+    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
+    if (warnings.isEmpty()) {
+      int sources = view.sources().size();
+      return HealthCheck.ok(
+          CheckType.FEED,
+          switch (sources) {
+            case 0 -> "no source has sent updates yet";
+            case 1 -> "1 source";
+            default -> sources + " sources";
+          });
+    }
+    List<String> messages = new ArrayList<>();
+    warnings.stream().limit(LISTED_SOURCES_MAX).forEach(warning -> messages.add(warning.text()));
+    if (warnings.size() > LISTED_SOURCES_MAX) {
+      messages.add(
+          Plural.of(warnings.size() - LISTED_SOURCES_MAX, "more warning")
+              + " (see bindery source list)");
+    }
+    return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
+  }
+
+  private static String rewindAdvice(StoreView view) {
+    if (!view.rules().followsServerClock()) {
+      return "run bindery upgrade finalize";
+    }
+    return !view.hasServerClocks()
+        ? "start a feeder that reports its server's clock"
+        : "the cluster sets its time back when a DHCPv6 server's clock agrees";
+  }
+
+  public static HealthCheck clock(ReplicaStatus status, StoreView view) {
+    if (view.hasTimeJumped()) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "cluster time has jumped "
+              + view.clockJump().getAheadMillis() / 1_000
+              + " s ahead of a DHCPv6 server's clock, so "
+              + (view.isTimeContradicted()
+                  ? "queries are refused"
+                  : "lease history has wrong or unknown times")
+              + "; check the time synchronization of all these machines");
+    }
+    Optional<Source> uncertain =
+        view.sources().stream()
+            .filter(Source::hasSkewMillis)
+            .filter(view.clocks()::isUncertain)
+            .findFirst();
+    if (uncertain.isPresent()) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "source "
+              + uncertain.get().getName()
+              + " has not reported its clock since an outage or a step of a clock, so its leases may expire late;"
+              + " start its feeder, or run bindery source remove-feeder if it will not return");
+    }
+    long ahead =
+        view.clusterTimeMillis() - (System.currentTimeMillis() - status.clockOffsetMillis());
+    if (ahead > TIME_AHEAD_MILLIS_MAX) {
+      return HealthCheck.warning(
+          CheckType.CLOCK,
+          "cluster time is "
+              + ahead / 1_000
+              + " s ahead of the members' clocks; check their time synchronization; if they are right, "
+              + rewindAdvice(view));
+    }
+    return ClockSkewWarning.forOffset(status.clockOffsetMillis())
+        .map(text -> HealthCheck.warning(CheckType.CLOCK, text))
+        .orElseGet(
+            () ->
+                HealthCheck.ok(
+                    CheckType.CLOCK,
+                    "the offset from the median of the members' clocks is "
+                        + status.clockOffsetMillis()
+                        + " ms"));
+  }
+}

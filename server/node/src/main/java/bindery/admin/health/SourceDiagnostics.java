@@ -1,0 +1,304 @@
+package bindery.admin.health;
+
+import bindery.base.DurationText;
+import bindery.base.Plural;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederFinding;
+import bindery.log.v1.Job;
+import bindery.log.v1.Source;
+import bindery.log.v1.Sweep;
+import bindery.store.DifferingLeases;
+import bindery.store.StoreView;
+import bindery.store.UnconfirmedFeeder;
+import bindery.store.model.LeaseConflict;
+import bindery.store.model.SourceObservation;
+import bindery.store.model.SourceObservation.Misplaced;
+import bindery.store.model.SourceObservation.Ratio;
+import bindery.store.model.SourceObservation.Unlinked;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Derives the warnings about sources from the store's state and this node's observations. */
+public final class SourceDiagnostics {
+  private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
+  private static final long LAG_MILLIS_MAX = 10_000;
+  private static final int EXAMPLES_MAX = 3;
+
+  private final StoreView view;
+  private final FeederActivity activity;
+  private final List<SourceWarning> warnings = new ArrayList<>();
+
+  private SourceDiagnostics(StoreView view, FeederActivity activity) {
+    this.view = view;
+    this.activity = activity;
+  }
+
+  /**
+   * Returns the sources that are disconnected or behind first, because a health check shows only a
+   * few warnings. The other per-source warnings, the conflicts and the held sweeps follow.
+   */
+  public static List<SourceWarning> warningsFor(StoreView view, FeederActivity activity) {
+    SourceDiagnostics diagnostics = new SourceDiagnostics(view, activity);
+    List<Source> sources = view.sources();
+    sources.forEach(diagnostics::checkConnection);
+    sources.forEach(diagnostics::checkFeeders);
+    sources.forEach(diagnostics::checkSource);
+    diagnostics.checkConflicts(sources);
+    diagnostics.checkHeldSweeps();
+    return diagnostics.warnings;
+  }
+
+  /** Returns the warnings that can hide leases, in the short form for lookups, by source name. */
+  public static Map<String, Set<String>> lookupWarnings(StoreView view, FeederActivity activity) {
+    Map<String, Source> sources = new HashMap<>();
+    view.sources().forEach(source -> sources.put(source.getName(), source));
+    Map<String, Set<String>> texts = new HashMap<>();
+    for (SourceWarning warning : warningsFor(view, activity)) {
+      Source source = sources.get(warning.sources().get(0));
+      if (warning.hidesLeases() && source != null) {
+        // A stopped feeder explains every other warning of its source.
+        String text =
+            view.isSilent(source) || activity.isDisconnected(source)
+                ? "source %s has been silent since %s, so later grants and renewals are missing"
+                    .formatted(
+                        source.getName(),
+                        Instant.ofEpochSecond(view.lastContact(source).unixSeconds()))
+                : warning.summary() + ", so this result may lack leases (see bindery status)";
+        texts.computeIfAbsent(source.getName(), unused -> new LinkedHashSet<>()).add(text);
+      }
+    }
+    return texts;
+  }
+
+  private void add(SourceWarning.Kind kind, String source, String problem, String evidence) {
+    warnings.add(SourceWarning.of(kind, List.of(source), "", problem, evidence));
+  }
+
+  private void checkHeldSweeps() {
+    for (Job job : view.jobs()) {
+      Sweep sweep = job.getSweep();
+      if (sweep.getPhase() == Sweep.Phase.HELD) {
+        add(
+            SourceWarning.Kind.SWEEP_HELD,
+            sweep.getSource(),
+            "omitted %s of its %s in its last resync"
+                .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
+            "this exceeds sweep-limit, so no lease was removed");
+      }
+    }
+  }
+
+  private void checkConnection(Source source) {
+    if (activity.isDisconnected(source)) {
+      add(
+          SourceWarning.Kind.DISCONNECTED,
+          source.getName(),
+          "is disconnected",
+          "none of its long-running feeders is connected to a node, so new leases are missing from"
+              + " answers");
+    }
+    long lagMillis = activity.lagMillis(source).orElse(0);
+    // Until its first resync has ended, a source is known to be incomplete.
+    if (lagMillis > LAG_MILLIS_MAX && (source.getFed() || source.getPartlyFed())) {
+      add(
+          SourceWarning.Kind.BEHIND,
+          source.getName(),
+          "is behind",
+          String.format(
+              "its feeder is committing updates that are %ss old (expected at most %ss), so newer"
+                  + " leases are missing from answers",
+              lagMillis / 1_000, LAG_MILLIS_MAX / 1_000));
+    }
+  }
+
+  private void checkFeeders(Source source) {
+    String name = source.getName();
+    for (Feeder feeder : source.getFeedersList()) {
+      for (FeederFinding finding : feeder.getFindingsList()) {
+        warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
+      }
+    }
+    for (DifferingLeases leases : DifferingLeases.findAll(view, source)) {
+      add(
+          SourceWarning.Kind.DIFFERS,
+          name,
+          "had %s that differed from its DHCP server at the last resync of feeder %s"
+              .formatted(Plural.of(leases.count(), "lease"), leases.feeder()),
+          "the cluster keeps a newer version of leases such as "
+              + leases.example()
+              + ", because another feeder or source also reports them");
+    }
+    if (!activity.isDisconnected(source)) {
+      for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
+        warnings.add(
+            SourceWarning.of(
+                SourceWarning.Kind.UNCONFIRMED,
+                List.of(name),
+                feeder.name(),
+                "has no recent confirmation from its feeder " + feeder.name(),
+                String.format(
+                    "the feeder has not confirmed for %ss that it receives all updates, so leases"
+                        + " may be missing and history is unknown",
+                    feeder.seconds())));
+      }
+    }
+  }
+
+  private void checkSource(Source source) {
+    SourceObservation observed = view.observation(source);
+    String name = source.getName();
+    checkRelayData(name, observed);
+    checkLinks(name, observed);
+    long skewMillis = observed.skewMillis().orElse(0);
+    if (Math.abs(skewMillis) >= CLOCK_SKEW_MILLIS_MAX) {
+      add(
+          SourceWarning.Kind.CLOCK,
+          name,
+          String.format(
+              Locale.ROOT,
+              "has a clock that is %.1fs %s cluster time",
+              Math.abs(skewMillis) / 1e3,
+              skewMillis > 0 ? "ahead of" : "behind"),
+          "expected less than " + CLOCK_SKEW_MILLIS_MAX / 1_000 + "s");
+    }
+    if (observed.missingSince().isPresent()) {
+      add(
+          SourceWarning.Kind.GAP,
+          name,
+          "may be missing lease updates since "
+              + Instant.ofEpochSecond(observed.missingSince().getAsLong()),
+          "its feeder has not yet completed a reconciliation with the DHCP server, and keeps"
+              + " retrying");
+    }
+    if (observed.isUnreported()) {
+      add(
+          SourceWarning.Kind.UNREPORTED,
+          name,
+          "has a DHCP server that grants leases without sending updates to its feeder",
+          "new leases are found only at the next reconciliation");
+    }
+    if (view.isSilent(source)) {
+      add(SourceWarning.Kind.SILENT, name, "is silent", describeSilence(source));
+    }
+  }
+
+  // Many correct setups have no relay data or no relay-IDs, so only a failed query is a problem.
+  private void checkRelayData(String name, SourceObservation observed) {
+    String byRelayId = activity.failedIdQueries().getByRelayId();
+    String byRemoteId = activity.failedIdQueries().getByRemoteId();
+    if (observed.relayed().isRare()) {
+      // A server that has never sent relay data may be unable to. If another source supplies the
+      // ID,
+      // the query was probably meant for that source.
+      boolean canSupply = observed.relayedPuts() > 0;
+      if (!byRelayId.isEmpty() && (canSupply || !view.hasCarriedRelayIds())) {
+        addNoRelays(name, observed.relayed(), "relay-ID", byRelayId);
+      } else if (!byRemoteId.isEmpty() && (canSupply || !view.hasCarriedRemoteIds())) {
+        addNoRelays(name, observed.relayed(), "remote-ID", byRemoteId);
+      }
+    } else if (observed.withRelayId().isRare() && !byRelayId.isEmpty()) {
+      add(
+          SourceWarning.Kind.NO_RELAY_IDS,
+          name,
+          "sends leases without a relay-ID",
+          String.format(
+              "one is present in %s of the last %s relayed exchanges, and a query by relay-ID from"
+                  + " %s found nothing",
+              observed.withRelayId().matched(), observed.withRelayId().total(), byRelayId));
+    }
+  }
+
+  private void addNoRelays(String name, Ratio share, String id, String requestor) {
+    add(
+        SourceWarning.Kind.NO_RELAYS,
+        name,
+        "sends leases without relay data",
+        "it is present in %s of the last %s exchanges, and a query by %s from %s found nothing"
+            .formatted(share.matched(), share.total(), id, requestor));
+  }
+
+  private void checkLinks(String name, SourceObservation observed) {
+    if (!observed.unlinked().isEmpty()) {
+      add(
+          SourceWarning.Kind.UNKNOWN_LINK,
+          name,
+          "sends leases on unknown links",
+          Plural.of(observed.unlinkedPuts(), "update")
+              + " since this node started matched no link, such as "
+              + observed.unlinked().stream()
+                  .limit(EXAMPLES_MAX)
+                  .map(SourceDiagnostics::describe)
+                  .collect(Collectors.joining("; "))
+              + ". Queries by link do not find these leases");
+    }
+    if (!observed.misplaced().isEmpty()) {
+      Misplaced example = observed.misplaced().get(0);
+      add(
+          SourceWarning.Kind.SUBNET_IDS,
+          name,
+          "uses subnet ids that do not match the links",
+          String.format(
+              "%s has subnet id %s, which belongs to link %s, but the lease is on link %s and is"
+                  + " stored there",
+              example.lease(), example.subnetId(), example.subnetLink(), example.link()));
+    }
+  }
+
+  private static String describe(Unlinked unlinked) {
+    StringBuilder text = new StringBuilder(unlinked.lease().toString());
+    unlinked.subnetId().ifPresent(id -> text.append(" with subnet id ").append(id));
+    if (unlinked.linkAddress() != null) {
+      text.append(" with link-address ").append(unlinked.linkAddress());
+    }
+    return text.toString();
+  }
+
+  private String describeSilence(Source source) {
+    long quietSeconds = (view.clusterTimeMillis() - view.lastContact(source).unixMillis()) / 1_000;
+    return "it has sent nothing for "
+        + quietSeconds
+        + "s (expected an update or heartbeat every "
+        + DurationText.ofSeconds(view.effectiveSettings().getSourceSilentAfterSeconds())
+        + ")";
+  }
+
+  private void checkConflicts(List<Source> sources) {
+    Map<Integer, String> names = new HashMap<>();
+    sources.forEach(source -> names.put(source.getId(), source.getName()));
+    Map<List<String>, List<LeaseConflict>> byPair = new LinkedHashMap<>();
+    for (LeaseConflict conflict : view.conflicts()) {
+      String previousSource = names.get(conflict.previousSource());
+      String newSource = names.get(conflict.currentSource());
+      if (previousSource != null && newSource != null) { // otherwise one of them has been removed
+        List<String> pair =
+            previousSource.compareTo(newSource) < 0
+                ? List.of(previousSource, newSource)
+                : List.of(newSource, previousSource);
+        byPair.computeIfAbsent(pair, unused -> new ArrayList<>()).add(conflict);
+      }
+    }
+    byPair.forEach((pair, conflicts) -> warnings.add(conflictWarning(pair, conflicts)));
+  }
+
+  private static SourceWarning conflictWarning(List<String> pair, List<LeaseConflict> conflicts) {
+    LeaseConflict last = conflicts.get(conflicts.size() - 1);
+    return SourceWarning.of(
+        SourceWarning.Kind.CONFLICT,
+        pair,
+        "",
+        "conflict over " + Plural.of(conflicts.size(), "lease"),
+        (conflicts.size() == 1 ? "" : "for example ")
+            + last.lease()
+            + ", which one source assigned to a different client "
+            + Plural.of(last.takeovers(), "time")
+            + " while it was still valid at the other (expected one client per lease)");
+  }
+}

@@ -1,0 +1,179 @@
+package bindery.admin.health;
+
+import bindery.log.v1.FeederFinding;
+import java.util.List;
+
+/**
+ * Describes a non-fatal problem with a source that an operator should act on.
+ *
+ * @param sources the names of the affected sources; two for a conflict
+ * @param subject distinguishes several warnings of one kind and source; otherwise empty
+ * @param summary a short sentence that names the source and the problem
+ * @param text the summary, the evidence and the remedy
+ * @param hidesLeases whether a lookup may lack valid leases
+ */
+public record SourceWarning(
+    Kind kind,
+    List<String> sources,
+    String subject,
+    String summary,
+    String text,
+    boolean hidesLeases) {
+  /** States whether a lookup finds every valid lease in spite of a problem. */
+  private enum Leases {
+    COMPLETE,
+    MAY_BE_MISSING
+  }
+
+  /** Declares each warning with its name, its effect on lookups and its remedy. */
+  public enum Kind {
+    /** A feeder has found a problem with its server. Its finding has the effect and the remedy. */
+    SERVER_CHECK("server-check", Leases.MAY_BE_MISSING, ""),
+    /** A live feeder does not confirm that it receives all updates. */
+    UNCONFIRMED(
+        "unconfirmed",
+        Leases.MAY_BE_MISSING,
+        "On its host, run systemctl status 'bindery-kea-*' and read its log. If another feeder"
+            + " has replaced it, run bindery source remove-feeder {source} {feeder}, which removes"
+            + " no lease"),
+    /** The cluster kept other versions of leases than a resync reported. */
+    DIFFERS(
+        "differs",
+        Leases.MAY_BE_MISSING,
+        "Compare bindery lease find with the servers. Remove a retired feeder or source, then"
+            + " resync"),
+    /** A requestor needs relay data, and almost no lease includes it. */
+    NO_RELAYS(
+        "no-relays",
+        Leases.COMPLETE,
+        "Make the requestor query by link, or make the DHCP server store relay data if it can"),
+    /** A requestor needs relay-IDs, and relay data rarely includes one. */
+    NO_RELAY_IDS(
+        "no-relay-ids",
+        Leases.COMPLETE,
+        "Configure the relays to send the Relay-ID option (53), or query by link or remote-ID"),
+    /** Leases are on links that are not configured. */
+    UNKNOWN_LINK(
+        "unknown-link",
+        Leases.COMPLETE,
+        "Define the link with its prefixes, subnet id or alias (bindery link put, bindery link"
+            + " import-kea). For delegated prefixes, add their pool to the link (bindery link put"
+            + " NAME PREFIX --pool POOL). If a command added the subnet to Kea, send config-write"
+            + " to Kea, or give the feeder Kea's control socket"),
+    /** Leases carry the subnet id of another link than the one they are on. */
+    SUBNET_IDS(
+        "subnet-ids",
+        Leases.COMPLETE,
+        "Import the DHCP server's configuration again (bindery link import-kea), or update the"
+            + " subnet ids of the links. If the links are up to date, the lease is from before the"
+            + " subnets were renumbered, or its relay has moved to another subnet"),
+    /** Two sources assign one lease to different clients. */
+    CONFLICT(
+        "fight",
+        Leases.MAY_BE_MISSING,
+        "A cluster has one address space, so VRFs with the same prefixes need a cluster each."
+            + " Otherwise give the DHCP servers pools that do not overlap, or stop the feeder of"
+            + " the unused server and remove its source (bindery source remove)"),
+    /** The server's clock differs from cluster time. */
+    CLOCK(
+        "clock",
+        Leases.COMPLETE,
+        "Check time synchronization (NTP) on the hosts of the DHCP server and its feeder, and on"
+            + " the nodes"),
+    /** Updates from the server may be missing. */
+    GAP(
+        "gap",
+        Leases.MAY_BE_MISSING,
+        "See the feeder's log for the cause, and check that it can reach each of its servers"),
+    /** The server grants leases without reporting them. */
+    UNREPORTED(
+        "unreported",
+        Leases.MAY_BE_MISSING,
+        "Configure the feeder as a peer on each server and enable lease updates (Kea:"
+            + " send-lease-updates), or reconcile more often (--reconcile-every)"),
+    /** A source with a continuously running feeder has stopped sending. */
+    SILENT(
+        "silent",
+        Leases.MAY_BE_MISSING,
+        "Check that its feeder is running and can reach the DHCP server. Until then, queries that"
+            + " match only its expired leases get QueryTerminated instead of an empty answer."
+            + " Answers with live leases still succeed, but may lack others"),
+    /** None of the source's long-running feeders is connected to a node. */
+    DISCONNECTED(
+        "disconnected",
+        Leases.MAY_BE_MISSING,
+        "On the feeder's host, run systemctl status 'bindery-kea-*', and start the feeder or check"
+            + " its log and its network. Only if the DHCP server is retired, delete all its leases"
+            + " with bindery source remove {source}"),
+    /** A feeder commits updates long after the server made them. */
+    BEHIND(
+        "behind",
+        Leases.MAY_BE_MISSING,
+        "Check the load of the nodes and of the feeder's host. A kea-ha feeder is also slow while"
+            + " it waits for each commit (event=kea_commit_wait in its log)"),
+    /** A resync would remove so many leases that it needs an operator's approval. */
+    SWEEP_HELD(
+        "sweep-held",
+        Leases.COMPLETE,
+        "Check whether the DHCP server has lost its leases; to approve the removal, run: bindery"
+            + " source accept-sweep {source}");
+
+    private final String label;
+    private final Leases leases;
+    private final String remedy;
+
+    Kind(String label, Leases leases, String remedy) {
+      this.label = label;
+      this.leases = leases;
+      this.remedy = remedy;
+    }
+
+    /** Returns the name used in metrics and command output. */
+    public String label() {
+      return label;
+    }
+  }
+
+  public SourceWarning {
+    sources = List.copyOf(sources);
+  }
+
+  /**
+   * Creates a warning with the remedy of its kind.
+   *
+   * @param feeder empty if the warning concerns the whole source
+   * @param problem continues a sentence that begins with the sources
+   */
+  static SourceWarning of(
+      Kind kind, List<String> sources, String feeder, String problem, String evidence) {
+    String summary =
+        (sources.size() == 1 ? "source " : "sources ")
+            + String.join(" and ", sources)
+            + " "
+            + problem;
+    String remedy = kind.remedy.replace("{source}", sources.get(0)).replace("{feeder}", feeder);
+    return new SourceWarning(
+        kind,
+        sources,
+        feeder.isEmpty() ? "" : "feeder " + feeder,
+        summary,
+        summary + ": " + evidence + ". " + remedy,
+        kind.leases == Leases.MAY_BE_MISSING);
+  }
+
+  static SourceWarning ofFinding(String source, String feeder, FeederFinding finding) {
+    String subject = "check " + finding.getName() + " of feeder " + feeder;
+    String summary = "source " + source + " fails the " + subject;
+    return new SourceWarning(
+        Kind.SERVER_CHECK,
+        List.of(source),
+        subject,
+        summary,
+        summary + ": " + finding.getMessage(),
+        finding.getHidesLeases());
+  }
+
+  public boolean matches(Kind expectedKind, String source) {
+    return kind == expectedKind && sources.contains(source);
+  }
+}

@@ -1,0 +1,219 @@
+package bindery.store.apply.clock;
+
+import bindery.log.v1.ClockJump;
+import bindery.log.v1.ClockJump.Verdict;
+import bindery.log.v1.Command;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Group;
+import bindery.log.v1.Source;
+import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.ForcedResync;
+import bindery.store.history.SourceGapLog;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
+import bindery.store.model.ServerClock;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.MetaKey;
+import bindery.store.row.SourceClocks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * Derives each entry's cluster time from its timestamp, so that wrong clocks destroy nothing.
+ *
+ * <p>Cluster time follows the members' clocks. It does not decide which leases are live: {@link
+ * SourceClocks} does, and this class records each step for it. A large step forward is a jump: an
+ * outage or a wrong clock, which look the same. The purge ignores it for a day of running time.
+ * Times are milliseconds since 1970.
+ */
+public final class ClockGuard {
+  /** The smallest jump. Part of the replicated rules. */
+  public static final Duration JUMP_MIN = Duration.ofMinutes(5);
+
+  private static final long HOLD_MILLIS = Duration.ofDays(1).toMillis();
+
+  // Machines without a battery all boot with the same early time.
+  static final long PLAUSIBLE_FROM = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
+
+  private final long jumpMillis;
+  private final Level6ClockRule level6;
+
+  public ClockGuard(Duration jumpMin) {
+    jumpMillis = jumpMin.toMillis();
+    level6 = new Level6ClockRule(jumpMin);
+  }
+
+  public static SourceClocks sourceClocks(RowReader reader, LevelRules rules) {
+    return rules.followsServerClock()
+        ? new SourceClocks(FeederSessions.readSources(reader), lastJump(reader), 0)
+        : SourceClocks.NONE;
+  }
+
+  /** Returns the last jump; the default instance if there is none. */
+  public static ClockJump lastJump(RowReader reader) {
+    return MetaRowCodec.readMessage(reader, MetaKey.CLOCK_JUMP, ClockJump.parser())
+        .orElse(ClockJump.getDefaultInstance());
+  }
+
+  /** Returns cluster time without a jump that is not trusted yet. */
+  public static ClusterTime withoutJump(RowReader reader, ClusterTime time) {
+    ClockJump jump = lastJump(reader);
+    return jump.getHoldMillis() == 0
+        ? time
+        : new ClusterTime(time.unixMillis() - jump.getAheadMillis());
+  }
+
+  /**
+   * Returns the time of an entry.
+   *
+   * @param writeBatch is run after a jump, its undoing or the end of a lead, which the entry's
+   *     command must see. If the entry is then replayed, the stored time shows that this is done
+   */
+  public ClusterTime advance(
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      long index,
+      Command command,
+      Runnable writeBatch) {
+    if (rules.repairsItself() && !rules.followsServerClock()) {
+      return level6.advance(reader, batch, index, command, writeBatch);
+    }
+    long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
+    long stamp = command.getProposedAtMillis();
+    long now = Math.max(before, stamp);
+    if (!rules.repairsItself()) {
+      return new ClusterTime(now);
+    }
+    ClockJump jump = lastJump(reader);
+    Supplier<Verdict> verdict = () -> sourceClocks(reader, rules).verdict();
+    if (stamp - before > ClusterTime.STEP_MILLIS || shouldRewind(jump, verdict, before, command)) {
+      step(reader, rules, batch, index, before, new ClusterTime(stamp));
+      writeBatch.run();
+      return new ClusterTime(stamp);
+    }
+    if (rules.timesLeadsByMembersClocks()
+        && before - stamp > ClusterTime.STEP_MILLIS
+        && markOverdueLeads(reader, batch, stamp)) {
+      writeBatch.run();
+    }
+    if (jump.getHoldMillis() > 0) {
+      long hold = jump.getHoldMillis() - (now - before);
+      if (hold <= 0) {
+        hold = verdict.get() == Verdict.CONTRADICTED ? HOLD_MILLIS : 0;
+      }
+      putJump(batch, jump.toBuilder().setHoldMillis(hold));
+      batch.put(MetaKey.CLUSTER_TIME, now);
+    }
+    return new ClusterTime(now);
+  }
+
+  /**
+   * Cluster time stalls while the members' clocks are behind it, so a reader cannot see that a
+   * report has become old. Returns true if a source has changed.
+   */
+  private static boolean markOverdueLeads(RowReader reader, RowBatch batch, long stamp) {
+    boolean hasChanged = false;
+    for (Source stored : FeederSessions.readSources(reader)) {
+      Source.Builder source = stored.toBuilder();
+      for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
+        if (ServerClock.markIfOverdue(feeder, stamp)) {
+          FeederSessions.write(batch, source);
+          hasChanged = true;
+        }
+      }
+    }
+    return hasChanged;
+  }
+
+  /**
+   * Setting the time back makes history unknown, so the members' clocks alone can only undo a jump
+   * that the servers have not confirmed. Otherwise a server's clock must be nearer to theirs.
+   */
+  private static boolean shouldRewind(
+      ClockJump jump, Supplier<Verdict> verdict, long before, Command command) {
+    long stamp = command.getProposedAtMillis();
+    if (before - stamp <= ClusterTime.REWIND_MILLIS_MIN || stamp < PLAUSIBLE_FROM) {
+      return false;
+    }
+    return (undoes(jump, stamp) && verdict.get() != Verdict.CONFIRMED)
+        || anySourceClock(
+            command, clock -> clock >= PLAUSIBLE_FROM && clock - stamp < before - clock);
+  }
+
+  private static boolean undoes(ClockJump jump, long stamp) {
+    return jump.getHoldMillis() > 0 && stamp >= jump.getFromMillis() - ClusterTime.STEP_MILLIS;
+  }
+
+  private void step(
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      long index,
+      long before,
+      ClusterTime time) {
+    long now = time.unixMillis();
+    ClockJump jump = lastJump(reader);
+    List<Source.Builder> sources =
+        FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
+    sources.stream()
+        .flatMap(source -> source.getFeedersBuilderList().stream())
+        .filter(Feeder.Builder::hasClock)
+        .forEach(
+            feeder ->
+                ServerClock.onClusterStep(
+                    feeder.getClockBuilder(), now - before, time, jump.getHoldMillis() == 0));
+    if (now - before > jumpMillis) {
+      putJump(batch, extend(jump, before, now));
+    } else if (now < before) {
+      boolean isUndo = undoes(jump, now);
+      ClockRewind.apply(
+          reader,
+          batch,
+          sources,
+          time,
+          isUndo ? new ClusterTime(Math.min(jump.getFromMillis(), now)) : time);
+      if (!isUndo && before - now <= HOLD_MILLIS) {
+        SourceGapLog.of(reader, rules, time).addRepeated(sources, new ClusterTime(before), batch);
+      }
+      long purgedUntil =
+          withoutJump(reader, new ClusterTime(before)).second()
+              - StoreSettings.retainEndedSeconds(StoreSettings.read(reader));
+      if (purgedUntil > time.second()) {
+        ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, now), time);
+      }
+      long remaining = jump.getAheadMillis() - (before - now);
+      putJump(
+          batch,
+          isUndo && remaining > ClusterTime.STEP_MILLIS
+              ? jump.toBuilder().setAheadMillis(remaining)
+              : ClockJump.newBuilder());
+    }
+    sources.forEach(source -> FeederSessions.write(batch, source));
+    batch.put(MetaKey.CLUSTER_TIME, now);
+  }
+
+  static ClockJump.Builder extend(ClockJump jump, long before, long now) {
+    boolean isHeld = jump.getHoldMillis() > 0;
+    return ClockJump.newBuilder()
+        .setFromMillis(isHeld ? jump.getFromMillis() : before)
+        .setAheadMillis((isHeld ? jump.getAheadMillis() : 0) + now - before)
+        .setHoldMillis(HOLD_MILLIS);
+  }
+
+  private static void putJump(RowBatch batch, ClockJump.Builder jump) {
+    batch.put(MetaKey.CLOCK_JUMP, jump.build());
+  }
+
+  static boolean anySourceClock(Command command, LongPredicate condition) {
+    return command.getApply().getGroupsList().stream()
+        .mapToLong(Group::getSourceClockMillis)
+        .anyMatch(clock -> clock != 0 && condition.test(clock));
+  }
+}

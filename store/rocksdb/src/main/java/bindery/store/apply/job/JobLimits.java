@@ -1,0 +1,18 @@
+package bindery.store.apply.job;
+
+/**
+ * Limits the work of one background job step, so that it never blocks the log for long, and sets
+ * how many leases a sweep may end without confirmation. All replicas use the same values.
+ *
+ * @param reads the maximum number of rows that one step visits; a binding with many leases counts
+ *     as several
+ * @param writes the number of written rows after which a step stops; one binding may exceed it
+ * @param sweepAllowance the number of live leases that a sweep may end regardless of their share,
+ *     unless they are more than half of the source's leases (below level 8: all of them)
+ * @param fullSweepAllowance the number of live leases that a sweep may end even then; a source that
+ *     omits more has more likely lost its database than its clients
+ */
+public record JobLimits(int reads, int writes, int sweepAllowance, int fullSweepAllowance) {
+  /** The limits that are part of the replicated rules. */
+  public static final JobLimits STANDARD = new JobLimits(5_000, 2_000, 1_000, 20);
+}

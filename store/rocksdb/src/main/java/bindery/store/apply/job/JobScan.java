@@ -1,0 +1,134 @@
+package bindery.store.apply.job;
+
+import bindery.model.LeaseKey;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.rocks.RowIterator;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import com.google.protobuf.ByteString;
+import java.util.function.Predicate;
+
+/**
+ * Scans bindings or leases in key order for one background job step, up to the {@link JobLimits},
+ * and records where it stopped.
+ *
+ * @param cursor the key at which the next step starts; empty if the scan reached the end
+ * @param visited the number of rows visited
+ * @param changed the number of visited rows that caused a change
+ */
+record JobScan(ByteString cursor, int visited, int changed) {
+  interface BindingVisitor {
+    /** Processes a binding and returns the approximate number of rows written. */
+    int visit(BindingRecord binding);
+  }
+
+  interface LeaseVisitor {
+    /** Processes a lease and returns the approximate number of rows written. */
+    int visit(BindingRecord holder, LeaseRecord lease);
+  }
+
+  // This many leases count as one extra row read, because a step's memory depends on what it
+  // decodes, not on the number of rows.
+  private static final int LEASES_PER_READ = 16;
+
+  private interface RowVisitor {
+    Cost visit(byte[] key, byte[] value);
+  }
+
+  private record Cost(int reads, int writes) {
+    static Cost of(int leases, int writes) {
+      return new Cost(leases / LEASES_PER_READ, writes);
+    }
+  }
+
+  boolean isComplete() {
+    return cursor.isEmpty();
+  }
+
+  static JobScan scanBindings(
+      RowReader reader,
+      Overlay overlay,
+      ByteString from,
+      JobLimits limits,
+      BindingVisitor visitor) {
+    return scan(
+        reader,
+        overlay,
+        ColumnFamily.BINDING,
+        from,
+        limits,
+        (key, value) -> {
+          BindingRecord binding = BindingCodec.decode(BindingKey.parse(key, 0), value);
+          return Cost.of(binding.leases().size(), visitor.visit(overlay.adopt(binding)));
+        });
+  }
+
+  /**
+   * Scans lease rows, including tombstones, from the given key. A lease keeps its key when it moves
+   * to another link or client, so it cannot slip behind the cursor.
+   *
+   * @param source the leases that only another source holds are skipped, if their rows show it
+   * @param needsVisit selects the remaining owned leases whose binding is read and passed to the
+   *     visitor
+   */
+  static JobScan scanLeases(
+      RowReader reader,
+      Overlay overlay,
+      ByteString from,
+      JobLimits limits,
+      int source,
+      Predicate<LeaseKey> needsVisit,
+      LeaseVisitor visitor) {
+    return scan(
+        reader,
+        overlay,
+        ColumnFamily.LEASE,
+        from,
+        limits,
+        (key, value) -> {
+          LeaseKey lease = Keys.parseLease(key);
+          LeaseOwnerRow row = LeaseOwnerRow.decode(value);
+          BindingKey owner = row.owner();
+          if (owner == null || !row.mayBeHeldBy(source) || !needsVisit.test(lease)) {
+            return new Cost(0, 0);
+          }
+          BindingRecord holder = overlay.binding(owner);
+          LeaseRecord stored = holder.indexedLease(lease);
+          overlay.upgradeLeaseRow(row, holder, stored);
+          return Cost.of(holder.leases().size(), visitor.visit(holder, stored));
+        });
+  }
+
+  private static JobScan scan(
+      RowReader reader,
+      Overlay overlay,
+      ColumnFamily family,
+      ByteString from,
+      JobLimits limits,
+      RowVisitor visitor) {
+    int visited = 0;
+    int changed = 0;
+    int reads = 0;
+    int writes = 0;
+    try (RowIterator range = reader.range(family, from.toByteArray(), null)) {
+      while (range.next()) {
+        byte[] key = range.key();
+        if (reads >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
+          return new JobScan(ByteString.copyFrom(key), visited, changed);
+        }
+        visited++;
+        Cost cost = visitor.visit(key, range.value());
+        reads += 1 + cost.reads();
+        writes += cost.writes();
+        changed += cost.writes() > 0 ? 1 : 0;
+      }
+    }
+    return new JobScan(ByteString.EMPTY, visited, changed);
+  }
+}

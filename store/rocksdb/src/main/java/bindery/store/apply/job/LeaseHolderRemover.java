@@ -1,0 +1,86 @@
+package bindery.store.apply.job;
+
+import bindery.log.v1.LeasePeriod;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.FormerBinding;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes a source from the holders of leases during a sweep or source removal, and ends each lease
+ * that has no holder left.
+ */
+final class LeaseHolderRemover {
+  private final Overlay overlay;
+  private final Predicate<HoldingSource> shouldRemove;
+  private final @Nullable HoldingSource omittedBy;
+  private final long now;
+
+  /**
+   * Creates the remover for one job step.
+   *
+   * @param shouldRemove selects the holders to remove
+   * @param omittedBy the source and sync generation that omitted the leases; stored in a tombstone
+   *     so that the rest of that resync cannot restore them. Null when the source itself is
+   *     removed, which leaves no tombstone
+   * @param now cluster time, in seconds since 2000
+   */
+  LeaseHolderRemover(
+      Overlay overlay,
+      Predicate<HoldingSource> shouldRemove,
+      @Nullable HoldingSource omittedBy,
+      long now) {
+    this.overlay = overlay;
+    this.shouldRemove = shouldRemove;
+    this.omittedBy = omittedBy;
+    this.now = now;
+  }
+
+  /** Removes the matching holders of one lease, and returns about how many rows it wrote. */
+  int removeFrom(BindingRecord binding, LeaseRecord lease) {
+    List<HoldingSource> remaining = new ArrayList<>(lease.holders());
+    if (!remaining.removeIf(shouldRemove)) {
+      return 0;
+    }
+    if (remaining.isEmpty()) {
+      return end(binding, lease) + Overlay.estimateRows(binding);
+    }
+    overlay.put(binding, lease.withHolders(remaining), false);
+    return 1 + Overlay.estimateRows(binding);
+  }
+
+  private int end(BindingRecord binding, LeaseRecord lease) {
+    LeasePeriod.Reason reason =
+        omittedBy == null ? LeasePeriod.Reason.SOURCE_REMOVED : LeasePeriod.Reason.SWEPT;
+    // A resync omits an expired lease anyway, which shows no earlier end.
+    long earliest =
+        omittedBy != null && overlay.clocks().mayBeLive(lease, now)
+            ? overlay.clocks().toClusterTime(lease).cltt()
+            : now;
+    overlay.history().endPeriod(binding, lease, earliest, now, lease.cltt(), reason);
+    overlay.history().finishChange();
+    overlay.remove(binding, lease.key());
+    if (omittedBy != null) {
+      overlay.putTombstone(
+          lease.key(),
+          new Tombstone(
+              binding.client(),
+              lease.cltt(),
+              lease.feeder(),
+              lease.sequence(),
+              now,
+              omittedBy,
+              FormerBinding.of(binding, overlay.rules())));
+    } else {
+      overlay.deleteLeaseRow(lease.key());
+    }
+    binding.setLastChange(now);
+    return 2;
+  }
+}

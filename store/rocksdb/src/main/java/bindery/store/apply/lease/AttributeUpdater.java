@@ -1,0 +1,117 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.LeasePeriod.Reason;
+import bindery.model.Bytes;
+import bindery.store.history.ClientDetails;
+import bindery.store.history.ClientLine;
+import bindery.store.model.LevelRules;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+
+/**
+ * Copies the CLT, relay data, ids, options and hardware address of one exchange to its client's
+ * bindings.
+ *
+ * <p>A relayed exchange replaces the relay data and the ids. After a direct one, answers have no
+ * relay data, but the ids stay those of the most recent Relay-Forward (RFC 5460 5.3.3).
+ */
+final class AttributeUpdater {
+  private final Overlay overlay;
+  private final LinkResolver links;
+  private final LevelRules rules;
+  private final DecodedExchange exchange;
+  private final LeasePeriodTracker periods;
+  private final long now;
+
+  AttributeUpdater(
+      Overlay overlay,
+      LinkResolver links,
+      DecodedExchange exchange,
+      LeasePeriodTracker periods,
+      long now) {
+    this.overlay = overlay;
+    this.links = links;
+    rules = overlay.rules();
+    this.exchange = exchange;
+    this.periods = periods;
+    this.now = now;
+  }
+
+  /** Returns true if the binding's leases did not move to the line of this exchange. */
+  boolean isFromOtherLine(BindingRecord binding) {
+    if (!rules.storesLinePerLease()
+        || !exchange.relayed()
+        || binding.leases().isEmpty()
+        || binding.hasRelaysOf(exchange)) {
+      return false;
+    }
+    ClientLine line = ClientLine.of(binding);
+    return line.isKnown() && !line.isSamePath(ClientLine.of(exchange));
+  }
+
+  /** Gives a binding its first line, even if the exchange is older than the binding's last one. */
+  void setFirstLine(BindingRecord binding, ClientLine line) {
+    if (line.isKnown() && binding.relayData().isEmpty() && !ClientLine.of(binding).isKnown()) {
+      periods.move(binding);
+      line.copyTo(binding);
+      if (binding.leases().size() > 1) { // the put tracks its own lease
+        links.trackRelays(binding, overlay.relayLinks());
+      }
+      overlay.markChanged(binding);
+    }
+  }
+
+  void update(BindingRecord binding) {
+    update(binding, exchange.cltt());
+  }
+
+  /** Updates the binding, and gives it a CLT from {@link ConflictResolver#cltAfter}. */
+  void update(BindingRecord binding, long cltt) {
+    if (!rules.storesLinePerLease()) {
+      Level5BindingRule.update(overlay, binding, exchange, periods, now);
+      return;
+    }
+    Bytes hardwareAddress = ClientDetails.hardwareAddressAfter(binding, exchange, rules);
+    boolean isMove = isMove(binding);
+    if (isMove) {
+      periods.move(binding);
+    } else if (periods.hasEarlierPeriod(binding) && periods.changesDetails(binding, binding)) {
+      periods.restart(binding, Reason.UPDATED);
+    } else if (isRepeated(binding) && binding.hardwareAddress().equals(hardwareAddress)) {
+      return;
+    }
+    binding.setCltt(cltt);
+    binding.setOptions(exchange.options());
+    if (exchange.relayed()) {
+      boolean mayHaveNewRelay = isMove || binding.relayData().isEmpty();
+      binding.setLine(exchange.relayData(), exchange.relayIds(), exchange.remoteIds());
+      if (mayHaveNewRelay) {
+        links.trackRelays(binding, overlay.relayLinks());
+      }
+    } else if (!exchange.relaysUnknown()) {
+      binding.markDirect();
+    }
+    binding.setHardwareAddress(hardwareAddress);
+    binding.setLastChange(now);
+    overlay.markChanged(binding);
+  }
+
+  private boolean isMove(BindingRecord binding) {
+    return exchange.relayed()
+        && !binding.hasRelaysOf(exchange)
+        && !ClientLine.of(binding).isSameLine(ClientLine.of(exchange));
+  }
+
+  private boolean isRepeated(BindingRecord binding) {
+    return binding.cltt() == exchange.cltt()
+        && keepsRelayData(binding)
+        && binding.options().equals(exchange.options());
+  }
+
+  private boolean keepsRelayData(BindingRecord binding) {
+    if (!exchange.relayed()) {
+      return exchange.relaysUnknown() || binding.isDirect() || binding.relayData().isEmpty();
+    }
+    return !binding.isDirect() && binding.relayData().equals(exchange.relayData());
+  }
+}

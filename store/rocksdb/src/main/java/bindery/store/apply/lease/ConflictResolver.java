@@ -1,0 +1,164 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease.EndReason;
+import bindery.log.v1.Lease.Operation;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.store.model.ItemOrigin;
+import bindery.store.model.LevelRules;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether an update to a lease wins over the stored state: the later CLT wins, regardless
+ * of client, and the update's origin breaks ties.
+ *
+ * <p>At equal CLT, a copy only marks its source as a holder. An update from the feeder that made
+ * the last change wins, because its items are applied once and in order. Across feeders, an end
+ * beats a put of the same client, a put beats another client's end, and of two puts the stored one
+ * stays. An end that was inferred because a resync omitted the lease loses to any put, even a copy,
+ * except one from that same resync.
+ *
+ * @param cltt the update's CLT, in seconds since 2000
+ * @param copy true if the update was read from a page or a whole file instead of received live
+ * @param now cluster time, in seconds since 2000
+ */
+record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
+  private static final long SAME_SECOND_SLACK = 2;
+
+  /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
+  private boolean isNewerThan(long storedCltt) {
+    return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
+  }
+
+  boolean putBeats(LeaseRecord existing) {
+    return isNewerThan(existing.cltt())
+        || (cltt == existing.cltt() && !copy && existing.feeder() == origin.feeder());
+  }
+
+  boolean putBeats(Tombstone tombstone, Duid client) {
+    boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
+    return isNewerThan(tombstone.cltt())
+        || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
+        || (cltt == tombstone.cltt()
+            && !copy
+            && ((tombstone.feeder() == origin.feeder() && !isReplayedEnd(tombstone))
+                || isOtherClient));
+  }
+
+  /**
+   * Returns true if the journal that is being replayed has yet to reach the end that left this
+   * tombstone. Kea's release keeps the CLT, so only the order shows which of the two is later. An
+   * end in the very second of the CLT may have been followed by a new grant.
+   */
+  private boolean isReplayedEnd(Tombstone tombstone) {
+    long began = origin.state().replayBegan();
+    boolean isFromThisReplay = tombstone.end() >= began && tombstone.sequence() < origin.sequence();
+    return began != 0
+        && !isFromThisReplay
+        && tombstone.end() > tombstone.cltt() + SAME_SECOND_SLACK;
+  }
+
+  /**
+   * Returns true if this end removes the stored lease.
+   *
+   * @param client the client in the update; null for a decline without a client
+   * @param isDecline a decline ends the lease whichever client holds it
+   */
+  boolean endBeats(LeaseRecord existing, @Nullable Duid client, Duid holder, boolean isDecline) {
+    boolean isFromHolder = client == null || client.equals(holder);
+    if (copy || (!isFromHolder && !isDecline)) {
+      return false;
+    }
+    return isNewerThan(existing.cltt())
+        || (cltt == existing.cltt() && (existing.feeder() == origin.feeder() || isFromHolder));
+  }
+
+  /**
+   * Returns true if this put replaces a prefix of another length. Kea's {@code lease6-update} can
+   * keep the CLT, so even a copy wins a tie.
+   */
+  boolean putReplaces(LeaseRecord otherLength) {
+    return isNewerThan(otherLength.cltt()) || cltt == otherLength.cltt();
+  }
+
+  /**
+   * Returns true if the update reports the expiry of a lease that has expired only by a clock that
+   * is or was ahead. The client still uses that lease. Reads hide it until the clock is corrected.
+   */
+  boolean isEarlyExpiry(LeaseDecision decision) {
+    LeaseRecord stored = decision.existing;
+    return stored != null
+        && decision.update.operation() == Operation.END
+        && decision.update.reason() == EndReason.EXPIRED
+        && stored.isLive(now)
+        && (!stored.isLive(now + origin.state().futureAfter())
+            || (decision.update.isReasonAssumed() && expiresByReportedClock(stored)));
+  }
+
+  // A lease file keeps an early expiry after the clock is corrected. With another CLT, the server
+  // has changed the grant. A grant in the future would outlive its lifetime.
+  private boolean expiresByReportedClock(LeaseRecord stored) {
+    return origin.state().reportsClock() && cltt == stored.cltt() && cltt <= now;
+  }
+
+  /**
+   * Returns true if this copy is older than the stored lease, and has expired by both cluster time
+   * and its server's clock. It then does not show that the server holds the stored lease.
+   */
+  boolean isExpiredOlderCopy(LeaseDecision lost) {
+    LeaseRecord stored = lost.existing;
+    return copy
+        && stored != null
+        && lost.update.operation() == Operation.PUT
+        && lost.update.granted() < stored.granted()
+        && DhcpTime.end(lost.update.granted(), lost.update.valid()) <= slowerNow();
+  }
+
+  /** Returns the time by the cluster's clock or the source's, whichever is behind. */
+  long slowerNow() {
+    return now + Math.min(0, origin.state().futureAfter());
+  }
+
+  boolean endBeats(Tombstone tombstone) {
+    boolean isReached =
+        cltt == tombstone.cltt()
+            && tombstone.feeder() == origin.feeder()
+            && isReplayedEnd(tombstone);
+    return !copy && (isNewerThan(tombstone.cltt()) || isReached);
+  }
+
+  /**
+   * Returns the CLT that a binding gets from this update, which beats its CLT. If that is in the
+   * future, only an update of this moment proves that it is the later one. An old update sets the
+   * CLT back no further than to that of the binding's newest lease.
+   */
+  long cltAfter(BindingRecord binding, LevelRules rules) {
+    if (!rules.followsServerClock()
+        || cltt >= binding.cltt()
+        || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {
+      return cltt;
+    }
+    long newest = binding.leases().values().stream().mapToLong(LeaseRecord::cltt).max().orElse(0);
+    return Math.max(cltt, Math.min(binding.cltt(), newest));
+  }
+
+  /**
+   * Returns the stored lease's CLT, in seconds since 1970, if this copy lost to a later grant that
+   * only its own source holds; otherwise 0.
+   */
+  long newerCltt(LeaseDecision lost) {
+    LeaseRecord stored = lost.existing;
+    if (!copy || stored == null || stored.onlySource() != origin.source()) {
+      return 0;
+    }
+    boolean isLaterGrant = stored.cltt() > cltt && stored.granted() > lost.update.granted();
+    return isLaterGrant ? DhcpTime.toUnixSeconds(stored.cltt()) : 0;
+  }
+
+  boolean attributesBeat(long bindingCltt) {
+    return isNewerThan(bindingCltt) || (cltt == bindingCltt && !copy);
+  }
+}

@@ -1,0 +1,172 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Lease.Operation;
+import bindery.log.v1.ResyncDifferences;
+import bindery.log.v1.Source;
+import bindery.log.v1.SourceOrBuilder;
+import bindery.model.DhcpTime;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
+import bindery.store.model.ServerClock;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a server's current state replace a stored lease with a newer CLT, from level 7 on. An
+ * administrator can backdate a lease, and a clock can be set back, so the server's own order is the
+ * stronger evidence.
+ *
+ * <p>That order says nothing about another server's updates. If the source has another live feeder,
+ * or another source is involved, the CLT still decides, and a resync counts the differences.
+ */
+public final class CurrentStateRule {
+  // A change this shortly before a resync may not have reached the partner server yet.
+  private static final long PROPAGATION_SECONDS = 5;
+
+  private final SourceOrBuilder source;
+  private final Feeder.Builder feeder;
+  private final ClusterTime time;
+
+  /** Creates the rule for one feeder's items. It counts the differences in {@code feeder}. */
+  public CurrentStateRule(SourceOrBuilder source, Feeder.Builder feeder, ClusterTime time) {
+    this.source = source;
+    this.feeder = feeder;
+    this.time = time;
+  }
+
+  /** Returns the rule for a dry run of a resync that begins after every stored change. */
+  public static CurrentStateRule forDryRun(Source source, Feeder feeder, ClusterTime time) {
+    Feeder.Builder copy = feeder.toBuilder().setSyncOpen(true).setSyncGeneration(Long.MAX_VALUE);
+    copy.getDifferencesBuilder().setBegan(Long.MAX_VALUE / 2);
+    return new CurrentStateRule(source, copy, time);
+  }
+
+  public void onResyncBegun(long sequence) {
+    feeder.setDifferences(
+        ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
+  }
+
+  public long differences() {
+    return feeder.getDifferencesOrBuilder().getCount();
+  }
+
+  /** Reconsiders a put or end that has lost by its CLT. */
+  void reconsider(LeaseDecision decision, DecodedExchange exchange, LevelRules rules) {
+    boolean reportsConflicts = exchange.reportsConflicts() && rules.acceptsCorrections();
+    if (!exchange.isCurrent() && !(reportsConflicts && exchange.copy())) {
+      return;
+    }
+    long until = differsUntil(decision, exchange);
+    if (until <= time.second() + ServerClock.secondsAhead(feeder)) {
+      return;
+    }
+    List<LeaseRecord> rivals = decision.rivals();
+    // Unlike a journal's row, a copy can be overtaken by an update between its reading and sending.
+    boolean isChangedInResync =
+        !feeder.getSyncOpen()
+            || rivals.stream().anyMatch(this::isFromThisResync)
+            || isFromThisResync(decision.tombstone);
+    boolean isOvertaken =
+        exchange.copy()
+            ? isChangedInResync
+            : rules.keepsUpdatesDuringResync() && isChangedByOtherFeeder(decision);
+    boolean isOwn = isFromThisSource(decision);
+    if (exchange.isCurrent() && isOwn && mayOverrule() && !isOvertaken) {
+      decision.applies = true;
+      decision.overrules = true;
+    } else if (!(reportsConflicts && isOwn)
+        && !isChangedInResync
+        && hasPropagated(rivals, decision.tombstone)) {
+      ResyncDifferences.Builder differences = feeder.getDifferencesBuilder();
+      differences
+          .setCount(differences.getCount() + 1)
+          .setExample(decision.update.key().toString())
+          .setUntil(
+              Math.max(
+                  differences.getUntil(),
+                  DhcpTime.toUnixSeconds(Math.min(until, DhcpTime.INFINITY))));
+    }
+  }
+
+  /** Returns until when the stored state would give other answers; 0 if it equals the update. */
+  static long differsUntil(LeaseDecision decision, DecodedExchange exchange) {
+    DecodedLease update = decision.update;
+    LeaseRecord stored = decision.existing;
+    long storedEnd = stored == null ? 0 : stored.validEnd();
+    if (update.operation() != Operation.PUT || exchange.client() == null) {
+      return update.operation() == Operation.END && !exchange.copy() ? storedEnd : 0;
+    }
+    long end = DhcpTime.end(update.granted(), update.valid());
+    boolean isEqual =
+        stored != null
+            && decision.holder != null
+            && decision.holder.client().equals(exchange.client())
+            && storedEnd == end
+            && stored.preferredEnd()
+                == Math.min(end, DhcpTime.end(update.granted(), update.preferred()));
+    return isEqual ? 0 : Math.max(end, storedEnd);
+  }
+
+  private boolean mayOverrule() {
+    // An import without a resync may be any old file.
+    return (feeder.hasCoverage() || feeder.getSyncOpen())
+        && source.getFeedersOrBuilderList().stream()
+            .noneMatch(other -> other.hasCoverage() && other.getId() != feeder.getId());
+  }
+
+  /** Returns false if another source holds the stored lease, or has reported its end. */
+  boolean isFromThisSource(LeaseDecision decision) {
+    Tombstone tombstone = decision.tombstone;
+    boolean isOwnEnd =
+        tombstone == null
+            || tombstone.omittedBy() != null
+            || source.getFeedersOrBuilderList().stream()
+                .anyMatch(each -> each.getId() == tombstone.feeder());
+    return isOwnEnd
+        && decision.rivals().stream().allMatch(lease -> lease.onlySource() == source.getId());
+  }
+
+  private boolean isChangedByOtherFeeder(LeaseDecision decision) {
+    Tombstone tombstone = decision.tombstone;
+    boolean isEnded =
+        tombstone != null
+            && tombstone.omittedBy() == null
+            && tombstone.feeder() != feeder.getId()
+            && isFromThisResync(tombstone);
+    return feeder.getSyncOpen()
+        && (isEnded
+            || decision.rivals().stream()
+                .anyMatch(lease -> lease.feeder() != feeder.getId() && isFromThisResync(lease)));
+  }
+
+  private boolean isFromThisResync(LeaseRecord lease) {
+    return lease.holders().stream()
+        .anyMatch(
+            holder ->
+                holder.source() == source.getId()
+                    && holder.generation() >= feeder.getSyncGeneration());
+  }
+
+  private boolean isFromThisResync(@Nullable Tombstone tombstone) {
+    return tombstone != null
+        && tombstone.end() >= resyncBegan()
+        && (tombstone.feeder() != feeder.getId()
+            || tombstone.sequence() > feeder.getDifferencesOrBuilder().getFirstSequence());
+  }
+
+  private boolean hasPropagated(List<LeaseRecord> rivals, @Nullable Tombstone tombstone) {
+    long before = resyncBegan() - PROPAGATION_SECONDS;
+    return (tombstone == null || tombstone.end() < before)
+        && rivals.stream()
+            .allMatch(lease -> lease.cltt() - ServerClock.secondsAhead(feeder) < before);
+  }
+
+  private long resyncBegan() {
+    return DhcpTime.ofUnixSeconds(feeder.getDifferencesOrBuilder().getBegan());
+  }
+}

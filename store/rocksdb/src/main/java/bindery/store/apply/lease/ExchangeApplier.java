@@ -1,0 +1,545 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.ItemResult;
+import bindery.log.v1.Lease.Operation;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.store.model.ItemOrigin;
+import bindery.store.model.LeaseTimes;
+import bindery.store.model.LevelRules;
+import bindery.store.model.LinkHint;
+import bindery.store.model.RejectedItemException;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import bindery.store.row.FormerBinding;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import bindery.v1.RejectReason;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies one client exchange to the bindings. For each address or prefix the newest update wins;
+ * the binding's CLT, relay data, ids and options come from the newest exchange.
+ *
+ * <p>All lookups and checks run before the first change, so a rejected item changes nothing.
+ */
+public final class ExchangeApplier {
+  private final Overlay overlay;
+  private final LinkResolver links;
+  private final @Nullable LeaseRehomer rehomer;
+  private final Observer observer;
+  private final Marker marker;
+  private final LevelRules rules;
+  private final long now;
+  private final LeaseTimes times = new LeaseTimes();
+
+  /** Receives every exchange that is not rejected; see {@code SourceObserver#recordExchange}. */
+  public interface Observer {
+    void recordExchange(
+        DecodedExchange exchange,
+        LinkHint hint,
+        OptionalInt subnet,
+        List<LeaseDecision> decisions,
+        ItemOrigin origin,
+        Overlay overlay,
+        long now);
+  }
+
+  /** Receives every live lease that a source reports and holds; see {@code SyncMarks}. */
+  public interface Marker {
+    void mark(ItemOrigin origin, LeaseKey lease);
+  }
+
+  /**
+   * Creates the applier for one entry at cluster time {@code now}, in seconds since 2000. While a
+   * re-homing job is pending, {@code rehomer} first moves the leases that an exchange touches.
+   */
+  public ExchangeApplier(
+      Overlay overlay,
+      LinkResolver links,
+      @Nullable LeaseRehomer rehomer,
+      Observer observer,
+      Marker marker,
+      long now) {
+    this.overlay = overlay;
+    this.links = links;
+    this.rehomer = rehomer;
+    this.observer = observer;
+    this.marker = marker;
+    rules = overlay.rules();
+    this.now = now;
+  }
+
+  /** Applies an exchange, and returns null if it was accepted in full and has no conflicts. */
+  public ItemResult.@Nullable Builder apply(
+      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, CurrentStateRule current) {
+    try {
+      return apply(prefetcher.get(item, overlay), origin, current);
+    } catch (RejectedItemException e) {
+      return ItemResult.newBuilder()
+          .setOutcome(ItemResult.Outcome.REJECTED)
+          .setReason(e.reason().getNumber())
+          .setMessage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private ItemResult.@Nullable Builder apply(
+      DecodedExchange exchange, ItemOrigin origin, CurrentStateRule current)
+      throws RejectedItemException {
+    if (!exchange.linkName().isEmpty() && links.topology().byName(exchange.linkName()).isEmpty()) {
+      throw new RejectedItemException(
+          RejectReason.UNKNOWN_LINK,
+          "no link named "
+              + exchange.linkName()
+              + " (expected a name that bindery link list shows)");
+    }
+    if (rehomer != null) {
+      rehomer.rehomeForExchange(exchange);
+    }
+    ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, rules.limits(), origin.source());
+    LinkHint hint = exchange.hint(origin.source());
+
+    ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
+    if (exchange.leases().isEmpty()) {
+      return applyWithoutLeases(exchange, hint, resolver, sizeCheck);
+    }
+    OptionalInt link = links.byHint(hint, exchange.relayData());
+    List<LeaseDecision> decisions = lookUpLeases(exchange, hint, link, sizeCheck);
+    resolveConflicts(exchange, decisions, resolver);
+    Consumer<LeaseDecision> reconsider =
+        decision -> {
+          if (!decision.applies && rules.followsServerOrder()) {
+            current.reconsider(decision, exchange, rules);
+          }
+        };
+    for (LeaseDecision decision : decisions) {
+      if (rules.ignoresEarlyExpiry() && resolver.isEarlyExpiry(decision)) {
+        decision.applies = false;
+      } else {
+        reconsider.accept(decision);
+      }
+    }
+    if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
+      ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
+    }
+    CorrectionRule corrections =
+        new CorrectionRule(overlay, exchange, resolver, current, sizeCheck);
+    corrections.check(decisions);
+    chooseBindings(exchange, decisions, sizeCheck);
+    sizeCheck.check(exchange, decisions);
+    observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
+    ItemResult.Builder result =
+        applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
+    return corrections.addConflicts(result, decisions, marker);
+  }
+
+  private ItemResult.@Nullable Builder applyWithoutLeases(
+      DecodedExchange exchange,
+      LinkHint hint,
+      ConflictResolver resolver,
+      ExchangeSizeCheck sizeCheck)
+      throws RejectedItemException {
+    Duid client = exchange.client();
+    OptionalInt link =
+        links.byHint(
+            hint,
+            exchange.relayData(),
+            id ->
+                client != null && !overlay.binding(new BindingKey(id, client)).leases().isEmpty());
+    if (link.isPresent() && client != null) {
+      BindingKey primary = new BindingKey(link.getAsInt(), client);
+      BindingMover mover = new BindingMover(overlay, exchange, now);
+      BindingRecord binding =
+          rules.followsServerOrder()
+              ? mover.chooseWithoutLease(primary)
+              : Level6MoveRule.chooseWithoutLease(overlay, exchange, primary);
+      if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
+        sizeCheck.check(exchange, binding);
+        LeasePeriodTracker periods =
+            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
+        AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
+        long cltt = resolver.cltAfter(binding, rules);
+        if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
+          if (!mover.move(binding, cltt, attributes, sizeCheck)) {
+            return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+          }
+        } else {
+          attributes.update(binding, cltt);
+        }
+        overlay.history().finishChange();
+        return null;
+      }
+    }
+    return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+  }
+
+  private List<LeaseDecision> lookUpLeases(
+      DecodedExchange exchange, LinkHint hint, OptionalInt likelyLink, ExchangeSizeCheck sizeCheck)
+      throws RejectedItemException {
+    List<LeaseDecision> decisions = new ArrayList<>(exchange.leases().size());
+    for (DecodedLease lease : exchange.leases()) {
+      LeaseDecision decision = new LeaseDecision(lease);
+      findHolder(decision, exchange.client(), likelyLink);
+      decisions.add(decision);
+      sizeCheck.checkLoaded(decision.holder);
+    }
+    links.resolve(decisions, hint, exchange.relayData());
+    return decisions;
+  }
+
+  /** Finds the lease's holder. The hint usually points to it, which saves a read. */
+  private void findHolder(LeaseDecision decision, @Nullable Duid client, OptionalInt link) {
+    LeaseKey key = decision.update.key();
+    if (client != null && link.isPresent()) {
+      BindingRecord likely = overlay.binding(new BindingKey(link.getAsInt(), client));
+      LeaseRecord existing = likely.leases().get(key);
+      if (existing != null) {
+        decision.holder = likely;
+        decision.existing = existing;
+        return;
+      }
+    }
+    LeaseOwnerRow row = overlay.lease(key);
+    if (row == null) {
+      return;
+    }
+    decision.tombstone = row.tombstone();
+    BindingKey owner = row.owner();
+    if (owner != null) {
+      decision.holder = overlay.binding(owner);
+      decision.existing = decision.holder.indexedLease(key);
+    }
+  }
+
+  private static void resolveConflicts(
+      DecodedExchange exchange, List<LeaseDecision> decisions, ConflictResolver resolver) {
+    for (LeaseDecision decision : decisions) {
+      decision.applies =
+          switch (decision.update.operation()) {
+            case PUT -> shouldApplyPut(decision, exchange.client(), resolver);
+            case END -> shouldApplyEnd(decision, exchange.client(), resolver);
+            case SEEN ->
+                belongsTo(exchange.client(), decision.holder)
+                    && resolver.attributesBeat(clttOf(decision.holder));
+            case UNRECOGNIZED -> false;
+          };
+    }
+  }
+
+  private static boolean shouldApplyPut(
+      LeaseDecision decision, @Nullable Duid client, ConflictResolver resolver) {
+    if (client == null) {
+      return false;
+    }
+    if (decision.existing != null) {
+      return resolver.putBeats(decision.existing);
+    }
+    return decision.tombstone == null || resolver.putBeats(decision.tombstone, client);
+  }
+
+  private static boolean shouldApplyEnd(
+      LeaseDecision decision, @Nullable Duid client, ConflictResolver resolver) {
+    if (decision.existing != null && decision.holder != null) {
+      return resolver.endBeats(
+          decision.existing, client, decision.holder.client(), decision.update.isDecline());
+    }
+    return decision.tombstone == null ? !resolver.copy() : resolver.endBeats(decision.tombstone);
+  }
+
+  private void chooseBindings(
+      DecodedExchange exchange, List<LeaseDecision> decisions, ExchangeSizeCheck sizeCheck)
+      throws RejectedItemException {
+    BindingChooser chooser = new BindingChooser(overlay);
+    Duid client = exchange.client();
+    for (LeaseDecision decision : decisions) {
+      if (client != null && decision.applies && decision.update.operation() == Operation.PUT) {
+        if (rules.storesLinePerLease()) {
+          chooser.choose(decision, exchange, client);
+          sizeCheck.checkLoaded(decision.target);
+        } else {
+          decision.target = Level5BindingRule.choose(overlay, decision.link, client);
+        }
+      }
+    }
+  }
+
+  private static long clttOf(@Nullable BindingRecord binding) {
+    return binding == null ? Long.MAX_VALUE : binding.cltt();
+  }
+
+  private static boolean belongsTo(@Nullable Duid client, @Nullable BindingRecord binding) {
+    return binding != null && binding.client().equals(client);
+  }
+
+  private ItemResult.@Nullable Builder applyDecisions(
+      DecodedExchange exchange,
+      List<LeaseDecision> decisions,
+      ItemOrigin origin,
+      LinkHint hint,
+      ConflictResolver resolver,
+      ExchangeSizeCheck sizeCheck) {
+    ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+    Set<BindingRecord> clientBindings = new LinkedHashSet<>();
+    LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
+    AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
+    for (int i = 0; i < decisions.size(); i++) {
+      LeaseDecision decision = decisions.get(i);
+      if (!decision.applies) {
+        stale.addStaleLeases(i);
+        if (rules.followsServerOrder()) {
+          stale.setNewerCltt(Math.max(stale.getNewerCltt(), resolver.newerCltt(decision)));
+        }
+        periods.recordStale(decision, origin.source());
+        if (!(rules.sweepsDespiteExpiredCopy() && resolver.isExpiredOlderCopy(decision))) {
+          markHolder(decision, exchange.client(), origin);
+        }
+        continue;
+      }
+      switch (decision.update.operation()) {
+        case PUT ->
+            clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
+        case END -> {
+          applyEnd(exchange, decision, origin, periods);
+          addClientBinding(clientBindings, exchange, decision);
+        }
+        case SEEN -> {
+          markHolder(decision, exchange.client(), origin);
+          addClientBinding(clientBindings, exchange, decision);
+        }
+        case UNRECOGNIZED ->
+            throw new IllegalStateException(
+                "bug: a lease update with an unrecognized operation was accepted");
+      }
+    }
+    for (LeaseDecision decision : decisions) {
+      if (decision.applies) {
+        endReplaced(exchange, decision, origin, periods);
+      }
+    }
+    for (BindingRecord binding : clientBindings) {
+      if (resolver.attributesBeat(binding.cltt())) {
+        long cltt = resolver.cltAfter(binding, rules);
+        boolean isUpdated = sizeCheck.attributesFit(exchange, binding);
+        if (isUpdated && attributes.isFromOtherLine(binding)) {
+          isUpdated =
+              isSeen(binding, decisions)
+                  && (rules.followsServerOrder()
+                      ? new BindingMover(overlay, exchange, now)
+                          .move(binding, cltt, attributes, sizeCheck)
+                      : Level6MoveRule.move(overlay, exchange, binding, attributes));
+        } else if (isUpdated) {
+          attributes.update(binding, cltt);
+        }
+        if (!isUpdated) { // ending leases must succeed even if the attributes do not fit
+          binding.setCltt(cltt);
+          overlay.markChanged(binding);
+        }
+      }
+    }
+    for (LeaseDecision decision : decisions) {
+      clearIfEmpty(decision.holder);
+      decision.replaced.forEach(replaced -> clearIfEmpty(replaced.holder()));
+    }
+    for (BindingRecord binding : clientBindings) {
+      new BindingChooser(overlay).restorePrimary(binding, now);
+    }
+    overlay.history().finishChange();
+    return stale.getStaleLeasesCount() == 0 ? null : stale;
+  }
+
+  // A later exchange in this entry must see what one in a later entry would: no binding.
+  private static void clearIfEmpty(@Nullable BindingRecord binding) {
+    if (binding != null && binding.leases().isEmpty()) {
+      binding.clearAttributes();
+    }
+  }
+
+  private static boolean isSeen(BindingRecord binding, List<LeaseDecision> decisions) {
+    return decisions.stream()
+        .anyMatch(
+            decision ->
+                decision.applies
+                    && decision.update.operation() == Operation.SEEN
+                    && binding.equals(decision.holder));
+  }
+
+  private static void addClientBinding(
+      Set<BindingRecord> clientBindings, DecodedExchange exchange, LeaseDecision decision) {
+    if (decision.holder != null
+        && belongsTo(exchange.client(), decision.holder)
+        && decision.update.involvesClient()) {
+      clientBindings.add(decision.holder);
+    }
+  }
+
+  private BindingRecord applyPut(
+      DecodedExchange exchange,
+      LeaseDecision decision,
+      ItemOrigin origin,
+      LinkHint hint,
+      LeasePeriodTracker periods,
+      AttributeUpdater attributes) {
+    DecodedLease lease = decision.update;
+    BindingRecord target = Objects.requireNonNull(decision.target);
+    LinkHint mergedHint = hint;
+    List<HoldingSource> holders = List.of(new HoldingSource(origin.source(), origin.generation()));
+    BindingRecord holder = decision.holder;
+    if (decision.existing != null && holder != null) {
+      mergedHint = links.chooseHint(decision.existing.hint(), hint);
+      if (holder.client().equals(target.client())) {
+        holders = withHolder(decision.existing.holders(), origin);
+      }
+    }
+    boolean isNew = !target.leases().containsKey(lease.key());
+    long from = rules.followsServerClock() ? lease.granted() : Math.min(lease.granted(), now);
+    times.granted = lease.granted();
+    times.preferredEnd = DhcpTime.end(from, lease.preferred());
+    times.validEnd = DhcpTime.end(from, lease.valid());
+    times.cltt = decision.rank(exchange);
+    times.since = exchange.cltt();
+    LeaseRecord granted =
+        LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
+            .withLineAssumed(isLineAssumed(exchange, decision, target));
+    if (!isNew && isRepeated(decision.existing, granted)) {
+      markHolder(decision, exchange.client(), origin);
+      return target;
+    }
+    granted = periods.put(decision, target.key(), granted);
+    if (holder != null && !holder.key().equals(target.key())) {
+      overlay.remove(holder, lease.key());
+      holder.setLastChange(now);
+    }
+    overlay.put(target, granted, isNew);
+    if (rules.storesMarks() && granted.isLive(now)) {
+      marker.mark(origin, lease.key()); // saves the sweep from reading the binding
+    }
+    target.setLastChange(now);
+    attributes.setFirstLine(target, decision.line);
+    if (decision.createsBinding || (decision.overrules && target.leases().size() == 1)) {
+      attributes.update(target);
+    }
+    if (exchange.relayed() && hint.linkAddress() != null && mergedHint.equals(hint)) {
+      // The hint names the line's relay, so the usual put need not parse the relay data.
+      links.trackRelay(
+          hint.linkAddress(), granted, target.link(), target.relayData(), overlay.relayLinks());
+    } else {
+      links.trackRelays(granted, target.link(), target.relayData(), overlay.relayLinks());
+    }
+    return target;
+  }
+
+  private boolean isLineAssumed(
+      DecodedExchange exchange, LeaseDecision decision, BindingRecord target) {
+    if (!rules.storesLinePerLease() || exchange.relayed()) {
+      return false;
+    }
+    LeaseRecord before = target.leases().get(decision.update.key());
+    // Kea drops a lease's relay data only when it ends, so the client may have moved since.
+    return before == null
+        || before.isLineAssumed()
+        || before.validEnd() < exchange.cltt()
+        || (exchange.relaysUnknown() && exchange.cltt() > before.cltt());
+  }
+
+  private void endReplaced(
+      DecodedExchange exchange, LeaseDecision put, ItemOrigin origin, LeasePeriodTracker periods) {
+    for (LeaseDecision.Replaced replaced : put.replaced) {
+      BindingRecord holder = replaced.holder();
+      LeaseKey key = replaced.lease().key();
+      // The same exchange may have ended or renewed it.
+      if (replaced.lease().equals(holder.leases().get(key))) {
+        periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()), put);
+        overlay.remove(holder, key);
+        holder.setLastChange(now);
+        overlay.putTombstone(
+            key,
+            new Tombstone(
+                holder.client(), put.rank(exchange), origin.feeder(), origin.sequence(), now));
+      }
+    }
+  }
+
+  // dhcpd repeats every lease when it rewrites its file. Subscribers must not get them all again.
+  private boolean isRepeated(@Nullable LeaseRecord existing, LeaseRecord granted) {
+    return rules.ignoresRepeatedUpdates() && existing != null && existing.hasSameContent(granted);
+  }
+
+  private void applyEnd(
+      DecodedExchange exchange,
+      LeaseDecision decision,
+      ItemOrigin origin,
+      LeasePeriodTracker periods) {
+    LeaseKey key = decision.update.key();
+    Duid client = exchange.client();
+    FormerBinding former =
+        decision.tombstone == null ? FormerBinding.NONE : decision.tombstone.former();
+    if (decision.holder != null && decision.existing != null) {
+      periods.end(decision.holder, decision.existing, decision);
+      client = decision.holder.client();
+      former = FormerBinding.of(decision.holder, rules);
+      overlay.remove(decision.holder, key);
+      decision.holder.setLastChange(now);
+    }
+    overlay.putTombstone(
+        key,
+        new Tombstone(
+            client,
+            decision.rank(exchange),
+            origin.feeder(),
+            origin.sequence(),
+            now,
+            null,
+            former));
+  }
+
+  /** Records the source as a holder of the lease, even if its update is stale. */
+  private void markHolder(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
+    if (decision.existing == null
+        || decision.holder == null
+        || !belongsTo(client, decision.holder)
+        || decision.update.operation() == Operation.END) {
+      return;
+    }
+    List<HoldingSource> holders = withHolder(decision.existing.holders(), origin);
+    if (rules.storesMarks() && decision.existing.isLive(now)) {
+      marker.mark(origin, decision.existing.key());
+      if (holders.size() == decision.existing.holders().size()) {
+        return; // only the generation would change, and the mark has that
+      }
+    }
+    if (!holders.equals(decision.existing.holders())) {
+      overlay.put(decision.holder, decision.existing.withHolders(holders), false);
+    }
+  }
+
+  private static List<HoldingSource> withHolder(List<HoldingSource> holders, ItemOrigin origin) {
+    List<HoldingSource> result = new ArrayList<>(holders.size() + 1);
+    HoldingSource self = new HoldingSource(origin.source(), origin.generation());
+    boolean placed = false;
+    for (HoldingSource holder : holders) {
+      if (!placed && holder.source() >= self.source()) {
+        result.add(self);
+        placed = true;
+      }
+      if (holder.source() != self.source()) {
+        result.add(holder);
+      }
+    }
+    if (!placed) {
+      result.add(self);
+    }
+    return result;
+  }
+}

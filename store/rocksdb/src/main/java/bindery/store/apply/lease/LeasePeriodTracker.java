@@ -1,0 +1,286 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease.EndReason;
+import bindery.log.v1.Lease.Operation;
+import bindery.log.v1.LeasePeriod.Reason;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.store.history.ClientDetails;
+import bindery.store.history.ClientLine;
+import bindery.store.history.HistoryWriter;
+import bindery.store.model.FeederState;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import bindery.store.row.LeaseRecord;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides which lease history periods one exchange ends and starts. A renewal in place does
+ * neither. See {@link HistoryWriter} for the definition of a period.
+ */
+final class LeasePeriodTracker {
+  private final Overlay overlay;
+  private final HistoryWriter history;
+  private final DecodedExchange exchange;
+  private final long cltt;
+  private final long now;
+  private final FeederState feeder;
+  private final long effectiveTime;
+  private final Set<LeaseKey> started = new HashSet<>();
+
+  /** Tracks an exchange at cluster time {@code now}, in seconds since 2000. */
+  LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
+    this.overlay = overlay;
+    history = overlay.history();
+    this.exchange = exchange;
+    cltt = exchange.cltt();
+    this.now = now;
+    this.feeder = feeder;
+    effectiveTime = toClusterTime(cltt);
+  }
+
+  private long toClusterTime(long serverTime) {
+    return Math.min(serverTime - feeder.clockAhead(), now);
+  }
+
+  private long expiry(LeaseRecord lease) {
+    return lease
+        .shiftedBy(overlay.rules().followsServerClock() ? -feeder.clockAhead() : 0)
+        .validEnd();
+  }
+
+  /** Returns the lease of a put with the start of its period. Call this before changing a row. */
+  LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
+    LeaseRecord existing = decision.existing;
+    BindingRecord holder = decision.holder;
+    if (decision.overrules) {
+      return putBackdated(decision, target, lease);
+    }
+    if (existing == null || holder == null) {
+      return start(lease, effectiveTime);
+    }
+    if (!isSameLocation(holder, target, decision.line) || expiry(existing) < effectiveTime) {
+      Reason reason = reasonForLeaving(holder, target);
+      history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+      return start(lease, effectiveTime);
+    }
+    if (expiry(existing) > now && expiry(lease) <= now) {
+      // The put shortens the lifetime into the past, so a search by expiry would miss it.
+      history.endPeriod(holder, existing, expiry(lease), cltt, Reason.EXPIRED);
+      return start(lease, expiry(lease));
+    }
+    if (changesDetails(holder, existing, target, lease)) {
+      // An earlier lease of this exchange may have restarted the period.
+      LeaseRecord open = holder.leases().getOrDefault(lease.key(), existing);
+      history.endPeriod(holder, open, effectiveTime, existing.cltt(), Reason.UPDATED);
+      return start(lease, Math.max(effectiveTime, history.periodStart(open)));
+    }
+    if (!holder.key().equals(target)) {
+      started.add(lease.key()); // its period already has the target's line
+    }
+    // An earlier lease of this exchange may have restarted the period.
+    return history.startPeriod(
+        lease, history.periodStart(holder.leases().getOrDefault(lease.key(), existing)));
+  }
+
+  /** The CLT does not say when the server made this change, so the time before now is uncertain. */
+  private LeaseRecord putBackdated(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
+    LeaseRecord existing = decision.existing;
+    BindingRecord holder = decision.holder;
+    long unchangedUntil = decision.tombstone == null ? now : decision.tombstone.end();
+    if (existing != null && holder != null) {
+      boolean isInPlace = isSameLocation(holder, target, decision.line);
+      if (isInPlace && expiry(existing) > now && expiry(lease) > now) {
+        if (changesDetails(holder, existing, target, lease)) {
+          history.endPeriod(holder, existing, now, existing.cltt(), Reason.UPDATED);
+          return start(lease, now);
+        }
+        started.add(lease.key());
+        return history.startPeriod(lease, history.periodStart(existing));
+      }
+      endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(holder, target));
+      unchangedUntil = expiry(existing);
+    }
+    long earliest = earliestChange(unchangedUntil);
+    if (earliest < now - 1) {
+      history.addLate(lease.key(), target.client(), false, earliest, earliest, now);
+    }
+    return start(lease, now);
+  }
+
+  private Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
+    if (!holder.client().equals(target.client())) {
+      return Reason.REASSIGNED;
+    }
+    boolean isFirstLine = holder.link() == target.link() && !ClientLine.of(holder).isKnown();
+    return isFirstLine && overlay.rules().recordsDetailChanges() ? Reason.UPDATED : Reason.MOVED;
+  }
+
+  private boolean changesDetails(
+      BindingRecord holder, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
+    return overlay.rules().recordsDetailChanges()
+        && (!existing.hostname().equals(lease.hostname())
+            || changesDetails(holder, overlay.binding(target)));
+  }
+
+  /** Returns true if the target will have other {@link ClientDetails} than the holder has now. */
+  boolean changesDetails(BindingRecord holder, BindingRecord target) {
+    return overlay.rules().recordsDetailChanges()
+        && ClientDetails.differ(
+            holder,
+            ClientDetails.hardwareAddressAfter(target, exchange, overlay.rules()),
+            ClientDetails.relayDataAfter(holder, exchange));
+  }
+
+  private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
+    history.endPeriod(
+        holder,
+        existing,
+        earliestChange(toClusterTime(existing.cltt())),
+        now,
+        existing.cltt(),
+        reason);
+  }
+
+  // A change that only a resync finds was missed in spite of the feeder's confirmations.
+  // So was one that needs a correction.
+  private long earliestChange(long lastKnown) {
+    boolean isCorrection =
+        overlay.rules().acceptsCorrections()
+            && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
+    return feeder.isLive() && !isCorrection
+        ? Math.max(lastKnown, feeder.coveredUntil() - 1)
+        : lastKnown;
+  }
+
+  // A lease can change its binding without a move, for example when its peer-address changes.
+  private static boolean isSameLocation(BindingRecord holder, BindingKey target, ClientLine line) {
+    return holder.key().equals(target)
+        || (holder.key().primary().equals(target.primary())
+            && ClientLine.of(holder).isSameLine(line));
+  }
+
+  /** Ends the period of a prefix that the client's prefix of another length replaces. */
+  void replace(BindingRecord holder, LeaseRecord existing, Duid client, LeaseDecision put) {
+    Reason reason = holder.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
+    if (put.overrules) {
+      endBackdated(holder, existing, reason);
+    } else {
+      history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+    }
+  }
+
+  private LeaseRecord start(LeaseRecord lease, long since) {
+    started.add(lease.key());
+    return history.startPeriod(lease, since);
+  }
+
+  void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
+    DecodedLease end = decision.update;
+    Reason reason =
+        switch (end.reason()) {
+          case RELEASED -> Reason.RELEASED;
+          case DECLINED -> Reason.DECLINED;
+          case EXPIRED -> Reason.EXPIRED;
+          case REMOVED, UNRECOGNIZED -> Reason.REMOVED;
+        };
+    if (end.isReasonAssumed()
+        && overlay.rules().omitsAssumedReasons()
+        && (reason != Reason.EXPIRED || expiry(existing) > now)) {
+      reason = Reason.ENDED;
+    }
+    if (!overlay.rules().provesHistory()) {
+      history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    } else if (decision.overrules && end.endedAt() == 0) {
+      endBackdated(holder, existing, reason);
+    } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
+      // A feeder has resent the end of an earlier period, so that time says nothing about this one.
+      history.endPeriod(holder, existing, toClusterTime(existing.cltt()), now, cltt, reason);
+    } else if (end.endedAt() != 0) {
+      history.endPeriod(holder, existing, toClusterTime(end.endedAt()), cltt, reason);
+    } else if (end.involvesClient() && cltt > existing.cltt()) {
+      history.endPeriod(holder, existing, effectiveTime, cltt, reason);
+    } else if (reason == Reason.EXPIRED && expiry(existing) <= now) {
+      history.endPeriod(holder, existing, now, cltt, reason);
+    } else {
+      // The CLT is that of the last renewal. The feeder would have delivered an earlier end before
+      // its last confirmation.
+      long earliest = Math.max(effectiveTime, feeder.coveredUntil() - 1);
+      history.endPeriod(holder, existing, earliest, now, cltt, reason);
+    }
+  }
+
+  /**
+   * Records a stale update that may contradict the history. Most only repeat another feeder's
+   * update, which a lookup finds out.
+   */
+  void recordStale(LeaseDecision decision, int source) {
+    DecodedLease update = decision.update;
+    if (update.operation() == Operation.PUT && overlay.rules().recordsContradictions()) {
+      recordContradiction(decision, source);
+    }
+    if (!feeder.isLive()
+        || exchange.copy()
+        || decision.isCorrection
+        || update.operation() == Operation.SEEN) {
+      return;
+    }
+    LeaseRecord existing = decision.existing;
+    boolean isEnd = update.operation() == Operation.END;
+    long since = isEnd && update.endedAt() != 0 ? toClusterTime(update.endedAt()) : effectiveTime;
+    long until = since;
+    if (existing != null && decision.holder != null) {
+      boolean isHolder = decision.holder.client().equals(exchange.client());
+      until = isEnd && isHolder ? toClusterTime(existing.cltt()) : existing.since();
+    } else if (!isEnd && decision.tombstone != null) {
+      until = decision.tombstone.end();
+    }
+    if (since < until - 1 && !(isEnd && update.reason() == EndReason.EXPIRED)) {
+      history.addLate(update.key(), exchange.client(), isEnd, effectiveTime, since, until);
+    }
+  }
+
+  /** Records the time in which a losing grant overlaps the lease of another source's client. */
+  private void recordContradiction(LeaseDecision lost, int source) {
+    LeaseRecord existing = lost.existing;
+    if (existing == null
+        || lost.holder == null
+        || existing.isHeldBy(source)
+        || lost.holder.client().equals(exchange.client())) {
+      return;
+    }
+    DecodedLease grant = lost.update;
+    long since = Math.max(effectiveTime, existing.since());
+    long until = Math.min(now, DhcpTime.end(toClusterTime(grant.granted()), grant.valid()));
+    if (since < until) {
+      history.addLate(grant.key(), exchange.client(), false, effectiveTime, since, until);
+    }
+  }
+
+  /** Restarts the periods of a binding whose relay-IDs, remote-IDs or line are about to change. */
+  void move(BindingRecord binding) {
+    restart(binding, reasonForLeaving(binding, binding.key()));
+  }
+
+  /** Returns false if {@link #restart} has nothing to do, as for a new client. */
+  boolean hasEarlierPeriod(BindingRecord binding) {
+    return !started.containsAll(binding.leases().keySet());
+  }
+
+  /** Restarts those periods of a binding that this exchange has not started. */
+  void restart(BindingRecord binding, Reason reason) {
+    for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
+      if (!started.contains(lease.key())) {
+        history.endPeriod(
+            binding, lease, effectiveTime, Math.min(lease.cltt(), binding.cltt()), reason);
+        overlay.put(
+            binding, history.startPeriod(lease, Math.max(effectiveTime, lease.since())), false);
+      }
+    }
+  }
+}

@@ -1,0 +1,578 @@
+package bindery.store.apply.lease;
+
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.model.LeaseKey;
+import bindery.model.RemoteId;
+import bindery.store.apply.clock.ClockGuard;
+import bindery.store.apply.source.CarriedIdTracker;
+import bindery.store.apply.source.LeaseCounts;
+import bindery.store.history.HistoryWriter;
+import bindery.store.history.SourceLinks;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
+import bindery.store.rocks.ChangeCollector;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowIterator;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingChange;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.BindingState;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.FormerBinding;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.RowEncoder;
+import bindery.store.row.Schema;
+import bindery.store.row.SourceClocks;
+import bindery.store.row.StoredLease;
+import bindery.store.row.Tombstone;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the decoded bindings and leases that one log entry reads and changes, and writes the
+ * changes and their index updates to a batch. Each row is read and written at most once, however
+ * many updates touch it.
+ *
+ * <p>Tracks the size of its rows: once it {@link #isFull}, the caller writes it and starts a new
+ * one.
+ */
+public final class Overlay {
+  private static final LeaseOwnerRow FREE =
+      LeaseOwnerRow.ended(new Tombstone(null, Long.MIN_VALUE, 0, 0, Long.MIN_VALUE));
+  private static final byte[] ABSENT = new byte[0];
+
+  private final RowReader reader;
+  private final EntryLimits limits;
+  private final RowEncoder encoded = new RowEncoder(1_024);
+  private final Map<BindingKey, Entry> bindings = new LinkedHashMap<>();
+
+  // The other keys in bindings, by their primary key.
+  private final Map<BindingKey, List<BindingKey>> furtherBindings = new HashMap<>();
+  // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
+  // owned by the binding that contains it.
+  private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
+  private final Map<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
+  private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
+  private final SortedSet<Integer> prefixLengths;
+  private final ChangeCollector changes;
+  private final HistoryWriter history;
+  private final LeaseCounts counts;
+  private final RelayLinks relayLinks;
+  private final LevelRules rules;
+  private long bytes;
+  private long modifications;
+  private @Nullable SourceClocks clocks;
+
+  private final class Entry {
+    final BindingRecord record;
+    final boolean existed;
+    final Set<Duid> relaysBefore;
+    final Set<RemoteId> remotesBefore;
+    final long scheduledExpiryBefore;
+    final long clttBefore;
+    final Bytes hardwareBefore;
+    @Nullable List<StoredLease> leasesBefore; // null while there is no change listener
+    Set<Duid> relaysNow; // set when it is written
+    Set<RemoteId> remotesNow;
+    boolean isChanged;
+    long earliestSchedule;
+    long bytes;
+
+    Entry(BindingRecord record, boolean existed, boolean hasListeners) {
+      this.record = record;
+      this.existed = existed;
+      relaysBefore = Set.copyOf(record.relayIds());
+      remotesBefore = Set.copyOf(record.remoteIds());
+      scheduledExpiryBefore = record.scheduledExpiry();
+      clttBefore = record.cltt();
+      hardwareBefore = record.hardwareAddress();
+      leasesBefore = hasListeners ? leasesForListeners(record) : null;
+      relaysNow = relaysBefore;
+      remotesNow = remotesBefore;
+    }
+  }
+
+  public Overlay(RowReader reader, LevelRules rules, ClusterTime time) {
+    history = new HistoryWriter(reader, rules, time, this::clocks);
+    this.reader = reader;
+    counts = new LeaseCounts(reader);
+    relayLinks = new RelayLinks(reader);
+    this.rules = rules;
+    limits = rules.limits();
+    prefixLengths = new TreeSet<>(reader.database().bounds().prefixLengths());
+    changes = reader.database().changeCollector();
+  }
+
+  /** Returns an upper bound for the size of all rows of the loaded bindings. */
+  long bytes() {
+    return bytes;
+  }
+
+  public boolean isFull() {
+    return bytes + history.bytes() >= limits.partBytes();
+  }
+
+  /** Returns a counter that increases with every change to a binding or lease row. */
+  public long modifications() {
+    return modifications;
+  }
+
+  public LevelRules rules() {
+    return rules;
+  }
+
+  /** Returns the sources' clocks as they were before this write. */
+  public SourceClocks clocks() {
+    if (clocks == null) {
+      clocks = ClockGuard.sourceClocks(reader, rules);
+    }
+    return clocks;
+  }
+
+  private List<StoredLease> leasesForListeners(BindingRecord binding) {
+    return BindingState.toStoredLeases(
+        binding.leases().values().stream().map(clocks()::toClusterTime).toList());
+  }
+
+  public LeaseCounts counts() {
+    return counts;
+  }
+
+  public RelayLinks relayLinks() {
+    return relayLinks;
+  }
+
+  public HistoryWriter history() {
+    return history;
+  }
+
+  boolean canAccept(BindingRecord to, BindingRecord from, LeaseRecord lease) {
+    if (bytes - limits.partBytes() > limits.exchangeBytes()) {
+      return false; // happens when one binding's leases move to many links
+    }
+    long attributeBytes = Math.max(to.attributeBytes(), from.attributeBytes());
+    int relayIds = Math.max(to.relayIds().size(), from.relayIds().size());
+    return BindingRecord.rowBytes(
+            attributeBytes + to.leaseBytes() + lease.maxEncodedSize(), relayIds)
+        <= limits.bindingBytes();
+  }
+
+  private void updateSize(Entry entry) {
+    long size = entry.record.rowBytes();
+    bytes += size - entry.bytes;
+    entry.bytes = size;
+  }
+
+  /**
+   * Returns the binding, or an empty one if it does not exist. Modify it in place, then call {@link
+   * #markChanged}.
+   */
+  public BindingRecord binding(BindingKey key) {
+    Entry entry = bindings.get(key);
+    if (entry == null) {
+      byte[] row = read(key);
+      BindingRecord record = row == null ? new BindingRecord(key) : BindingCodec.decode(key, row);
+      entry = new Entry(record, row != null, changes.isEnabled());
+      addEntry(key, entry);
+      updateSize(entry);
+    }
+    return entry.record;
+  }
+
+  boolean isLoaded(BindingKey key) {
+    return bindings.containsKey(key);
+  }
+
+  private void addEntry(BindingKey key, Entry entry) {
+    bindings.put(key, entry);
+    if (!key.isPrimary()) {
+      furtherBindings.computeIfAbsent(key.primary(), unused -> new ArrayList<>()).add(key);
+    }
+  }
+
+  /** Returns the keys of a client's bindings on one link, without its registered addresses. */
+  Set<BindingKey> linesOf(BindingKey primary) {
+    Set<BindingKey> keys = new TreeSet<>();
+    if (bindings.containsKey(primary)) {
+      keys.add(primary);
+    }
+    keys.addAll(furtherBindings.getOrDefault(primary, List.of()));
+    try (RowIterator index =
+        reader.prefix(ColumnFamily.CLIENT, Keys.client(Keys.GLOBAL_SPACE, primary))) {
+      while (index.next()) {
+        keys.add(Keys.parseClient(index.key()).binding());
+      }
+    }
+    keys.removeIf(BindingKey::isRegistered);
+    return keys;
+  }
+
+  private byte @Nullable [] read(BindingKey key) {
+    byte[] row = prefetched.remove(key);
+    if (row == null) {
+      return reader.get(ColumnFamily.BINDING, key.toBytes());
+    }
+    return row.length == 0 ? null : row;
+  }
+
+  /**
+   * Reads in bulk the binding that each exchange probably targets, and the lease rows where that
+   * binding does not exist.
+   */
+  void prefetch(Map<BindingKey, DecodedExchange> likely) {
+    prefetched.clear(); // left over from exchanges that were rejected before their lookup
+    List<Map.Entry<BindingKey, DecodedExchange>> unread = new ArrayList<>();
+    List<byte[]> bindingKeys = new ArrayList<>();
+    for (Map.Entry<BindingKey, DecodedExchange> each : likely.entrySet()) {
+      if (!bindings.containsKey(each.getKey())) {
+        unread.add(each);
+        bindingKeys.add(each.getKey().toBytes());
+      }
+    }
+    List<byte @Nullable []> found = reader.getAll(ColumnFamily.BINDING, bindingKeys);
+    List<LeaseKey> leases = new ArrayList<>();
+    List<byte[]> leaseKeys = new ArrayList<>();
+    for (int i = 0; i < unread.size(); i++) {
+      byte[] row = found.get(i);
+      prefetched.put(unread.get(i).getKey(), row == null ? ABSENT : row);
+      if (row == null) {
+        for (DecodedExchange.DecodedLease lease : unread.get(i).getValue().leases()) {
+          if (!leasesRead.containsKey(lease.key())) {
+            leases.add(lease.key());
+            leaseKeys.add(Keys.lease(Keys.GLOBAL_SPACE, lease.key()));
+          }
+        }
+      }
+    }
+    List<byte @Nullable []> owners = reader.getAll(ColumnFamily.LEASE, leaseKeys);
+    for (int i = 0; i < leases.size(); i++) {
+      leasesRead.put(leases.get(i), decodeOwner(owners.get(i)));
+    }
+  }
+
+  private static LeaseOwnerRow decodeOwner(byte @Nullable [] row) {
+    return row == null ? FREE : LeaseOwnerRow.decode(row);
+  }
+
+  /**
+   * Adds a binding that the caller has read, unless it is already loaded. Returns the loaded one.
+   */
+  public BindingRecord adopt(BindingRecord binding) {
+    Entry entry = bindings.get(binding.key());
+    if (entry == null) {
+      entry = new Entry(binding, true, changes.isEnabled());
+      addEntry(binding.key(), entry);
+      updateSize(entry);
+    }
+    return entry.record;
+  }
+
+  void markChanged(BindingRecord binding) {
+    Entry entry = bindings.get(binding.key());
+    if (entry == null) {
+      throw new IllegalStateException(
+          "bug: the binding was not loaded by this overlay: " + binding);
+    }
+    entry.isChanged = true;
+    modifications++;
+    updateSize(entry);
+  }
+
+  /** Returns the lease's owner or tombstone, or null if it has neither. */
+  public @Nullable LeaseOwnerRow lease(LeaseKey key) {
+    LeaseOwnerRow pending = leasesToWrite.get(key);
+    if (pending != null) {
+      return pending.equals(FREE) ? null : pending;
+    }
+    LeaseOwnerRow read = readLease(key);
+    return read.equals(FREE) ? null : read;
+  }
+
+  /** Returns the lengths of all stored and pending prefixes, and possibly others. */
+  SortedSet<Integer> prefixLengths() {
+    return prefixLengths;
+  }
+
+  private LeaseOwnerRow readLease(LeaseKey key) {
+    return leasesRead.computeIfAbsent(
+        key,
+        lease -> decodeOwner(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease))));
+  }
+
+  /**
+   * Puts a lease into a binding. The caller must have removed it from any other binding.
+   *
+   * @param isNew true if the binding did not hold it
+   */
+  public void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
+    LeaseRecord previous = isNew ? null : binding.leases().get(lease.key());
+    counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
+    binding.put(lease);
+    markChanged(binding);
+    if (previous == null || sourceInRow(previous) != sourceInRow(lease)) {
+      putLeaseRow(binding, lease);
+    }
+  }
+
+  /** Adds the source to a lease row that was written before the level could store it. */
+  public void upgradeLeaseRow(LeaseOwnerRow row, BindingRecord binding, LeaseRecord lease) {
+    if (row.source() != sourceInRow(lease)) {
+      leasesRead.putIfAbsent(lease.key(), row);
+      putLeaseRow(binding, lease);
+    }
+  }
+
+  private void putLeaseRow(BindingRecord binding, LeaseRecord lease) {
+    if (lease.key().kind() == LeaseKey.Kind.PREFIX) {
+      prefixLengths.add(lease.key().prefix().length());
+    }
+    leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key(), sourceInRow(lease)));
+  }
+
+  private int sourceInRow(LeaseRecord lease) {
+    return rules.storesMarks() ? lease.onlySource() : 0;
+  }
+
+  /** Returns the approximate number of rows written when the binding is created or deleted. */
+  public static int estimateRows(BindingRecord binding) {
+    return 3 + binding.relayIds().size() + binding.remoteIds().size();
+  }
+
+  /** Removes a lease from a binding. The caller must set its lease row in the same write. */
+  public void remove(BindingRecord binding, LeaseKey lease) {
+    LeaseRecord removed = binding.leases().get(lease);
+    counts.onHolders(removed == null ? List.of() : removed.holders(), List.of());
+    binding.remove(lease);
+    markChanged(binding);
+  }
+
+  /**
+   * Removes a long-expired lease without reporting it: subscribers were notified when it expired.
+   */
+  public void purge(BindingRecord binding, LeaseKey lease) {
+    remove(binding, lease);
+    deleteLeaseRow(lease);
+    Entry entry = bindings.get(binding.key());
+    if (entry != null && entry.leasesBefore != null) {
+      entry.leasesBefore =
+          entry.leasesBefore.stream().filter(before -> !before.key().equals(lease)).toList();
+    }
+  }
+
+  public void putTombstone(LeaseKey lease, Tombstone tombstone) {
+    leasesToWrite.put(lease, LeaseOwnerRow.ended(tombstone));
+    FormerBinding former = tombstone.former();
+    bytes += former == null ? 0 : former.relayData().size();
+    modifications++;
+  }
+
+  public void deleteLeaseRow(LeaseKey lease) {
+    leasesToWrite.put(lease, FREE);
+    modifications++;
+  }
+
+  /**
+   * Reschedules the binding in the expiry index.
+   *
+   * @param notBefore the earliest time at which the purge checks it, even if a lease expired before
+   */
+  public void reschedule(BindingRecord binding, long notBefore) {
+    markChanged(binding);
+    Entry entry = bindings.get(binding.key());
+    if (entry != null) {
+      entry.earliestSchedule = notBefore;
+      binding.setScheduledExpiry(BindingRecord.NOT_SCHEDULED);
+    }
+  }
+
+  /**
+   * Adds all changes to the batch in key order, because RocksDB inserts faster next to the previous
+   * key.
+   *
+   * @param carried receives every binding that is written
+   */
+  public void writeTo(RowBatch batch, CarriedIdTracker carried) {
+    for (Map.Entry<LeaseKey, LeaseOwnerRow> lease : leasesToWrite.entrySet()) {
+      writeLease(batch, lease.getKey(), lease.getValue(), rules.namesFormerBindings());
+    }
+    int format = Schema.rowFormat(rules.level());
+    List<Entry> changed =
+        bindings.values().stream()
+            .filter(entry -> entry.isChanged)
+            .sorted(Comparator.comparing(entry -> entry.record.key()))
+            .toList();
+    for (Entry entry : changed) {
+      writeBinding(batch, entry, format, carried);
+    }
+    if (rules.provesHistory()) {
+      SourceLinks links = SourceLinks.attachedTo(reader);
+      changed.forEach(entry -> links.track(entry.record, batch));
+    }
+    if (rules.countsLeases()) {
+      counts.writeTo(batch);
+    }
+    relayLinks.writeTo(batch);
+    history.writeTo(batch);
+    // Listeners get the changes in the order of the updates.
+    bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::collectChange);
+  }
+
+  private void collectChange(Entry entry) {
+    BindingRecord record = entry.record;
+    List<StoredLease> before = entry.leasesBefore;
+    if (before == null
+        || record.key().isRegistered()
+        || (!entry.existed && record.leases().isEmpty())) {
+      return;
+    }
+    long cltt = Math.max(record.cltt(), entry.clttBefore);
+    if (!leasesToWrite.isEmpty()) {
+      for (StoredLease lease : before) {
+        LeaseOwnerRow row = leasesToWrite.get(lease.key());
+        Tombstone tombstone = row == null || row.equals(FREE) ? null : row.tombstone();
+        cltt = tombstone == null ? cltt : Math.max(cltt, tombstone.cltt());
+      }
+    }
+    changes.add(
+        new BindingChange(
+            record.key(),
+            new BindingState(entry.relaysBefore, entry.remotesBefore, entry.hardwareBefore, before),
+            new BindingState(
+                entry.relaysNow,
+                entry.remotesNow,
+                record.hardwareAddress(),
+                leasesForListeners(record)),
+            cltt,
+            record.lastChange()));
+  }
+
+  private void writeLease(
+      RowBatch batch, LeaseKey key, LeaseOwnerRow after, boolean includeFormer) {
+    LeaseOwnerRow before = readLease(key);
+    if (before.equals(after)) {
+      return;
+    }
+    Tombstone oldTombstone = before.equals(FREE) ? null : before.tombstone();
+    if (oldTombstone != null) {
+      batch.delete(ColumnFamily.EXPIRY, expiryKey(key, oldTombstone));
+    }
+    if (after.equals(FREE)) {
+      batch.delete(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key));
+      return;
+    }
+    batch.put(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key), after.encode(includeFormer));
+    if (after.tombstone() != null) {
+      batch.put(ColumnFamily.EXPIRY, expiryKey(key, after.tombstone()));
+    }
+  }
+
+  private static byte[] expiryKey(LeaseKey key, Tombstone tombstone) {
+    return Keys.expiry(Math.max(0, tombstone.end()), Keys.GLOBAL_SPACE, key);
+  }
+
+  private void writeBinding(RowBatch batch, Entry entry, int format, CarriedIdTracker carried) {
+    BindingRecord record = entry.record;
+    BindingKey key = record.key();
+    if (record.leases().isEmpty()) {
+      entry.relaysNow = Set.copyOf(record.relayIds());
+      entry.remotesNow = Set.copyOf(record.remoteIds());
+      deleteBinding(batch, entry);
+      return;
+    }
+    reschedule(batch, entry);
+    carried.track(record);
+    encoded.clear();
+    int clientDataSize = BindingCodec.write(record, format, encoded);
+    batch.put(ColumnFamily.BINDING, key.toBytes(), encoded, encoded.size());
+    for (Duid relay : record.relayIds()) {
+      batch.put(
+          ColumnFamily.RELAY, Keys.relay(record.space(), relay, key), encoded, clientDataSize);
+    }
+    entry.relaysNow =
+        deleteRemovedIds(
+            entry.relaysBefore,
+            record.relayIds(),
+            relay -> batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key)));
+    for (RemoteId remote : record.remoteIds()) {
+      if (!entry.remotesBefore.contains(remote)) {
+        batch.put(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key));
+      }
+    }
+    entry.remotesNow =
+        deleteRemovedIds(
+            entry.remotesBefore,
+            record.remoteIds(),
+            remote -> batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key)));
+    if (!entry.existed) {
+      batch.put(ColumnFamily.CLIENT, Keys.client(record.space(), key));
+    }
+  }
+
+  /**
+   * Deletes the index rows of ids that the binding no longer has.
+   *
+   * @return the current ids; the previous set object if they are unchanged, so that comparing the
+   *     two is cheap
+   */
+  private static <T> Set<T> deleteRemovedIds(Set<T> before, Set<T> after, Consumer<T> delete) {
+    boolean isSame = before.size() == after.size();
+    for (T id : before) {
+      if (!after.contains(id)) {
+        delete.accept(id);
+        isSame = false;
+      }
+    }
+    return isSame ? before : Set.copyOf(after);
+  }
+
+  /** Schedules a binding with an expiring lease, unless it is already scheduled early enough. */
+  private static void reschedule(RowBatch batch, Entry entry) {
+    BindingRecord record = entry.record;
+    long earliest = record.earliestEnd();
+    boolean isScheduled = record.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
+    if (isScheduled && record.scheduledExpiry() <= Math.max(0, earliest)) {
+      return;
+    }
+    if (entry.scheduledExpiryBefore != BindingRecord.NOT_SCHEDULED) {
+      batch.delete(ColumnFamily.EXPIRY, Keys.expiry(entry.scheduledExpiryBefore, record.key()));
+    }
+    if (earliest != Long.MAX_VALUE) {
+      record.setScheduledExpiry(Math.max(entry.earliestSchedule, earliest));
+      batch.put(ColumnFamily.EXPIRY, Keys.expiry(record.scheduledExpiry(), record.key()));
+    }
+  }
+
+  private static void deleteBinding(RowBatch batch, Entry entry) {
+    if (!entry.existed) {
+      return;
+    }
+    BindingRecord record = entry.record;
+    BindingKey key = record.key();
+    batch.delete(ColumnFamily.BINDING, key.toBytes());
+    batch.delete(ColumnFamily.CLIENT, Keys.client(record.space(), key));
+    entry.relaysBefore.forEach(
+        relay -> batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key)));
+    entry.remotesBefore.forEach(
+        remote -> batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key)));
+    if (entry.scheduledExpiryBefore != BindingRecord.NOT_SCHEDULED) {
+      batch.delete(ColumnFamily.EXPIRY, Keys.expiry(entry.scheduledExpiryBefore, key));
+    }
+  }
+}

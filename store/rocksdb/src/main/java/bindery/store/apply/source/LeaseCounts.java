@@ -1,0 +1,102 @@
+package bindery.store.apply.source;
+
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HoldingSource;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Counts the leases of each source, and how many of them its latest resync has marked. If the two
+ * are equal, the resync omitted nothing, and the sweep need not scan the leases of all sources.
+ *
+ * <p>The marked count may be too low, which only costs a scan: every removal lowers it. A source
+ * from before level 6 has no counts. Serves one write batch.
+ */
+public final class LeaseCounts {
+  public static final byte KEY_TYPE = 2;
+
+  private final RowReader reader;
+  private final Map<Integer, Change> changes = new HashMap<>();
+
+  private static final class Change {
+    long leases;
+    long marked;
+    boolean isRestarted;
+  }
+
+  public LeaseCounts(RowReader reader) {
+    this.reader = reader;
+  }
+
+  private static byte[] key(int source) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(KEY_TYPE).putInt(source).array();
+  }
+
+  static void create(RowBatch batch, int source) {
+    batch.put(ColumnFamily.META, key(source), MetaRowCodec.encodeNumbers(List.of(0L, 0L)));
+  }
+
+  public static void delete(RowBatch batch, int source) {
+    batch.delete(ColumnFamily.META, key(source));
+  }
+
+  private Change change(int source) {
+    return changes.computeIfAbsent(source, unused -> new Change());
+  }
+
+  /** Counts a change of one lease's holders. A new or removed lease has none on one side. */
+  public void onHolders(List<HoldingSource> before, List<HoldingSource> after) {
+    for (HoldingSource holder : before) {
+      if (!HoldingSource.contains(after, holder.source())) {
+        change(holder.source()).leases--;
+        change(holder.source()).marked--;
+      }
+    }
+    for (HoldingSource holder : after) {
+      if (!HoldingSource.contains(before, holder.source())) {
+        change(holder.source()).leases++;
+      }
+    }
+  }
+
+  public void onResyncBegun(int source) {
+    change(source).marked = 0;
+    change(source).isRestarted = true;
+  }
+
+  /** Counts a lease that the source holds, at its first mark of the latest generation. */
+  public void onMarked(int source) {
+    change(source).marked++;
+  }
+
+  public boolean areAllMarked(int source) {
+    List<Long> counts = current(source);
+    return !counts.isEmpty() && counts.get(0).equals(counts.get(1));
+  }
+
+  /** Returns the leases and the marked leases; empty if the source has no counts. */
+  private List<Long> current(int source) {
+    byte[] row = reader.get(ColumnFamily.META, key(source));
+    if (row == null) {
+      return List.of();
+    }
+    List<Long> stored = MetaRowCodec.decodeNumbers("lease counts", row);
+    Change change = changes.getOrDefault(source, new Change());
+    return List.of(
+        stored.get(0) + change.leases, (change.isRestarted ? 0 : stored.get(1)) + change.marked);
+  }
+
+  public void writeTo(RowBatch batch) {
+    for (int source : changes.keySet()) {
+      List<Long> counts = current(source);
+      if (!counts.isEmpty()) {
+        batch.put(ColumnFamily.META, key(source), MetaRowCodec.encodeNumbers(counts));
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package bindery.store.apply.source;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.SourceMode;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.LeaseRecord;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Determines which sources are silent: those that continuously follow a server but have sent
+ * nothing for longer than {@code source-silent-after}. A one-time import is never silent.
+ *
+ * <p>A silent source's server may have renewed its leases, so an empty answer is withheld if the
+ * scan skipped a lease that was live when a source went silent.
+ */
+public final class SourceLiveness {
+  private SourceLiveness() {}
+
+  public static boolean isSilent(Source source, Settings settings, ClusterTime time) {
+    return SourceMode.isLongRunning(source)
+        && StoreSettings.isSilentSince(lastContact(source), settings, time);
+  }
+
+  /**
+   * Returns when the source last showed that it is being fed. Without heartbeats, a quiet server
+   * looks like a stopped one, so it is enough that a feeder still confirms its coverage.
+   */
+  public static ClusterTime lastContact(Source source) {
+    long millis = source.getLastItemMillis();
+    if (!source.getFollows()) {
+      for (Feeder feeder : source.getFeedersList()) {
+        // Unlike the last item's time, a clock sample does not count a session that sends nothing.
+        long sampled = feeder.getClock().getSampledMillis();
+        millis = Math.max(millis, sampled != 0 ? sampled : feeder.getLastItemMillis());
+      }
+    }
+    return new ClusterTime(millis);
+  }
+
+  /** Returns true if a source would have reported a renewal. The lease is in cluster time. */
+  public static boolean wasFedUntilExpiry(LeaseRecord lease, List<Source> sources) {
+    return sources.stream()
+        .filter(source -> lease.isHeldBy(source.getId()) && SourceMode.isLongRunning(source))
+        .anyMatch(source -> !lease.isLive(lastContact(source).second()));
+  }
+
+  /** Returns true if the source has sent nothing for too long, even if it follows no server. */
+  public static boolean isIdle(Source source, Settings settings, ClusterTime time) {
+    return StoreSettings.isSilentSince(ClusterTime.ofLastItem(source), settings, time);
+  }
+
+  /**
+   * Returns the time of the longest silent source's last contact, in seconds since 2000; empty if
+   * none is silent.
+   */
+  public static OptionalLong silentSince(
+      List<Source> sources, Settings settings, ClusterTime time) {
+    return sources.stream()
+        .filter(source -> isSilent(source, settings, time))
+        .mapToLong(source -> lastContact(source).second())
+        .min();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The state of sources and their feeders while one log entry is applied: sessions, lease counts,
+ * resync marks and pending jobs.
+ */
+@NullMarked
+package bindery.store.apply.source;
+
+import org.jspecify.annotations.NullMarked;
