@@ -365,7 +365,7 @@ public final class RatisServer implements Leadership {
         LogEntryEvictor.stopRatisEviction(log());
       }
     } finally {
-      RatisShutdown.close(server);
+      RatisShutdown.close(server, group);
     }
   }
 }
