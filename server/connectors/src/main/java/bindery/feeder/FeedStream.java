@@ -225,8 +225,8 @@ public final class FeedStream implements AutoCloseable {
   }
 
   /** Returns whether the source's clock should be sent again. Any item sends it. */
-  public synchronized boolean isClockSampleDue() {
-    return System.nanoTime() - clockSampleNanos >= CLOCK_SAMPLE_INTERVAL.toNanos();
+  public synchronized boolean isClockSampleDue(long nowNanos) {
+    return nowNanos - clockSampleNanos >= CLOCK_SAMPLE_INTERVAL.toNanos();
   }
 
   public synchronized long nextSequence() {
@@ -354,7 +354,7 @@ public final class FeedStream implements AutoCloseable {
       boolean idle = !buffer.hasSent();
       // The cluster cannot distinguish a batch that waited in a queue from a clock that is behind.
       boolean canSampleClock = idle || buffer.oldestAgeMillis() < BACKLOG_MILLIS_MIN;
-      if (!canSampleClock && options.isService() && isClockSampleDue()) {
+      if (!canSampleClock && options.isService() && isClockSampleDue(System.nanoTime())) {
         return; // continues with a sample once the batches in flight are acknowledged
       }
       FeedOutbox.SealedBatch next = buffer.next(flushers > 0 || (idle && !isPacing()));

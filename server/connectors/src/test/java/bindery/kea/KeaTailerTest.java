@@ -340,6 +340,8 @@ final class KeaTailerTest extends TailerTestBase {
     cluster.setLevel(6);
     var unused = new RunningTailer(options(false)).awaitCaughtUp();
     long idleSince = System.currentTimeMillis();
+    await().until(() -> System.currentTimeMillis() > idleSince);
+    skippedNanos.set(Duration.ofSeconds(20).toNanos());
 
     await().atMost(Duration.ofSeconds(60)).until(() -> cluster.sourceClockMillis() > idleSince);
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -35,6 +36,9 @@ abstract class TailerTestBase {
   final FakeCluster cluster = new FakeCluster();
   private final List<RunningTailer> runs = new CopyOnWriteArrayList<>();
   final List<String> statusLines = new CopyOnWriteArrayList<>();
+
+  /** Advances the tailer's monotonic clock. */
+  final AtomicLong skippedNanos = new AtomicLong();
 
   TailerTestBase(Path directory) throws IOException {
     this.directory = directory;
@@ -95,7 +99,8 @@ abstract class TailerTestBase {
           new Thread(
               () -> {
                 try {
-                  tailer.run();
+                  tailer.run(
+                      System::currentTimeMillis, () -> System.nanoTime() + skippedNanos.get());
                   completion.complete(null);
                 } catch (Exception e) {
                   completion.completeExceptionally(e);

@@ -135,11 +135,18 @@ public final class LeaseFileTailer {
    * @throws InterruptedException if interrupted other than by {@link #stop}
    */
   public void run() throws IOException, ApiException, InterruptedException {
-    run(System::currentTimeMillis);
+    run(System::currentTimeMillis, System::nanoTime);
   }
 
-  /** Like {@link #run()}, with the clock that epochs come from, in milliseconds since 1970. */
-  void run(LongSupplier clock) throws IOException, ApiException, InterruptedException {
+  /**
+   * Like {@link #run()}, with other clocks.
+   *
+   * @param clock the time that epochs come from, in milliseconds since 1970
+   * @param nanoTime decides when an idle tailer reports the server's clock; like {@link
+   *     System#nanoTime}, and with the same origin
+   */
+  public void run(LongSupplier clock, LongSupplier nanoTime)
+      throws IOException, ApiException, InterruptedException {
     checkDirectories();
     journal.check();
     ScheduledThreadPoolExecutor executor =
@@ -157,7 +164,7 @@ public final class LeaseFileTailer {
         awaitReady(backgroundTask);
         repeat(executor, backgroundTask::runOnce);
       }
-      runSessions(loadPosition(), clock);
+      runSessions(loadPosition(), clock, nanoTime);
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
         throw e;
@@ -268,14 +275,14 @@ public final class LeaseFileTailer {
     }
   }
 
-  private void runSessions(Optional<SavedPosition> saved, LongSupplier clock)
+  private void runSessions(Optional<SavedPosition> saved, LongSupplier clock, LongSupplier nanoTime)
       throws ApiException, InterruptedException, IOException {
     epoch = saved.map(SavedPosition::epoch).orElseGet(clock::getAsLong);
     Optional<SavedPosition> from = saved;
     while (!state.isStopping()) {
       long startNanos = System.nanoTime();
       try {
-        runSession(from);
+        runSession(from, nanoTime);
       } catch (ApiException e) {
         long heldEpoch = isOpen ? 0 : FeedCall.heldEpoch(e);
         long now = clock.getAsLong();
@@ -306,7 +313,7 @@ public final class LeaseFileTailer {
     }
   }
 
-  private void runSession(Optional<SavedPosition> from)
+  private void runSession(Optional<SavedPosition> from, LongSupplier nanoTime)
       throws ApiException, InterruptedException, IOException {
     state.setCaughtUp(false);
     isOpen = false;
@@ -327,7 +334,15 @@ public final class LeaseFileTailer {
       }
       TailerSession.Context context =
           new TailerSession.Context(
-              options, journal, tracker, failedRows, state, coverage, positionFile, reporter);
+              options,
+              journal,
+              tracker,
+              failedRows,
+              state,
+              coverage,
+              positionFile,
+              reporter,
+              nanoTime);
       new TailerSession(context, stream, epoch).run(from);
     }
   }

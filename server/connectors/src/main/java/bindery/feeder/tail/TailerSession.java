@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ final class TailerSession {
   private final TailerState state;
   private final Consumer<String> reporter;
   private final Optional<PositionFile> positionFile;
+  private final LongSupplier nanoTime;
   private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
   private final LineLimit missingWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
   private final LineLimit unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
@@ -98,7 +100,8 @@ final class TailerSession {
       TailerState state,
       CoverageSupport coverage,
       Optional<PositionFile> positionFile,
-      Consumer<String> reporter) {}
+      Consumer<String> reporter,
+      LongSupplier nanoTime) {}
 
   TailerSession(Context context, FeedStream stream, long epoch) {
     options = context.options();
@@ -108,6 +111,7 @@ final class TailerSession {
     state = context.state();
     positionFile = context.positionFile();
     reporter = context.reporter();
+    nanoTime = context.nanoTime();
     writer = new FeedEntryWriter(stream, tracker);
     coverage =
         new TailerCoverage(context.coverage(), InstantSource.system(), options.pollInterval());
@@ -274,7 +278,7 @@ final class TailerSession {
     Optional<Item> due = Optional.empty();
     if (options.isAuthoritative() && isSwept && tracker.counts().rejected() == rejectedBefore) {
       due = coverage.takeDue();
-    } else if (!hasSentHeartbeat && stream.isClockSampleDue()) {
+    } else if (!hasSentHeartbeat && stream.isClockSampleDue(nanoTime.getAsLong())) {
       // Heartbeats carry the clock too, and would stop confirming history after this item.
       due = coverage.takeEmptyDue();
     }

@@ -47,7 +47,7 @@ final class TailerEpochTest {
     run =
         new FutureTask<>(
             () -> {
-              tailer.run(() -> System.currentTimeMillis() - behindMillis.get());
+              tailer.run(() -> System.currentTimeMillis() - behindMillis.get(), System::nanoTime);
               return true;
             });
   }

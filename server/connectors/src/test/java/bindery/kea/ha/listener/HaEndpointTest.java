@@ -70,13 +70,16 @@ class HaEndpointTest {
 
   @Test
   void request_thatIsTooLarge_isRefusedBeforeItIsRead() throws Exception {
-    assertThat(
-            sendRaw(
-                "POST / HTTP/1.1\r\nHost: ::1\r\nContent-Type: application/json\r\n"
-                    + "Content-Length: "
-                    + (BODY_BYTES_MAX + 1)
-                    + "\r\n\r\n"))
-        .startsWith("HTTP/1.1 413");
+    String head =
+        "POST / HTTP/1.1\r\nHost: ::1\r\nContent-Type: application/json\r\nContent-Length: "
+            + (BODY_BYTES_MAX + 1)
+            + "\r\n\r\n";
+    String status = "HTTP/1.1 413";
+    try (Socket socket = send(head)) {
+      assertThat(socket.getInputStream().readNBytes(status.length()))
+          .asString(StandardCharsets.US_ASCII)
+          .isEqualTo(status);
+    }
     awaitReconciliation();
   }
 
@@ -100,10 +103,15 @@ class HaEndpointTest {
 
   // Sends the text and returns everything received until the connection closes.
   private String sendRaw(String text) throws IOException {
-    try (Socket socket = fixture.socket()) {
-      socket.setSoTimeout((int) HaConnectorFixture.TIMEOUT.toMillis());
-      socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    try (Socket socket = send(text)) {
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     }
+  }
+
+  private Socket send(String text) throws IOException {
+    Socket socket = fixture.socket();
+    socket.setSoTimeout((int) HaConnectorFixture.TIMEOUT.toMillis());
+    socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    return socket;
   }
 }
