@@ -317,6 +317,21 @@ final class DevClusterProcess implements AutoCloseable {
     assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
+  /** Like {@link #feed}, with the next node as the second server. */
+  void feedWithFailover(int node, String lines) {
+    PackagedProgram.CommandResult result =
+        program.runWithInput(
+            lines,
+            "feed",
+            "json",
+            "-",
+            "--server",
+            apiAddress(node),
+            "--server",
+            apiAddress(node % 3 + 1));
+    assertThat(result.exitCode()).as(result.err()).isZero();
+  }
+
   /** Waits until a node returns exactly {@code count} bindings for a link. */
   void awaitBindings(int node, String link, int count) {
     await()
