@@ -35,7 +35,7 @@ public final class CarriedIdTracker {
       isCarried = isStored;
     }
 
-    public void writeTo(RowBatch batch) {
+    void writeTo(RowBatch batch) {
       if (isCarried && !isStored) {
         batch.put(ColumnFamily.META, key.toBytes(), MetaRowCodec.encodeMarker());
       } else if (!isCarried && isStored) {
