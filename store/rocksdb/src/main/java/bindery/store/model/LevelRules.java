@@ -20,6 +20,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_REPAIRS = 6;
   public static final int LEVEL_OF_SERVER_ORDER = 7;
   public static final int LEVEL_OF_DOUBT = 8;
+  public static final int LEVEL_OF_HOLDS = 9;
 
   public LevelRules {
     limits = level >= LEVEL_OF_LIMITS ? limits : EntryLimits.NONE;
@@ -214,6 +215,21 @@ public record LevelRules(long level, EntryLimits limits) {
   /** One entry can change many links. */
   public boolean changesLinksInBatches() {
     return level >= LEVEL_OF_DOUBT;
+  }
+
+  /** An exchange ends each period of a lease's history only once. */
+  public boolean endsPeriodOnce() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
+  /** A history record names every source that held the lease. */
+  public boolean recordsAllSources() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
+  /** A copy of a grant that a correction has ended does not restore the lease. */
+  public boolean keepsCorrectedEnds() {
+    return level >= LEVEL_OF_HOLDS;
   }
 
   /** Returns the limit on the parts of all links, which is three times as high with batches. */
