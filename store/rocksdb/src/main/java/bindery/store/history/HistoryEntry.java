@@ -18,7 +18,9 @@ import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.scan.BindingSelector;
 import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Decodes a stored history record. Methods throw {@link StoreException} if it is corrupt. */
@@ -55,10 +57,7 @@ public record HistoryEntry(HistoryRecord record) {
   /** Returns the client's last exchange about these leases, in seconds since 2000. */
   public long cltt() {
     return DhcpTime.ofUnixSeconds(
-        record.getPeriods().getPeriodsList().stream()
-            .mapToLong(LeasePeriod::getCltt)
-            .max()
-            .orElse(0));
+        periods().stream().mapToLong(LeasePeriod::getCltt).max().orElse(0));
   }
 
   /** Returns the keys of the index rows that this record has under its key. */
@@ -67,6 +66,34 @@ public record HistoryEntry(HistoryRecord record) {
     return leases().stream().map(lease -> HistoryKeys.index(index, lease, key)).toList();
   }
 
+  /** Returns one period for each lease. Below level 9, a stored record can list a lease twice. */
+  List<LeasePeriod> periods() {
+    return oncePerLease(record.getPeriods().getPeriodsList());
+  }
+
+  /**
+   * Reduces the periods that one change has ended to one for each lease.
+   *
+   * <p>An exchange that gives a binding its first line ends the periods of all its leases, and can
+   * then update one of them. If that ends the same period again, the second end has the real
+   * reason. If it ends the new period, that one lasted no time.
+   */
+  static List<LeasePeriod> oncePerLease(List<LeasePeriod> ended) {
+    if (ended.size() < 2) {
+      return ended;
+    }
+    Map<List<Object>, LeasePeriod> byLease = new LinkedHashMap<>();
+    for (LeasePeriod period : ended) {
+      byLease.merge(
+          List.of(
+              period.getKind(), period.getPrefix().getAddress(), period.getPrefix().getLength()),
+          period,
+          (first, second) -> first.getSince() == second.getSince() ? second : first);
+    }
+    return List.copyOf(byLease.values());
+  }
+
+  /** Returns each lease of the record once, in the order of {@link #periods}. */
   public List<LeaseKey> leases() {
     try {
       if (record.hasLate()) {
@@ -74,7 +101,7 @@ public record HistoryEntry(HistoryRecord record) {
         return List.of(
             new LeaseKey(LeaseKey.Kind.of(late.getKind()), Topology.of(late.getPrefix())));
       }
-      return record.getPeriods().getPeriodsList().stream()
+      return periods().stream()
           .map(
               period ->
                   new LeaseKey(LeaseKey.Kind.of(period.getKind()), Topology.of(period.getPrefix())))

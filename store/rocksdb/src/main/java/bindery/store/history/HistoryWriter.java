@@ -182,11 +182,16 @@ public final class HistoryWriter {
   }
 
   private void finishChange(long time) {
-    if (!open.isEmpty()) {
-      open.values()
-          .forEach(periods -> add(time, HistoryRecord.newBuilder().setPeriods(periods).build()));
-      open.clear();
+    for (EndedPeriods.Builder ended : open.values()) {
+      if (rules.endsPeriodOnce()) {
+        List<LeasePeriod> periods = HistoryEntry.oncePerLease(ended.getPeriodsList());
+        if (periods.size() < ended.getPeriodsCount()) {
+          ended.clearPeriods().addAllPeriods(periods);
+        }
+      }
+      add(time, HistoryRecord.newBuilder().setPeriods(ended).build());
     }
+    open.clear();
   }
 
   /**
@@ -218,10 +223,12 @@ public final class HistoryWriter {
 
   /** Deletes a stored record and its index rows, and returns the number of deleted rows. */
   public int purge(byte[] key, byte[] row) {
-    List<byte[]> index = HistoryEntry.decode(row).indexKeys(key);
+    HistoryEntry entry = HistoryEntry.decode(row);
+    List<byte[]> index = entry.indexKeys(key);
     purged.add(key);
     purged.addAll(index);
-    return 1 + index.size();
+    // The count decides where a step ends, and released versions count a repeated lease twice.
+    return 1 + Math.max(index.size(), entry.record().getPeriods().getPeriodsCount());
   }
 
   public void purgedBefore(long time) {

@@ -88,6 +88,33 @@ public record LeaseTimeline(
       remoteIds = List.copyOf(remoteIds);
     }
 
+    /** Returns true if this period continues an earlier one of its client, but has its start. */
+    boolean repeatsStartOf(Period earlier) {
+      return since == earlier.since
+          && binding.client().equals(earlier.binding.client())
+          && (earlier.end == LeasePeriod.Reason.UPDATED
+              || earlier.end == LeasePeriod.Reason.MOVED
+              || earlier.end == LeasePeriod.Reason.EXPIRED);
+    }
+
+    Period withSince(long start) {
+      return new Period(
+          lease,
+          binding,
+          relayIds,
+          remoteIds,
+          relayData,
+          hardwareAddress,
+          hostname,
+          source,
+          start,
+          until,
+          cltt,
+          end,
+          certainUntil,
+          isLineAssumed);
+    }
+
     /** Returns true for a state that was completed within its second, such as by Kea's next row. */
     boolean isTransient() {
       return end == LeasePeriod.Reason.UPDATED && since == until;

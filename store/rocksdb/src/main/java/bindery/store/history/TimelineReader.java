@@ -194,14 +194,32 @@ public final class TimelineReader {
                       period.cltt(),
                       period.relayData(),
                       period.end()))) {
-            found.add(period);
+            append(found, period, to);
             periodBytes += row.length;
           }
         }
       }
     }
-    current(lease).filter(period -> overlaps(period, from, to)).ifPresent(found::add);
+    current(lease)
+        .filter(period -> overlaps(period, from, to))
+        .ifPresent(period -> append(found, period, to));
     return found;
+  }
+
+  // Below level 9, an exchange could end a period and still leave its start in the binding.
+  private static void append(List<Period> found, Period next, long to) {
+    Period last = found.isEmpty() ? null : found.get(found.size() - 1);
+    if (last == null || !next.repeatsStartOf(last)) {
+      found.add(next);
+    } else if (next.until() < last.until()) {
+      found.set(found.size() - 1, next);
+    } else if (!isSameExpiry(last, next) && Math.min(last.until(), next.certainUntil()) <= to) {
+      found.add(next.withSince(last.until()));
+    }
+  }
+
+  private static boolean isSameExpiry(Period last, Period next) {
+    return last.end() == LeasePeriod.Reason.EXPIRED && last.until() == next.until();
   }
 
   static boolean overlaps(Period period, long from, long to) {
@@ -264,11 +282,12 @@ public final class TimelineReader {
     BindingSelector.MatchFields former = entry.formerBinding().orElse(null);
     EndedPeriods record = entry.record().getPeriods();
     List<LeaseKey> leases = entry.leases();
+    List<LeasePeriod> ended = entry.periods();
     List<Period> found = new ArrayList<>(1);
     for (int i = 0; former != null && i < leases.size(); i++) {
       LeaseKey lease = leases.get(i);
       if (filter.test(lease)) {
-        LeasePeriod period = record.getPeriods(i);
+        LeasePeriod period = ended.get(i);
         found.add(
             new Period(
                 lease,

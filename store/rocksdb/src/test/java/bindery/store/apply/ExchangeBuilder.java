@@ -64,7 +64,7 @@ public final class ExchangeBuilder {
     return this;
   }
 
-  ExchangeBuilder seen(LeaseKey key) {
+  public ExchangeBuilder seen(LeaseKey key) {
     exchange.addLeases(lease(Lease.Operation.SEEN, key));
     return this;
   }

@@ -75,17 +75,19 @@ final class LeasePeriodTracker {
       return start(lease, expiry(lease));
     }
     if (changesDetails(holder, existing, target, lease)) {
-      // An earlier lease of this exchange may have restarted the period.
-      LeaseRecord open = holder.leases().getOrDefault(lease.key(), existing);
+      LeaseRecord open = withOpenPeriod(holder, existing);
       history.endPeriod(holder, open, effectiveTime, existing.cltt(), Reason.UPDATED);
       return start(lease, Math.max(effectiveTime, history.periodStart(open)));
     }
     if (!holder.key().equals(target)) {
       started.add(lease.key()); // its period already has the target's line
     }
-    // An earlier lease of this exchange may have restarted the period.
-    return history.startPeriod(
-        lease, history.periodStart(holder.leases().getOrDefault(lease.key(), existing)));
+    return history.startPeriod(lease, history.periodStart(withOpenPeriod(holder, existing)));
+  }
+
+  // An earlier lease of this exchange may have restarted the period.
+  private static LeaseRecord withOpenPeriod(BindingRecord holder, LeaseRecord existing) {
+    return holder.leases().getOrDefault(existing.key(), existing);
   }
 
   /** The CLT does not say when the server made this change, so the time before now is uncertain. */
@@ -101,7 +103,9 @@ final class LeasePeriodTracker {
           return start(lease, now);
         }
         started.add(lease.key());
-        return history.startPeriod(lease, history.periodStart(existing));
+        LeaseRecord open =
+            overlay.rules().endsPeriodOnce() ? withOpenPeriod(holder, existing) : existing;
+        return history.startPeriod(lease, history.periodStart(open));
       }
       endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(holder, target));
       unchangedUntil = expiry(existing);

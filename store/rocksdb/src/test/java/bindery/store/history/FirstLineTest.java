@@ -1,0 +1,85 @@
+package bindery.store.history;
+
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
+import static bindery.store.apply.ApplyFixture.NOW;
+import static bindery.store.apply.ApplyFixture.storeTime;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.model.LeaseKey;
+import bindery.store.StoreSamples;
+import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that history has each period once after an exchange gives a binding its first line. */
+final class FirstLineTest extends TimelineTestBase {
+  private static final LeaseKey ADDRESS = StoreSamples.address("2001:db8:1::5");
+
+  FirstLineTest(@TempDir Path directory) {
+    super(directory);
+  }
+
+  private static ExchangeBuilder firstRelayed(long time) {
+    return at(time, X).line("port 7", "fe80::1").put(ADDRESS);
+  }
+
+  private void assertOneRecordedPeriod(int level) {
+    try (StoreView view = cluster.view();
+        HistoryCursor cursor = view.historySince(storeTime(NOW + 1)).orElseThrow()) {
+      HistoryEntry entry = Objects.requireNonNull(cursor.next());
+      assertThat(entry.formerBinding().orElseThrow().leases()).containsExactly(P);
+      assertThat(entry.record().getPeriods().getPeriodsList()).hasSize(level <= 8 ? 2 : 1);
+    }
+    assertThat(cluster.verify().errors()).isEmpty();
+    purgeAt(2 * DAY);
+    assertThat(hasRecords()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 8, LEVEL_SUPPORTED})
+  void release_endsThePeriodOnce(int level) {
+    ApplyFixture.Feed kea = start(level);
+    send(kea, 10, at(10, X).put(P).item());
+    send(kea, 20, firstRelayed(20).end(P).item());
+
+    assertThat(periods(0, 20)).containsExactly("X 10..20 RELEASED");
+    assertOneRecordedPeriod(level);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 8, LEVEL_SUPPORTED})
+  void rebindAfterTheExpiry_endsThePeriodOnce(int level) {
+    ApplyFixture.Feed kea = start(level);
+    send(kea, 10, at(10, X).put(P, 5, 5).item());
+    send(kea, 20, firstRelayed(20).put(P).item());
+
+    assertThat(periods(0, 19)).containsExactly("X 10..15 EXPIRED");
+    assertOneRecordedPeriod(level);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {8, LEVEL_SUPPORTED})
+  void staleRenewalByAnotherSource_repeatsNoTime(int level) {
+    ApplyFixture.Feed kea = start(level);
+    send(kea, 10, at(10, X).put(P, 50, 50).item());
+    send(kea, 30, at(30, X).put(P, 50, 50).item());
+    send(cluster.feed("other", "one"), 30, firstRelayed(20).put(P).item());
+
+    assertThat(periods(0, 30)).containsExactly("X 10..20 UPDATED", "X 20..80 REASON_UNSPECIFIED");
+    assertThat(periods(15, 15)).containsExactly("X 10..20 UPDATED");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {8, LEVEL_SUPPORTED})
+  void expiredLeaseSeenByAnotherSource_expiresOnce(int level) {
+    send(start(level), 10, at(10, X).put(P, 5, 5).item());
+    send(cluster.feed("other", "one"), 20, firstRelayed(20).seen(P).item());
+
+    assertThat(periods(0, 20)).containsExactly("X 10..15 EXPIRED");
+  }
+}
