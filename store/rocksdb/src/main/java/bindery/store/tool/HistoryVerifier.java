@@ -10,6 +10,9 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks that every history record is readable and that the index by lease matches the records. */
 final class HistoryVerifier {
@@ -48,7 +51,10 @@ final class HistoryVerifier {
     try {
       HistoryEntry entry = HistoryEntry.decode(row);
       var unused = entry.formerBinding(); // decodes every field
-      for (byte[] index : entry.indexKeys(key)) {
+      // A record can have several periods of one lease, which share an index row.
+      Set<byte[]> indexKeys = new TreeSet<>(Arrays::compareUnsigned);
+      indexKeys.addAll(entry.indexKeys(key));
+      for (byte[] index : indexKeys) {
         if (reader.get(ColumnFamily.HISTORY, index) != null) {
           indexed++;
         } else {

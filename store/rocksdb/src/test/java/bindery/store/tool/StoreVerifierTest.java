@@ -2,6 +2,8 @@ package bindery.store.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.EndedPeriods;
+import bindery.log.v1.HistoryRecord;
 import bindery.log.v1.Link;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
@@ -15,10 +17,12 @@ import bindery.store.rocks.RowBatch;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.HistoryKeys;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import bindery.store.row.Tombstone;
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +99,38 @@ class StoreVerifierTest {
     assertThat(report.bindings()).isEqualTo(2);
     assertThat(report.leases()).isEqualTo(2);
     assertThat(report.contentHash().size()).isEqualTo(32);
+  }
+
+  private static HistoryRecord endedPeriods(LeaseKey... leases) {
+    EndedPeriods.Builder periods =
+        EndedPeriods.newBuilder()
+            .setClient(ByteString.copyFrom(StoreSamples.CLIENT.octets().toArray()));
+    for (LeaseKey lease : leases) {
+      periods
+          .addPeriodsBuilder()
+          .setKind(lease.kind().code())
+          .getPrefixBuilder()
+          .setAddress(ByteString.copyFrom(lease.prefix().address().toArray()))
+          .setLength(lease.prefix().length());
+    }
+    return HistoryRecord.newBuilder().setPeriods(periods).build();
+  }
+
+  @Test
+  void verify_historyRecordWithOneLeaseTwice_needsOneIndexRow() {
+    byte[] key = HistoryKeys.record(10, 1);
+    Consumer<RowBatch> doubled =
+        b ->
+            b.put(
+                    ColumnFamily.HISTORY,
+                    key,
+                    MetaRowCodec.encodeMessage(endedPeriods(PREFIX, PREFIX)))
+                .put(ColumnFamily.HISTORY, HistoryKeys.index(HistoryKeys.INDEX_ROWS, PREFIX, key));
+    byte[] orphan = HistoryKeys.index(HistoryKeys.INDEX_ROWS, ADDRESS, key);
+
+    assertThat(verify(doubled).errors()).isEmpty();
+    assertThat(verify(doubled.andThen(b -> b.put(ColumnFamily.HISTORY, orphan))).errors())
+        .containsExactly("the history index has 1 row without a history record");
   }
 
   @Test
