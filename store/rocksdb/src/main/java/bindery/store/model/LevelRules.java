@@ -232,6 +232,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_HOLDS;
   }
 
+  /**
+   * A sweep stays on hold until it is approved, or its leases have returned or expired. A prefix on
+   * hold ends if it lies inside a later grant.
+   */
+  public boolean keepsHolds() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
   /** Returns the limit on the parts of all links, which is three times as high with batches. */
   public long linkPartsMax() {
     return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);
