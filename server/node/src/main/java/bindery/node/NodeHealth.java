@@ -4,6 +4,7 @@ import bindery.admin.health.ClusterHealth;
 import bindery.admin.health.FeederActivity;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
+import bindery.admin.health.OutdatedDataDetector;
 import bindery.admin.health.Readiness;
 import bindery.admin.health.ReplicaHealthChecks;
 import bindery.leasequery.LeasequeryServer;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the health checks of a node throughout its lifecycle. Thread-safe. */
 final class NodeHealth implements Readiness {
   private final Supplier<Node.State> state;
+  private final OutdatedDataDetector outdatedData = new OutdatedDataDetector();
   private volatile @Nullable Replica replica;
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable StoreScrubber scrubber;
@@ -150,8 +152,7 @@ final class NodeHealth implements Readiness {
     }
     try (StoreView view = running.store().view()) {
       // The plain check must still pass: if the DHCPv6 server is down too, only nodes can answer.
-      if (needsQuorum
-          && FeederActivity.of(running).haveAllStopped(view.sources(), view::isSilent)) {
+      if (needsQuorum && outdatedData.isOutdated(view, FeederActivity.of(running))) {
         return Optional.of(
             "no source is being fed, so the data may be outdated (see bindery source list)");
       }

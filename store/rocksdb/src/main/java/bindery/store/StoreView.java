@@ -48,8 +48,11 @@ import bindery.store.scan.AddressSearch;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
+import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -306,6 +309,15 @@ public final class StoreView implements AutoCloseable {
   /** Like {@link #isSilent}, but also true for a one-time import. */
   public boolean isIdle(Source source) {
     return SourceLiveness.isIdle(source, settings(), time);
+  }
+
+  /**
+   * Estimates the median valid lifetime of the leases that were live at a time, by source id.
+   * Blocks while it reads a sample; see {@link LifetimeSampler}.
+   */
+  public synchronized Map<Integer, Duration> usualLifetimes(ClusterTime liveAt) {
+    checkOpen();
+    return LifetimeSampler.medianBySource(pinned, clocks().earliestServerTime(liveAt.second()));
   }
 
   /** Returns the unfinished jobs, oldest first. */

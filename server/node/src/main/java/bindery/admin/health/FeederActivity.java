@@ -40,7 +40,7 @@ public final class FeederActivity {
    * Returns true if there are long-running sources, and each of them is disconnected or silent.
    * One-time imports do not count, because no updates are expected from them.
    */
-  public boolean haveAllStopped(List<Source> sources, Predicate<Source> isSilent) {
+  boolean haveAllStopped(List<Source> sources, Predicate<Source> isSilent) {
     List<Source> longRunning = sources.stream().filter(this::isLongRunning).toList();
     return !longRunning.isEmpty()
         && longRunning.stream().allMatch(isSilent.or(this::isDisconnected));

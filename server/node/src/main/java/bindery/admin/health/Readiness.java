@@ -22,7 +22,7 @@ public interface Readiness {
    * Returns why a leasequery would not be answered now; empty if it would. Reads the store.
    *
    * @param needsQuorum true if an answer from older data does not count. Data is older without a
-   *     quorum, and while no source is being fed
+   *     quorum, and some time after the last feeder has stopped ({@link OutdatedDataDetector})
    */
   default Optional<String> queryObstacle(boolean needsQuorum) {
     return readinessChecks().stream()

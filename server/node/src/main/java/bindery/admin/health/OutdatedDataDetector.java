@@ -1,0 +1,73 @@
+package bindery.admin.health;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Source;
+import bindery.store.StoreView;
+import bindery.store.model.ClusterTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides when the data is so old, for lack of feeders, that a load balancer should prefer the
+ * DHCPv6 server. That server's answers can be incomplete, so a stopped feeder alone is not enough.
+ *
+ * <p>A source is outdated if it is silent, or if its feeders have been gone for a quarter of its
+ * usual valid lifetime. Clients normally renew by half of the lifetime, so the stored lease of an
+ * active client has not expired by then. A connected feeder may be quiet for longer than that
+ * quarter, between two heartbeats.
+ *
+ * <p>Thread-safe. A check samples the stored lifetimes only after the stopped sources have changed.
+ */
+public final class OutdatedDataDetector {
+  private static final int LIFETIME_DIVISOR = 4;
+
+  private List<Source> sampledSources = List.of();
+  private Map<Integer, Duration> sampledLifetimes = Map.of();
+
+  /** Returns true if there are long-running sources, and each of them is outdated. */
+  public boolean isOutdated(StoreView view, FeederActivity activity) {
+    if (!activity.haveAllStopped(view.sources(), view::isSilent)) {
+      return false;
+    }
+    List<Source> notYetSilent =
+        view.sources().stream()
+            .filter(source -> activity.isDisconnected(source) && !view.isSilent(source))
+            .toList();
+    if (notYetSilent.isEmpty()) {
+      return true;
+    }
+    Map<Integer, Duration> lifetimes = usualLifetimes(view, notYetSilent);
+    for (Source source : notYetSilent) {
+      Duration lifetime = lifetimes.get(source.getId());
+      long limitMillis = 1_000L * view.effectiveSettings().getSourceSilentAfterSeconds();
+      if (lifetime != null) {
+        limitMillis = Math.min(limitMillis, lifetime.toMillis() / LIFETIME_DIVISOR);
+      }
+      if (view.clusterTime().millisSince(lastReportMillis(view, source)) <= limitMillis) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private synchronized Map<Integer, Duration> usualLifetimes(StoreView view, List<Source> sources) {
+    if (!sources.equals(sampledSources)) {
+      long firstStop =
+          sources.stream().mapToLong(source -> lastReportMillis(view, source)).min().orElseThrow();
+      sampledLifetimes = view.usualLifetimes(new ClusterTime(firstStop));
+      sampledSources = sources;
+    }
+    return sampledLifetimes;
+  }
+
+  // A feeder reports its clock much more often than it sends a heartbeat, so on a quiet server
+  // that report shows better when the feeder stopped.
+  private static long lastReportMillis(StoreView view, Source source) {
+    long millis = view.lastContact(source).unixMillis();
+    for (Feeder feeder : source.getFeedersList()) {
+      millis = Math.max(millis, feeder.getClock().getSampledMillis());
+    }
+    return millis;
+  }
+}

@@ -1,0 +1,81 @@
+package bindery.store.scan;
+
+import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RangeScan;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.KeyRange;
+import bindery.store.row.LeaseRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Estimates the usual valid lifetime of each source's leases, as the median of a sample.
+ *
+ * <p>The sample has at most {@value #BINDINGS_MAX} bindings from at most {@value #LINKS_MAX} links,
+ * so its cost does not depend on the number of leases. Equal stores give equal results.
+ */
+public final class LifetimeSampler {
+  private static final int BINDINGS_MAX = 10_000;
+  private static final int LINKS_MAX = 200;
+  private static final int UNKNOWN_LINK = 0;
+
+  private LifetimeSampler() {}
+
+  /**
+   * Returns the median lifetime by source id. Infinite leases need no renewal, and do not count. A
+   * source without a lease in the sample has no entry.
+   *
+   * @param liveAt only leases that are live at this time count, in seconds since 2000 by the
+   *     servers' clocks
+   */
+  public static Map<Integer, Duration> medianBySource(PinnedSnapshot pinned, long liveAt) {
+    Map<Integer, List<Long>> lifetimes = new HashMap<>();
+    List<Integer> links = chooseLinks(pinned);
+    for (int link : links) {
+      for (LeaseRecord lease : readLeases(pinned, link, BINDINGS_MAX / links.size())) {
+        if (lease.isLive(liveAt) && lease.validEnd() != Long.MAX_VALUE) {
+          for (HoldingSource holder : lease.holders()) {
+            lifetimes
+                .computeIfAbsent(holder.source(), source -> new ArrayList<>())
+                .add(lease.validEnd() - lease.granted());
+          }
+        }
+      }
+    }
+    Map<Integer, Duration> medians = new HashMap<>();
+    lifetimes.forEach(
+        (source, seconds) -> {
+          Collections.sort(seconds);
+          medians.put(source, Duration.ofSeconds(seconds.get(seconds.size() / 2)));
+        });
+    return medians;
+  }
+
+  // Lifetimes are configured by subnet, so the sample is spread evenly over the links.
+  private static List<Integer> chooseLinks(PinnedSnapshot pinned) {
+    List<Integer> all = new ArrayList<>(List.of(UNKNOWN_LINK));
+    pinned.reader().topology().links().forEach(link -> all.add(link.getId()));
+    int count = Math.min(all.size(), LINKS_MAX);
+    return IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count)).toList();
+  }
+
+  private static List<LeaseRecord> readLeases(PinnedSnapshot pinned, int link, int bindingsMax) {
+    List<LeaseRecord> leases = new ArrayList<>();
+    List<KeyRange> range = KeyRange.of(new byte[0], List.of(link));
+    try (RangeScan scan = new RangeScan(pinned, ColumnFamily.BINDING, true, 0, range)) {
+      for (int count = 0; count < bindingsMax && scan.next(); count++) {
+        BindingKey key = BindingKey.parse(scan.copyKey(), 0);
+        leases.addAll(BindingCodec.decode(key, scan.copyValue()).leases().values());
+      }
+    }
+    return leases;
+  }
+}
