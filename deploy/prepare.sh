@@ -155,14 +155,22 @@ need_kea_databases() {
   need_program mariadb mariadb-client-core
 }
 
-# need_dhcpd: unpacks Debian's ISC dhcpd for the tests. It is not installed, because the package would start a service.
+# need_dhcpd: unpacks Debian's ISC dhcpd, dhcrelay and dhclient for the tests. They are not installed, because the packages
+# would start services.
 need_dhcpd() {
+  need_unpacked dhcpd isc-dhcp-server
+  need_unpacked dhcrelay isc-dhcp-relay
+  need_unpacked dhclient isc-dhcp-client
+}
+
+# need_unpacked PROGRAM PACKAGE: unpacks a package of ISC DHCP if its program is missing.
+need_unpacked() {
   local root=${DHCPD_ROOT:-/var/cache/bindery/dhcpd}
-  [ -x "$root/usr/sbin/dhcpd" ] && return
+  [ -x "$root/usr/sbin/$1" ] || [ -x "$root/sbin/$1" ] && return
   mkdir -p "$root"
-  if ! { update_packages && (cd "$root" && apt-get download isc-dhcp-server && dpkg-deb -x isc-dhcp-server_*.deb .); } >"$root.log" 2>&1; then
+  if ! { update_packages && (cd "$root" && apt-get download "$2" && dpkg-deb -x "$2"_*.deb .); } >"$root.log" 2>&1; then
     tail -5 "$root.log" >&2
-    echo "Error: cannot unpack ISC dhcpd (see the output above; expected: Debian's isc-dhcp-server, or $root/usr/sbin/dhcpd)" >&2
+    echo "Error: cannot unpack ISC $1 (see the output above; expected: Debian's $2, or $root/usr/sbin/$1)" >&2
     exit 1
   fi
 }
