@@ -19,11 +19,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which bulk queries a relay sends, and how it handles answers and refusals. */
 final class BulkQueryRoundsTest {
@@ -233,7 +237,9 @@ final class BulkQueryRoundsTest {
                 new RelayScope(REQUESTOR, List.of(), List.of()))) {
       for (int i = 0; i < 12; i++) {
         assertThat(
-                bulk.poll(Set.of(RouteSamples.link("2001:db8:a::1")), (subject, data) -> {})
+                bulk.poll(
+                        Set.of(RouteSamples.link("2001:db8:a::1")),
+                        (subject, data, isFromCluster) -> {})
                     .answered)
             .hasSize(1);
       }
@@ -264,5 +270,43 @@ final class BulkQueryRoundsTest {
       assertThat(delegationSync.queryOnce()).isEmpty();
     }
     assertThat(receiver.lines).singleElement().asString().contains("--link");
+  }
+
+  @ParameterizedTest(name = "named: {0}")
+  @ValueSource(booleans = {false, true})
+  void fallbackServer_removesNothing_andItsUnknownLinksAreLoggedOnce(boolean isNamed)
+      throws IOException, InterruptedException {
+    RoutePipelineFixture relay = new RoutePipelineFixture(10);
+    AtomicBoolean isFallback = new AtomicBoolean();
+    RelayScope scope =
+        new RelayScope(REQUESTOR, List.of(), isNamed ? HOST.links(Optional.empty()) : List.of());
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> {
+          String link = query.linkAddress().toString();
+          if (link.contains(":ff:") || (isFallback.get() && link.contains(":b:"))) {
+            return List.of(refusal(query, 9));
+          }
+          return isFallback.get() ? List.of(reply(query)) : onePrefix(query);
+        };
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(answer);
+        CapturedLog log = CapturedLog.of("bindery.routes.DelegationSync");
+        DelegationSync sync =
+            new DelegationSync(
+                RouteSamples.options(List.of(server.address()), scope),
+                () -> HOST,
+                new DelegationTracker(relay.plan, relay.table, () -> {}, () -> 0),
+                System::nanoTime)) {
+      for (int round = 0; round < 3; round++) {
+        assertThat(sync.queryOnce()).isPresent();
+        isFallback.set(true);
+      }
+
+      assertThat(relay.table.claimingSubjects()).hasSize(2);
+      assertThat(log.lines())
+          .hasSize(isNamed ? 2 : 1)
+          .last()
+          .asString()
+          .contains("WARN event=links_not_configured", "[2001:db8:b::1]");
+    }
   }
 }

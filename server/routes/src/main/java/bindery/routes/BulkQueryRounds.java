@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +60,11 @@ final class BulkQueryRounds implements AutoCloseable {
     this.scope = scope;
   }
 
+  /** Receives the bindings of a round. Nodes send a base-time, and Kea does not. */
+  interface BindingReceiver {
+    void accept(QuerySubject subject, ClientData data, boolean isFromCluster);
+  }
+
   static final class Round {
     /** True if all bindings were requested, not only recent changes. */
     final boolean isFull;
@@ -90,6 +95,13 @@ final class BulkQueryRounds implements AutoCloseable {
           : OptionalLong.empty();
     }
 
+    /** Returns the subjects that a server without base-time answered, such as Kea. */
+    Set<QuerySubject> answeredByFallback() {
+      return answered.keySet().stream()
+          .filter(subject -> answered.get(subject).isEmpty())
+          .collect(Collectors.toSet());
+    }
+
     /** Returns the most relevant result that is not an answer. */
     Optional<QueryResult> failure() {
       return failed.values().stream().findFirst().or(() -> unknown.values().stream().findFirst());
@@ -97,8 +109,7 @@ final class BulkQueryRounds implements AutoCloseable {
   }
 
   /** Requests all bindings of these subjects. */
-  Round queryAll(Set<QuerySubject> subjects, BiConsumer<QuerySubject, ClientData> receiver)
-      throws InterruptedException {
+  Round queryAll(Set<QuerySubject> subjects, BindingReceiver receiver) throws InterruptedException {
     return queryRound(subjects, OptionalLong.empty(), receiver);
   }
 
@@ -106,8 +117,7 @@ final class BulkQueryRounds implements AutoCloseable {
    * Polls subjects that have no subscription. Only a full answer shows that a lease has ended. If
    * that answer is large, nine of ten polls request only the changes (RFC 7653 6.3.2).
    */
-  Round poll(Set<QuerySubject> subjects, BiConsumer<QuerySubject, ClientData> receiver)
-      throws InterruptedException {
+  Round poll(Set<QuerySubject> subjects, BindingReceiver receiver) throws InterruptedException {
     Optional<Round> last = previous.filter(round -> round.answered.keySet().containsAll(subjects));
     OptionalLong since =
         last.isPresent()
@@ -123,8 +133,7 @@ final class BulkQueryRounds implements AutoCloseable {
     return round;
   }
 
-  private Round queryRound(
-      Set<QuerySubject> subjects, OptionalLong since, BiConsumer<QuerySubject, ClientData> receiver)
+  private Round queryRound(Set<QuerySubject> subjects, OptionalLong since, BindingReceiver receiver)
       throws InterruptedException {
     Round round = new Round(since.isEmpty());
     List<QuerySubject> all = List.copyOf(subjects);
@@ -175,11 +184,10 @@ final class BulkQueryRounds implements AutoCloseable {
   private static final class RoundReceiver implements AnswerReceiver {
     private final Round round;
     private final List<QuerySubject> subjects;
-    private final BiConsumer<QuerySubject, ClientData> receiver;
+    private final BindingReceiver receiver;
     private @Nullable QueryResult unreachable;
 
-    RoundReceiver(
-        Round round, List<QuerySubject> subjects, BiConsumer<QuerySubject, ClientData> receiver) {
+    RoundReceiver(Round round, List<QuerySubject> subjects, BindingReceiver receiver) {
       this.round = round;
       this.subjects = subjects;
       this.receiver = receiver;
@@ -188,7 +196,7 @@ final class BulkQueryRounds implements AutoCloseable {
     @Override
     public void clientData(LeaseQuery query, OptionalLong time, ClientData data) {
       round.bindings++;
-      receiver.accept(subjects.get(query.transactionId()), data);
+      receiver.accept(subjects.get(query.transactionId()), data, time.isPresent());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import java.util.Optional;
 import java.util.Set;
@@ -16,16 +17,18 @@ interface DelegationReceiver {
 
   void beginRound();
 
-  void onAnswer(QuerySubject subject, ClientData data);
+  void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster);
 
   /**
    * Ends a round of bulk queries.
    *
    * @param complete the subjects for which all bindings were received
+   * @param byFallback the subjects that another server than a node answered
    * @param unanswered the subjects whose query failed
    * @return false if the answers may have overwritten newer changes, which must be requested again
    */
-  boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered);
+  boolean endRound(
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered);
 
   /**
    * Removes the routes that complete answers did not contain.
@@ -47,6 +50,9 @@ interface DelegationReceiver {
 
   /** Returns and clears the subjects whose changes were contradictory and need a bulk query. */
   Set<QuerySubject> takeInconsistent();
+
+  /** Returns those of the links that have prefixes, or routes from an earlier run. */
+  Set<QuerySubject> withRoutes(Set<QuerySubject> links, InterfaceSnapshot host);
 
   /** Reports that no server answers. All routes are kept. */
   void onUnavailable(String reason);

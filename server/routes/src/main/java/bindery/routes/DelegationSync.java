@@ -36,6 +36,7 @@ final class DelegationSync implements AutoCloseable {
   private static final long WAKE_MILLIS = 100;
   private static final int PAUSE_FACTOR = 3;
   private static final int DOUBLINGS_MAX = 10;
+  private static final int LOGGED_LINKS_MAX = 10;
 
   // After this many failed rounds with subscriptions open, the subscriptions are closed.
   private static final int BLOCKED_ROUNDS_MAX = 2;
@@ -202,21 +203,43 @@ final class DelegationSync implements AutoCloseable {
     Set<QuerySubject> unanswered = new HashSet<>(queried);
     unanswered.removeAll(round.answered.keySet());
     boolean isConsistent =
-        receiver.endRound(round.isFull ? round.answered.keySet() : Set.of(), unanswered);
+        receiver.endRound(
+            round.isFull ? round.answered.keySet() : Set.of(),
+            round.answeredByFallback(),
+            unanswered);
     round
         .baseTime()
         .ifPresent(time -> subscriptions.rewind(round.answered.keySet(), time, !isConsistent));
+    Set<QuerySubject> newlyUnknown = subjects.known();
+    newlyUnknown.retainAll(round.unknown.keySet());
     subjects.record(round);
     filter.select(subjects.inUse());
     if (closed.getCount() > 0) {
       report(round, queried.containsAll(subjects.known()));
+      warnOfUnknown(newlyUnknown);
     }
     return round;
   }
 
-  private void onAnswer(QuerySubject subject, ClientData data) {
+  // NotConfigured is normal for a link without clients, such as the uplink.
+  private void warnOfUnknown(Set<QuerySubject> links) {
+    Set<QuerySubject> needed =
+        links.isEmpty() || !options.scope().links().isEmpty()
+            ? links
+            : receiver.withRoutes(links, interfaces.get());
+    if (!needed.isEmpty()) {
+      LOG.warn(
+          "event=links_not_configured the server answers NotConfigured for {} of this relay's links,"
+              + " so their clients get no new routes: {}; retrying at least every minute. Compare the"
+              + " addresses with bindery link list. Kea knows only addresses inside its subnets",
+          needed.size(),
+          needed.stream().map(QuerySubject::link).sorted().limit(LOGGED_LINKS_MAX).toList());
+    }
+  }
+
+  private void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
     filter.learn(subject, data);
-    receiver.onAnswer(subject, data);
+    receiver.onAnswer(subject, data, isFromCluster);
   }
 
   private void report(Round round, boolean isFullScope) {

@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A bulk answer may be older than a change that arrives during its round. So the change wins;
  * the subscription reports any later change too.
+ *
+ * <p>A fallback server such as Kea cannot withdraw a claim that the cluster reported, because Kea's
+ * answer for a link omits the other subnets of a shared network. It can only give the prefix, or
+ * one around it, to a client.
  */
 final class DelegationTable {
   /** The number of prefixes that are stored beyond the route limit. */
@@ -42,6 +48,7 @@ final class DelegationTable {
 
   // The latest claim on each prefix, which links to earlier ones.
   private final Map<Ipv6Prefix, Claim> claims = new HashMap<>();
+  private final PrefixLengths lengths = new PrefixLengths();
   private final PrefixWarnings skipped = new PrefixWarnings();
   private final PrefixWarnings uncertain = new PrefixWarnings();
   private final Set<QuerySubject> unconfirmed = new HashSet<>();
@@ -59,9 +66,10 @@ final class DelegationTable {
       long expiry,
       ClientLocation location,
       int round,
+      boolean isFromCluster,
       @Nullable Claim earlier) {
     Claim withEarlier(@Nullable Claim other) {
-      return new Claim(subject, holder, expiry, location, round, other);
+      return new Claim(subject, holder, expiry, location, round, isFromCluster, other);
     }
   }
 
@@ -97,7 +105,7 @@ final class DelegationTable {
 
   void retain(Set<QuerySubject> subjects) {
     unconfirmed.retainAll(subjects);
-    removeAll(claim -> !subjects.contains(claim.subject())).forEach(plan::remove);
+    removeAll((prefix, claim) -> !subjects.contains(claim.subject())).forEach(plan::remove);
   }
 
   void beginRound() {
@@ -106,10 +114,10 @@ final class DelegationTable {
     hasDroppedChanges = false;
   }
 
-  void onAnswer(QuerySubject subject, ClientData data) {
+  void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
     for (LeaseOption lease : prefixes(data)) {
       if (!isOutdated(subject, lease.key().prefix(), holder(data))) {
-        apply(subject, data, lease, claim -> claim.subject().equals(subject));
+        apply(subject, data, lease, isFromCluster, claim -> claim.subject().equals(subject));
       }
     }
   }
@@ -129,22 +137,40 @@ final class DelegationTable {
     return false;
   }
 
-  boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered) {
+  boolean endRound(
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     isInRound = false;
     changes = new HashMap<>();
     unconfirmed.removeAll(complete);
     unconfirmed.addAll(unanswered);
     if (!complete.isEmpty()) {
-      removeAll(claim -> claim.round() != round && complete.contains(claim.subject()))
+      removeAll(
+              (prefix, claim) ->
+                  claim.round() != round
+                      && complete.contains(claim.subject())
+                      && !(byFallback.contains(claim.subject()) && survivesFallback(prefix, claim)))
           .forEach(plan::markMissing);
     }
     return !hasDroppedChanges;
   }
 
+  private boolean survivesFallback(Ipv6Prefix prefix, Claim claim) {
+    Claim latest = claims.getOrDefault(prefix, claim);
+    return claim.isFromCluster()
+        && latest.holder() == claim.holder()
+        && latest.round() != round
+        && !lengths.anyEnclosing(
+            prefix, outer -> claims.containsKey(outer) && !claims.get(outer).isFromCluster());
+  }
+
+  Set<QuerySubject> claimingSubjects() {
+    return claims.values().stream().map(Claim::subject).collect(Collectors.toSet());
+  }
+
   void onChange(QuerySubject subject, ClientData data) {
     for (LeaseOption lease : prefixes(data)) {
       recordChange(subject, data, lease, lease.validLifetime() > 0);
-      apply(subject, data, lease, claim -> claim.subject().equals(subject));
+      apply(subject, data, lease, true, claim -> claim.subject().equals(subject));
     }
   }
 
@@ -164,7 +190,7 @@ final class DelegationTable {
       }
       if (owner != null) {
         recordChange(null, data, lease, isLive);
-        apply(owner, data, lease, claim -> true);
+        apply(owner, data, lease, true, claim -> true);
         isRelevant = true;
       } else if (!isLive || isRelayed || known != null) {
         // For any other prefix, only a bulk answer can show which link it is on.
@@ -196,11 +222,20 @@ final class DelegationTable {
 
   /** Applies one lease in place of the claims that it supersedes. */
   private void apply(
-      QuerySubject subject, ClientData data, LeaseOption lease, Predicate<Claim> superseded) {
+      QuerySubject subject,
+      ClientData data,
+      LeaseOption lease,
+      boolean isFromCluster,
+      Predicate<Claim> superseded) {
     Ipv6Prefix prefix = lease.key().prefix();
     long holder = holder(data);
     Claim latest = claims.get(prefix);
+    boolean isKnownToCluster =
+        isFromCluster || (latest != null && latest.isFromCluster() && latest.holder() == holder);
     if (lease.validLifetime() == 0) {
+      if (isKnownToCluster && !isFromCluster) {
+        return;
+      }
       Claim rest = without(latest, superseded.and(claim -> claim.holder() == holder));
       // A server may report only the last of several clients that held the prefix.
       for (Claim claim = rest; claim != null; claim = claim.earlier()) {
@@ -239,7 +274,14 @@ final class DelegationTable {
     Claim rest = without(latest, superseded.or(claim -> unconfirmed.contains(claim.subject())));
     store(
         prefix,
-        new Claim(subject, holder, Expiry.of(lease.validLifetime(), now), location, round, rest));
+        new Claim(
+            subject,
+            holder,
+            Expiry.of(lease.validLifetime(), now),
+            location,
+            round,
+            isKnownToCluster,
+            rest));
   }
 
   private static @Nullable Claim without(@Nullable Claim latest, Predicate<Claim> unwanted) {
@@ -256,9 +298,10 @@ final class DelegationTable {
   }
 
   /** Removes these claims, and returns the prefixes that have no claim left. */
-  private List<Ipv6Prefix> removeAll(Predicate<Claim> unwanted) {
+  private List<Ipv6Prefix> removeAll(BiPredicate<Ipv6Prefix, Claim> test) {
     List<Ipv6Prefix> unclaimed = new ArrayList<>();
     for (Map.Entry<Ipv6Prefix, Claim> entry : claims.entrySet()) {
+      Predicate<Claim> unwanted = claim -> test.test(entry.getKey(), claim);
       if (any(entry.getValue(), unwanted)) {
         Claim rest = without(entry.getValue(), unwanted);
         if (rest == null) {
@@ -275,6 +318,7 @@ final class DelegationTable {
 
   private void store(Ipv6Prefix prefix, Claim latest) {
     claims.put(prefix, latest);
+    lengths.add(prefix);
     updatePlan(prefix, latest);
   }
 
@@ -319,7 +363,7 @@ final class DelegationTable {
   /** Removes expired claims and recomputes all routes, for example after interfaces changed. */
   void recompute() {
     int now = seconds.getAsInt();
-    removeAll(claim -> claim.expiry() <= now).forEach(plan::remove);
+    removeAll((prefix, claim) -> claim.expiry() <= now).forEach(plan::remove);
     claims.forEach(this::updatePlan);
   }
 

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,19 +26,26 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this") private final DelegationTable table;
+  @GuardedBy("this")
+  private final DelegationTable table;
 
-  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this")
+  private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this") private int recoveries;
+  @GuardedBy("this")
+  private int recoveries;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private long completedNanos;
+  @GuardedBy("this")
+  private long completedNanos;
 
-  @GuardedBy("this") private long reportedNanos;
+  @GuardedBy("this")
+  private long reportedNanos;
 
-  @GuardedBy("this") private long recomputedNanos;
+  @GuardedBy("this")
+  private long recomputedNanos;
 
   /**
    * Creates a tracker that has received nothing yet.
@@ -67,14 +76,15 @@ final class DelegationTracker implements DelegationReceiver {
   }
 
   @Override
-  public synchronized void onAnswer(QuerySubject subject, ClientData data) {
-    table.onAnswer(subject, data);
+  public synchronized void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
+    table.onAnswer(subject, data, isFromCluster);
     onPlanChanged.run();
   }
 
   @Override
-  public synchronized boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered) {
-    return table.endRound(complete, unanswered);
+  public synchronized boolean endRound(
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
+    return table.endRound(complete, byFallback, unanswered);
   }
 
   @Override
@@ -118,6 +128,20 @@ final class DelegationTracker implements DelegationReceiver {
   }
 
   @Override
+  public synchronized Set<QuerySubject> withRoutes(
+      Set<QuerySubject> links, InterfaceSnapshot host) {
+    Set<QuerySubject> claiming = table.claimingSubjects();
+    Set<String> devices = plan.devicesOfAdopted();
+    return links.stream()
+        .filter(
+            link ->
+                claiming.contains(link)
+                    || host.onLink(link.link()).stream()
+                        .anyMatch(port -> devices.contains(port.name())))
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   public synchronized void onUnavailable(String reason) {
     if (!reason.equals(unavailableReason)) {
       LOG.warn(
@@ -143,7 +167,8 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this") private void logWarnings() {
+  @GuardedBy("this")
+  private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();

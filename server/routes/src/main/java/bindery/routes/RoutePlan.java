@@ -13,9 +13,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
@@ -25,7 +27,8 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>A route stays until its lease ends, even if no server answers.
  *   <li>Routes from an earlier run are adopted, and removed once complete answers lack them.
- *   <li>If answers lack too many routes, those stay until their leases expire.
+ *   <li>If answers lack too many routes, those stay until their leases expire, except inside a
+ *       reported prefix.
  *   <li>No route is installed beside a foreign route for the same prefix in the same table.
  * </ul>
  *
@@ -57,6 +60,7 @@ public final class RoutePlan {
   private static final int FOREIGN = 16; // a foreign route exists for the prefix
   private static final int REFUSED = 32; // by the kernel, since its routes were last read
   private static final int ADOPTED = 64; // its next hop comes from an earlier run
+  private static final int HELD = 128; // kept only because of the remove limit
 
   private final int protocol;
   private final int routesMax;
@@ -64,30 +68,48 @@ public final class RoutePlan {
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
-  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
+  @GuardedBy("this")
+  private final CompactRouteMap table = new CompactRouteMap();
+
+  @GuardedBy("this")
+  private final PrefixLengths lengths = new PrefixLengths();
+
+  @GuardedBy("this")
+  private boolean hasNewClaims;
 
   // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Route> misplaced = new ArrayDeque<>();
 
-  @GuardedBy("this") private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
 
-  @GuardedBy("this") private int conflictCount;
+  @GuardedBy("this")
+  private int conflictCount;
 
-  @GuardedBy("this") private ForeignRouteSet foreign = new ForeignRouteSet();
+  @GuardedBy("this")
+  private ForeignRouteSet foreign = new ForeignRouteSet();
 
-  @GuardedBy("this") private ForeignRouteSet foreignBeingRead = foreign;
+  @GuardedBy("this")
+  private ForeignRouteSet foreignBeingRead = foreign;
 
-  @GuardedBy("this") private boolean needsReread;
+  @GuardedBy("this")
+  private boolean needsReread;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private long added;
+  @GuardedBy("this")
+  private long added;
 
-  @GuardedBy("this") private long replaced;
+  @GuardedBy("this")
+  private long replaced;
 
-  @GuardedBy("this") private long removed;
+  @GuardedBy("this")
+  private long removed;
 
-  @GuardedBy("this") private long refused;
+  @GuardedBy("this")
+  private long refused;
 
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
@@ -171,20 +193,26 @@ public final class RoutePlan {
     return true;
   }
 
-  @GuardedBy("this") private void checkForeign(int row, Route route) {
+  @GuardedBy("this")
+  private void checkForeign(int row, Route route) {
     if (foreign.contains(route)) {
       table.setFlags(row, FOREIGN);
       needsReread = true;
     }
   }
 
-  @GuardedBy("this") private void claim(int row, long validLifetime) {
+  @GuardedBy("this")
+  private void claim(int row, long validLifetime) {
     int expiry = expiryOf(validLifetime);
     if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
       table.setExpiry(row, expiry);
       table.setFlags(row, STALE);
     }
-    table.clearFlags(row, ENDED);
+    if (!table.hasFlag(row, CLAIMED)) {
+      lengths.add(table.prefix(row));
+      hasNewClaims = true;
+    }
+    table.clearFlags(row, ENDED | HELD);
     table.setFlags(row, CLAIMED);
   }
 
@@ -251,16 +279,57 @@ public final class RoutePlan {
     }
     boolean exceedsLimit =
         missing > REMOVALS_ALWAYS_ALLOWED && missing * 1_000L > live * removeLimitPermille;
-    heldBack = exceedsLimit ? missing : 0;
-    for (int row = exceedsLimit ? -1 : table.next(-1); row >= 0; row = table.next(row)) {
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      table.clearFlags(row, HELD);
       if (isMissing(row, isCovered)) {
-        table.setFlags(row, ENDED);
+        table.setFlags(row, exceedsLimit ? HELD : ENDED);
       }
     }
+    endShadowingRoutes(now);
     return heldBack;
   }
 
-  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
+  // The longest match wins, so a held route inside a reported prefix would take that client's
+  // traffic.
+  @GuardedBy("this")
+  private void endShadowingRoutes(int now) {
+    CompactRouteMap rows = table;
+    hasNewClaims = false;
+    heldBack = 0;
+    for (int row = rows.next(-1); row >= 0; row = rows.next(row)) {
+      if (rows.hasFlag(row, HELD) && !rows.hasFlag(row, ENDED) && rows.expiry(row) > now) {
+        long routingTable = rows.table(row);
+        if (lengths.anyEnclosing(
+            rows.prefix(row), outer -> isReported(rows, outer, routingTable))) {
+          rows.setFlags(row, ENDED);
+        } else {
+          heldBack++;
+        }
+      }
+    }
+  }
+
+  private static boolean isReported(CompactRouteMap rows, Ipv6Prefix prefix, long routingTable) {
+    int row = rows.find(prefix);
+    return row >= 0
+        && rows.hasFlag(row, CLAIMED)
+        && !rows.hasFlag(row, ENDED)
+        && rows.table(row) == routingTable;
+  }
+
+  /** Returns the interfaces of the routes from an earlier run that no answer has covered. */
+  synchronized Set<String> devicesOfAdopted() {
+    Set<String> devices = new HashSet<>();
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (table.hasFlag(row, ADOPTED) && !table.hasFlag(row, CLAIMED | ENDED | HELD)) {
+        devices.add(table.device(row));
+      }
+    }
+    return devices;
+  }
+
+  @GuardedBy("this")
+  private boolean isMissing(int row, Predicate<String> isCovered) {
     return !table.hasFlag(row, CLAIMED)
         && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
   }
@@ -346,6 +415,9 @@ public final class RoutePlan {
    */
   public synchronized List<RouteChange> takeChanges(int count) {
     int now = seconds.getAsInt();
+    if (heldBack > 0 && hasNewClaims) {
+      endShadowingRoutes(now);
+    }
     List<RouteChange> changes = new ArrayList<>();
     while (changes.size() < count && !misplaced.isEmpty()) {
       changes.add(new RouteChange(RouteChange.Kind.REMOVE, misplaced.remove(), 0));
@@ -369,7 +441,8 @@ public final class RoutePlan {
     return changes;
   }
 
-  @GuardedBy("this") private RouteChange change(int row, int now) {
+  @GuardedBy("this")
+  private RouteChange change(int row, int now) {
     boolean isInstalled = table.hasFlag(row, INSTALLED);
     if (isInstalled) {
       replaced++;

@@ -48,13 +48,13 @@ final class DelegationTableTest {
   private void round(QuerySubject subject, ClientData... bindings) {
     table.beginRound();
     for (ClientData data : bindings) {
-      table.onAnswer(subject, data);
+      table.onAnswer(subject, data, true);
     }
     endRound(subject);
   }
 
   private void endRound(QuerySubject subject) {
-    assertThat(table.endRound(Set.of(subject), Set.of())).isTrue();
+    assertThat(table.endRound(Set.of(subject), Set.of(), Set.of())).isTrue();
     assertThat(relay.plan.removeMissing(device -> true)).isZero();
   }
 
@@ -73,7 +73,7 @@ final class DelegationTableTest {
     table.beginRound();
     table.onChange(A, ended(1));
     table.onChange(A, on(A, 2, Q));
-    table.onAnswer(A, on(A, 1, P));
+    table.onAnswer(A, on(A, 1, P), true);
     endRound(A);
 
     assertThat(relay.routes()).containsExactly(Q + " via fe80::2 dev eth1");
@@ -85,7 +85,7 @@ final class DelegationTableTest {
     for (int i = 0; i <= DelegationTable.CHANGES_MAX; i++) {
       table.onSharedChange(Optional.empty(), direct(1, lease("3fff:%x::/48".formatted(i), 0)));
     }
-    assertThat(table.endRound(Set.of(A), Set.of())).isFalse();
+    assertThat(table.endRound(Set.of(A), Set.of(), Set.of())).isFalse();
   }
 
   @Test
@@ -226,7 +226,7 @@ final class DelegationTableTest {
   void claim_ofASubjectThatNoLongerAnswers_doesNotBringARouteBack() {
     round(A, on(A, 1, P));
     table.beginRound();
-    assertThat(table.endRound(Set.of(), Set.of(A))).isTrue();
+    assertThat(table.endRound(Set.of(), Set.of(), Set.of(A))).isTrue();
     assertThat(relay.routes()).containsExactly(ON_A);
 
     table.onChange(B, on(B, 1, P));
@@ -300,5 +300,47 @@ final class DelegationTableTest {
             lease(P, infinite)));
 
     assertThat(table.takeUncertain()).containsExactly(P + " (via 2001:db8:a::10)");
+  }
+
+  private void fallbackRound(QuerySubject subject, ClientData... bindings) {
+    table.beginRound();
+    for (ClientData data : bindings) {
+      table.onAnswer(subject, data, false);
+    }
+    assertThat(table.endRound(Set.of(subject), Set.of(subject), Set.of())).isTrue();
+    assertThat(relay.plan.removeMissing(device -> true)).isZero();
+  }
+
+  @Test
+  void fallback_removesOnlyItsOwnRoutes() {
+    round(A, on(A, 1, P));
+    fallbackRound(A, on(A, 1, P), on(A, 2, Q));
+    assertThat(relay.routes()).hasSize(2);
+
+    fallbackRound(A);
+    fallbackRound(A, ended(1));
+    assertThat(relay.routes()).containsExactly(ON_A);
+
+    round(A);
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void fallback_thatReassignsAPrefix_endsTheClustersClaim() {
+    round(A, on(A, 1, P));
+    fallbackRound(B, on(B, 2, P));
+    fallbackRound(A);
+    assertThat(relay.routes()).containsExactly(P + " via fe80::2 dev eth2");
+
+    fallbackRound(B);
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void fallback_withANewPrefixAroundAMissingOne_removesIt() {
+    round(A, on(A, 1, P));
+    fallbackRound(A, on(A, 2, "3fff:0:100::/48"));
+
+    assertThat(relay.routes()).containsExactly("3fff:0:100::/48 via fe80::2 dev eth1");
   }
 }

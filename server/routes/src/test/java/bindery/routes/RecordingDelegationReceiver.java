@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +22,13 @@ final class RecordingDelegationReceiver implements DelegationReceiver {
   }
 
   @Override
-  public void onAnswer(QuerySubject subject, ClientData data) {
+  public void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
     onChange(subject, data);
   }
 
   @Override
-  public boolean endRound(Set<QuerySubject> complete, Set<QuerySubject> unanswered) {
+  public boolean endRound(
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     return true;
   }
 
@@ -49,6 +51,11 @@ final class RecordingDelegationReceiver implements DelegationReceiver {
 
   @Override
   public Set<QuerySubject> takeInconsistent() {
+    return Set.of();
+  }
+
+  @Override
+  public Set<QuerySubject> withRoutes(Set<QuerySubject> links, InterfaceSnapshot host) {
     return Set.of();
   }
 

@@ -178,11 +178,11 @@ final class RouteConvergenceTest {
         QuerySubject subject = remaining.remove();
         for (Lease lease : leases.values()) {
           if (lease.link() == SUBJECTS.indexOf(subject) % OWN_LINKS) {
-            answer.add(() -> relay.table.onAnswer(subject, lease.live()));
+            answer.add(() -> relay.table.onAnswer(subject, lease.live(), true));
           }
         }
       } else {
-        assertThat(relay.table.endRound(queried, Set.of())).isTrue();
+        assertThat(relay.table.endRound(queried, Set.of(), Set.of())).isTrue();
         assertThat(relay.plan.removeMissing(device -> true)).isZero();
         queried.clear();
       }

@@ -372,4 +372,27 @@ final class RoutePlanTest {
 
     assertThat(changes()).isEmpty();
   }
+
+  @Test
+  void heldRoute_endsOnlyInsideAReportedPrefix() throws IOException {
+    String via = " via fe80::1 dev eth1";
+    for (int i = 1; i <= 30; i++) {
+      report(7_200, "3fff:0:" + i + ":10::/60" + via);
+    }
+    report(7_200, "3fff:1::/48" + via, "3fff:1:0:100::/56" + via);
+    assertThat(changes()).hasSize(32);
+
+    beginAnswer();
+    report(7_200, "3fff:0:1::/56" + via, "3fff:1::/56" + via);
+    report(
+        7_200, "3fff:0:2::/56" + via, "3fff:0:2:10::/60" + via, "3fff:0:3::/56" + via + " table 9");
+    assertThat(plan.removeMissing(device -> true)).isEqualTo(30);
+    assertThat(changes())
+        .filteredOn(line -> line.contains(" del "))
+        .containsExactly("route del 3fff:0:1:10::/60 proto 154 metric 2048");
+
+    report(7_200, "3fff:0:4::/56" + via); // by subscription, without a full answer
+    assertThat(changes()).hasSize(2).contains("route del 3fff:0:4:10::/60 proto 154 metric 2048");
+    assertThat(plan.stats().heldBack()).isEqualTo(29);
+  }
 }

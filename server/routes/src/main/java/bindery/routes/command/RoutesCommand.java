@@ -130,7 +130,8 @@ public final class RoutesCommand extends BaseCommand {
       defaultValue = "10%",
       description =
           "Maximum share of all routes that one answer may remove. If more routes are missing from"
-              + " an answer, they are all kept until their leases expire. Up to 20 routes can"
+              + " an answer, they are kept until their leases expire, unless they lie inside a"
+              + " reported prefix. Up to 20 routes can"
               + " always be removed. Default: ${DEFAULT-VALUE}.")
   private String removeLimit = "10%";
 

@@ -152,7 +152,7 @@ public final class CompactRouteMap {
     return -1;
   }
 
-  Ipv6Prefix prefix(int row) {
+  public Ipv6Prefix prefix(int row) {
     return new Ipv6Prefix(new Ipv6Address(prefixes[2 * row], prefixes[2 * row + 1]), length(row));
   }
 
