@@ -17,7 +17,8 @@ public final class SweepCount {
   private SweepCount() {}
 
   /**
-   * Waits until the cluster has counted the source's sweep, and returns that job.
+   * Waits until the cluster has counted the source's sweep, and returns that job. If it removes
+   * nothing while an earlier sweep is on hold, returns the earlier one.
    *
    * @param revision the revision at which the resync ended, or a later one
    * @return empty on timeout, if no node responds, or if the sweep has already finished
@@ -30,7 +31,9 @@ public final class SweepCount {
       while (System.nanoTime() - deadline < 0) {
         StatusResponse status = admin.status();
         Optional<JobStatus> sweep =
-            status.getJobsList().stream().filter(job -> job.getSource().equals(source)).findFirst();
+            status.getJobsList().stream()
+                .filter(job -> job.getSource().equals(source))
+                .reduce((hold, later) -> removesNothing(later) ? hold : later);
         if (status.getRevision() >= revision
             && (sweep.isEmpty() || sweep.get().getKind() != JobStatus.Kind.SWEEP_COUNTING)) {
           return sweep;
@@ -41,5 +44,9 @@ public final class SweepCount {
       return Optional.empty(); // the resync succeeded; only the count is missing
     }
     return Optional.empty();
+  }
+
+  private static boolean removesNothing(JobStatus sweep) {
+    return sweep.getKind() == JobStatus.Kind.SWEEPING && sweep.getGoing() == 0;
   }
 }

@@ -33,6 +33,11 @@ public final class JobDriver {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final long PURGE = 0;
 
+  // A check of a hold scans all leases, so the pause after it grows with their number. A tick is
+  // about one second.
+  private static final long HOLD_PAUSE_TICKS_MIN = 5;
+  private static final long LEASES_PER_PAUSE_TICK = 4_000;
+
   private final BindingStore store;
   private final BiFunction<Command, Duration, CompletableFuture<Result>> proposer;
   private final BooleanSupplier isLeaderReady;
@@ -44,6 +49,8 @@ public final class JobDriver {
   private long ticks;
   // For each sweep, the tick at which its count was first seen.
   private final Map<Long, Long> countedAtTick = new HashMap<>();
+  // For each hold, the tick of this node's last step.
+  private final Map<Long, Long> checkedAtTick = new HashMap<>();
   private final Map<Long, Job.KindCase> kinds = new HashMap<>();
   private long idleAtIndex = -1; // the applied index at which no step was due
 
@@ -91,12 +98,18 @@ public final class JobDriver {
         due.add(Step.newBuilder().setJob(PURGE).build());
       }
       countedAtTick.keySet().retainAll(view.jobs().stream().map(Job::getId).toList());
+      checkedAtTick
+          .keySet()
+          .retainAll(view.jobs().stream().filter(JobDriver::isHold).map(Job::getId).toList());
       kinds.clear();
       for (Job job : view.jobs()) {
         kinds.put(job.getId(), job.getKindCase());
-        if (isNewlyCounted(job)) {
+        if (isHold(job) && !view.rules().keepsHolds()) {
+          continue;
+        }
+        if (isNewlyCounted(job) || isBetweenChecks(job)) {
           isSweepPaused = true;
-        } else if (job.getSweep().getPhase() != Sweep.Phase.HELD) {
+        } else {
           due.add(Step.newBuilder().setJob(job.getId()).setCursor(job.getCursor()).build());
         }
       }
@@ -108,6 +121,7 @@ public final class JobDriver {
     Step next =
         due.stream().filter(step -> step.getJob() > lastJobId).findFirst().orElse(due.get(0));
     lastJobId = next.getJob();
+    checkedAtTick.replace(lastJobId, ticks);
     return Optional.of(next);
   }
 
@@ -119,6 +133,21 @@ public final class JobDriver {
     return job.getSweep().getPhase() == Sweep.Phase.SWEEPING
         && job.getCursor().isEmpty()
         && ticks - countedAtTick.computeIfAbsent(job.getId(), id -> ticks) < 2;
+  }
+
+  private static boolean isHold(Job job) {
+    return job.getSweep().getPhase() == Sweep.Phase.HELD;
+  }
+
+  private boolean isBetweenChecks(Job job) {
+    if (!isHold(job)) {
+      return false;
+    }
+    long paused = ticks - checkedAtTick.computeIfAbsent(job.getId(), id -> ticks);
+    return job.getSweep().hasHold()
+        && !job.getSweep().getHold().getIsCheckDue()
+        && job.getCursor().isEmpty()
+        && paused < HOLD_PAUSE_TICKS_MIN + job.getVisited() / LEASES_PER_PAUSE_TICK;
   }
 
   private void propose(Step step) {

@@ -15,6 +15,8 @@ import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.store.apply.diagnostics.SourceObserver;
+import bindery.store.apply.job.CoveredPrefixRule;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
@@ -25,6 +27,7 @@ import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.ForcedResync;
 import bindery.store.apply.source.PendingJobs;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.apply.source.SyncMarks;
 import bindery.store.history.CoverageTracker;
 import bindery.store.history.SourceGapLog;
@@ -60,6 +63,7 @@ final class FeedEntryApplier {
   private final long stampMillis;
   private final ClusterTime time;
   private final LevelRules rules;
+  private final JobLimits jobLimits;
   private final FeederSessions sessions;
   private final PendingJobs jobs;
   private final LinkResolver links;
@@ -70,15 +74,22 @@ final class FeedEntryApplier {
   private Part part;
   private boolean isSplit;
 
-  private record Part(Overlay overlay, ExchangeApplier applier) {}
+  private record Part(
+      Overlay overlay, ExchangeApplier applier, CoveredPrefixRule coveredPrefixes) {}
 
   FeedEntryApplier(
-      RowReader reader, AppliedIndex entry, long stampMillis, ClusterTime time, LevelRules rules) {
+      RowReader reader,
+      AppliedIndex entry,
+      long stampMillis,
+      ClusterTime time,
+      LevelRules rules,
+      JobLimits jobLimits) {
     this.reader = reader;
     this.entry = entry;
     this.stampMillis = stampMillis;
     this.time = time;
     this.rules = rules;
+    this.jobLimits = jobLimits;
     gaps = SourceGapLog.of(reader, rules, time);
     sessions = new FeederSessions(reader, rules, gaps, time);
     jobs = new PendingJobs(reader);
@@ -90,7 +101,7 @@ final class FeedEntryApplier {
   }
 
   private Part newPart() {
-    Overlay overlay = new Overlay(reader, rules, time);
+    Overlay overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, marks));
     long now = time.second();
     LeaseRehomer rehomer =
         jobs.find(Job::hasRehome)
@@ -98,7 +109,8 @@ final class FeedEntryApplier {
             .orElse(null);
     return new Part(
         overlay,
-        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, this::mark, now));
+        new ExchangeApplier(overlay, links, rehomer, observer::recordExchange, this::mark, now),
+        new CoveredPrefixRule(reader, overlay, jobLimits, now));
   }
 
   private void mark(ItemOrigin origin, LeaseKey lease) {
@@ -289,6 +301,7 @@ final class FeedEntryApplier {
                     i,
                     origin(source, feeder, sequence),
                     new CurrentStateRule(source, feeder, time));
+        part.coveredPrefixes().endInsideNewGrants();
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
           markFedUnlessSyncing(source);
         }
@@ -401,7 +414,12 @@ final class FeedEntryApplier {
         (rules.storesMarks() && FeederSessions.isNew(source))
             || (rules.countsLeases() && part.overlay().counts().areAllMarked(source.getId()));
     markFed(source);
-    jobs.removeIf(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId());
+    boolean keepsHold = rules.keepsHolds() && !isCounted;
+    jobs.removeIf(
+        job ->
+            job.hasSweep()
+                && job.getSweep().getSourceId() == source.getId()
+                && !(keepsHold && SweepHolds.isHold(job)));
     var unused =
         jobs.add(
             Job.newBuilder()

@@ -140,7 +140,8 @@ public final class LogEntryApplier {
         case OPEN_SESSION ->
             result.setOpen(newSessions().open(command.getOpenSession(), position.index(), batch));
         case APPLY ->
-            new FeedEntryApplier(reader, position, command.getProposedAtMillis(), time, rules)
+            new FeedEntryApplier(
+                    reader, position, command.getProposedAtMillis(), time, rules, jobLimits)
                 .apply(command.getApply(), batch, writeBatch)
                 .ifPresentOrElse(result::setApply, () -> result.setRefusal(PARTIALLY_APPLIED));
         case PUT_LINK, DELETE_LINK, CHANGE_LINKS -> changeLink(command);

@@ -9,6 +9,7 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
+import bindery.model.LeaseKey;
 import bindery.store.apply.diagnostics.RecentLinkHints;
 import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
@@ -18,6 +19,7 @@ import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.PendingJobs;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.history.CoverageTracker;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
@@ -46,7 +48,8 @@ import java.util.Set;
  * <p>A replaced exchange counts as applied at the snapshot. That is right only if no earlier item
  * of the session that the snapshot lacks touches its client or leases; the caller checks this with
  * {@link #lastSequence}. An update from another feeder simply counts as later. A sweep is the only
- * other change that matters, and the store detects it by {@code sweep_steps}.
+ * other change that matters, and the store detects it by {@code sweep_steps}. A lease on hold can
+ * end without a sweep, so the exchange that returns it is not replaced.
  *
  * <p>A few exchanges are never replaced, so that every node's {@code SourceObserver} still sees
  * samples. Not thread-safe.
@@ -61,7 +64,9 @@ public final class UnchangedDetector {
   private final LinkResolver links;
   private final RowEncoder marked = new RowEncoder(64);
   private final Set<LinkHint> sampledHints = new HashSet<>();
+  private final SweepHolds holds;
   private int samples;
+  private boolean marksLeaseOnHold;
 
   private UnchangedDetector(
       RowReader reader, LevelRules rules, ClusterTime time, Source source, Feeder feeder) {
@@ -70,6 +75,7 @@ public final class UnchangedDetector {
     this.time = time;
     this.source = source;
     this.feeder = feeder;
+    holds = new SweepHolds(reader);
     links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
     links.registerSource(source.getId(), source.getName());
   }
@@ -133,21 +139,18 @@ public final class UnchangedDetector {
     CurrentStateRule current = CurrentStateRule.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {
-      Overlay overlay = new Overlay(reader, rules, time);
+      Overlay overlay = new Overlay(reader, rules, time, holds);
       ExchangeApplier applier =
           new ExchangeApplier(
-              overlay,
-              links,
-              null,
-              this::sample,
-              (unused, lease) -> CompactLeaseList.append(marked, lease),
-              time.second());
+              overlay, links, null, this::sample, (unused, lease) -> mark(lease), time.second());
       do {
         if (isComparable(items.get(next))) {
           marked.clear();
+          marksLeaseOnHold = false;
           long before = overlay.modifications() + samples + current.differences();
           ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
           if (before == overlay.modifications() + samples + current.differences()
+              && !marksLeaseOnHold
               && (outcome == null
                   || (outcome.getOutcome() == ItemResult.Outcome.STALE
                       && outcome.getConflictsCount() == 0))) {
@@ -158,6 +161,11 @@ public final class UnchangedDetector {
       } while (++next < items.size() && !overlay.isFull());
     }
     return result;
+  }
+
+  private void mark(LeaseKey lease) {
+    CompactLeaseList.append(marked, lease);
+    marksLeaseOnHold |= holds.isAnyMonitored() && holds.mayBeOnHold(source.getId(), lease);
   }
 
   // The rules treat a time in the future specially, and it may have passed when the item is

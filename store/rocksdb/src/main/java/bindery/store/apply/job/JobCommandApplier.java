@@ -12,6 +12,8 @@ import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.PendingJobs;
+import bindery.store.apply.source.SweepHolds;
+import bindery.store.apply.source.SyncMarks;
 import bindery.store.history.HistoryWriter;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
@@ -48,8 +50,8 @@ public final class JobCommandApplier {
       LevelRules rules,
       ClusterTime time) {
     this.reader = reader;
-    overlay = new Overlay(reader, rules, time);
     jobs = new PendingJobs(reader);
+    overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)));
     List<Source> sources = FeederSessions.readSources(reader);
     stepRunner =
         new JobStepRunner(
@@ -109,15 +111,12 @@ public final class JobCommandApplier {
 
   /** Resumes the source's sweep that is on hold; returns empty if there is none. */
   public Optional<StepResult> acceptSweep(String source) {
-    return jobs.find(
-            job ->
-                job.hasSweep()
-                    && job.getSweep().getSource().equals(source)
-                    && job.getSweep().getPhase() == Sweep.Phase.HELD)
+    return jobs.find(job -> SweepHolds.isHold(job) && job.getSweep().getSource().equals(source))
         .map(
             onHold -> {
-              Sweep sweep = onHold.getSweep().toBuilder().setPhase(Sweep.Phase.SWEEPING).build();
-              Job job = onHold.toBuilder().setSweep(sweep).build();
+              Sweep sweep =
+                  onHold.getSweep().toBuilder().setPhase(Sweep.Phase.SWEEPING).clearHold().build();
+              Job job = onHold.toBuilder().setSweep(sweep).clearCursor().clearVisited().build();
               jobs.update(job);
               startedJobId = job.getId();
               return stepRunner.runStep(job);

@@ -1,7 +1,10 @@
 package bindery.store.apply.job;
 
+import bindery.log.v1.Job;
+import bindery.log.v1.StepResult;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.Overlay;
+import bindery.store.apply.source.PendingJobs;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingCodec;
@@ -49,6 +52,32 @@ record JobScan(ByteString cursor, int visited, int changed) {
 
   boolean isComplete() {
     return cursor.isEmpty();
+  }
+
+  /** Deletes the job if the scan is complete, and otherwise saves its progress. */
+  StepResult saveOrFinish(PendingJobs jobs, Job job) {
+    if (!isComplete()) {
+      return saveProgress(jobs, job.toBuilder());
+    }
+    jobs.removeIf(other -> other.getId() == job.getId());
+    return result(true);
+  }
+
+  StepResult saveProgress(PendingJobs jobs, Job.Builder job) {
+    job.setCursor(cursor)
+        .setVisited(job.getVisited() + visited)
+        .setChanged(job.getChanged() + changed);
+    jobs.update(job.build());
+    return result(false);
+  }
+
+  StepResult result(boolean isDone) {
+    return StepResult.newBuilder()
+        .setTaken(true)
+        .setVisited(visited)
+        .setChanged(changed)
+        .setDone(isDone)
+        .build();
   }
 
   static JobScan scanBindings(

@@ -7,6 +7,7 @@ import bindery.model.RemoteId;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.LeaseCounts;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.history.HistoryWriter;
 import bindery.store.history.SourceLinks;
 import bindery.store.model.ClusterTime;
@@ -76,6 +77,8 @@ public final class Overlay {
   private final LeaseCounts counts;
   private final RelayLinks relayLinks;
   private final LevelRules rules;
+  private final SweepHolds holds;
+  private final List<LeaseKey> grantsDuringHold = new ArrayList<>();
   private long bytes;
   private long modifications;
   private @Nullable SourceClocks clocks;
@@ -109,7 +112,8 @@ public final class Overlay {
     }
   }
 
-  public Overlay(RowReader reader, LevelRules rules, ClusterTime time) {
+  public Overlay(RowReader reader, LevelRules rules, ClusterTime time, SweepHolds holds) {
+    this.holds = holds;
     history = new HistoryWriter(reader, rules, time, this::clocks);
     this.reader = reader;
     counts = new LeaseCounts(reader);
@@ -149,6 +153,17 @@ public final class Overlay {
   private List<StoredLease> leasesForListeners(BindingRecord binding) {
     return BindingState.toStoredLeases(
         binding.leases().values().stream().map(clocks()::toClusterTime).toList());
+  }
+
+  public SweepHolds holds() {
+    return holds;
+  }
+
+  /** Returns the prefixes that began a new period since the last call, while a sweep is on hold. */
+  public List<LeaseKey> takeGrantsDuringHold() {
+    List<LeaseKey> taken = List.copyOf(grantsDuringHold);
+    grantsDuringHold.clear();
+    return taken;
   }
 
   public LeaseCounts counts() {
@@ -306,7 +321,7 @@ public final class Overlay {
   }
 
   /** Returns the lengths of all stored and pending prefixes, and possibly others. */
-  SortedSet<Integer> prefixLengths() {
+  public SortedSet<Integer> prefixLengths() {
     return prefixLengths;
   }
 
@@ -324,6 +339,11 @@ public final class Overlay {
   public void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
     LeaseRecord previous = isNew ? null : binding.leases().get(lease.key());
     counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
+    if (lease.key().kind() == LeaseKey.Kind.PREFIX
+        && (previous == null || previous.since() != lease.since())
+        && holds.isAnyMonitored()) {
+      grantsDuringHold.add(lease.key());
+    }
     binding.put(lease);
     markChanged(binding);
     if (previous == null || sourceInRow(previous) != sourceInRow(lease)) {

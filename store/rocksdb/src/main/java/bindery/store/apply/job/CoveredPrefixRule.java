@@ -1,0 +1,153 @@
+package bindery.store.apply.job;
+
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.model.LeaseKey;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.apply.source.SweepHolds;
+import bindery.store.rocks.RowIterator;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a prefix that only a hold keeps, if it lies inside a prefix that was granted later. Its
+ * route is the more specific one, so it would take traffic from the new prefix.
+ *
+ * <p>A renewal is not a later grant. A server may delegate nested prefixes on purpose, and after it
+ * has lost them, the outer one may be the first to return.
+ *
+ * <p>A new grant ends such prefixes in the same write, within the {@link JobLimits}. {@link
+ * HoldChecker} finds the rest, and those that were covered before the hold began. Serves one write.
+ */
+public final class CoveredPrefixRule {
+  // Bounds the bindings that are loaded for one prefix. Real delegations nest once or twice.
+  private static final int ENCLOSING_MAX = 4;
+
+  private final RowReader reader;
+  private final Overlay overlay;
+  private final SweepHolds holds;
+  private final JobLimits limits;
+  private final long now;
+  private int reads;
+  private int writes;
+
+  /** Creates the rule at cluster time {@code now}, in seconds since 2000. */
+  public CoveredPrefixRule(RowReader reader, Overlay overlay, JobLimits limits, long now) {
+    this.reader = reader;
+    this.overlay = overlay;
+    holds = overlay.holds();
+    this.limits = limits;
+    this.now = now;
+  }
+
+  /** Ends what the prefixes that were granted since the last call cover. */
+  public void endInsideNewGrants() {
+    for (LeaseKey granted : overlay.takeGrantsDuringHold()) {
+      for (int length : overlay.prefixLengths().tailSet(granted.prefix().length() + 1)) {
+        if (!endInside(granted.prefix(), length)) {
+          holds.requestChecks();
+          return;
+        }
+      }
+    }
+  }
+
+  /**
+   * Visits the stored prefixes of one length inside another, and returns false at a limit. A length
+   * without rows counts against no limit, because replicas may list different unused lengths.
+   */
+  private boolean endInside(Ipv6Prefix outer, int length) {
+    byte[] from = Keys.lease(Keys.GLOBAL_SPACE, withLength(outer, length));
+    try (RowIterator rows = reader.range(ColumnFamily.LEASE, from, keyAfter(outer, length))) {
+      while (rows.next()) {
+        LeaseKey inner = Keys.parseLease(rows.key());
+        if (reads++ >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
+          return false;
+        }
+        BindingRecord binding = bindingOf(inner);
+        if (binding != null) {
+          writes += endIfCovered(binding, binding.indexedLease(inner));
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns the exclusive upper bound of the lease keys of one length inside a prefix. */
+  private static byte[] keyAfter(Ipv6Prefix outer, int length) {
+    Ipv6Address first = outer.address();
+    Ipv6Address mask = new Ipv6Address(-1, -1).masked(outer.length());
+    Ipv6Address last = new Ipv6Address(first.high() | ~mask.high(), first.low() | ~mask.low());
+    byte[] key =
+        Keys.lease(
+            Keys.GLOBAL_SPACE, LeaseKey.ofPrefix(new Ipv6Prefix(last.masked(length), length)));
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /** Applies the rule to one lease, and returns about how many rows it wrote. */
+  int endIfCovered(BindingRecord binding, LeaseRecord lease) {
+    if (lease.key().kind() != LeaseKey.Kind.PREFIX
+        || !holds.isKeptOnlyByHold(lease)
+        || !isCovered(lease)) {
+      return 0;
+    }
+    // The tombstone gets a generation from before the hold, so that any report restores the lease.
+    HoldingSource omittedBy = lease.holders().get(0);
+    int rows =
+        new LeaseHolderRemover(overlay, holder -> true, omittedBy, now).removeFrom(binding, lease);
+    if (binding.leases().isEmpty()) {
+      binding.clearAttributes(); // a later exchange in this entry must see no binding
+    }
+    return rows;
+  }
+
+  private boolean isCovered(LeaseRecord inner) {
+    Ipv6Prefix prefix = inner.key().prefix();
+    int enclosing = 0;
+    for (int length : overlay.prefixLengths().headSet(prefix.length())) {
+      LeaseKey key = withLength(prefix, length);
+      BindingRecord binding = enclosing < ENCLOSING_MAX ? bindingOf(key) : null;
+      if (binding != null) {
+        enclosing++;
+        LeaseRecord outer = binding.indexedLease(key);
+        if (outer.since() > lastUse(inner)
+            && overlay.clocks().mayBeLive(outer, now)
+            && !holds.isKeptOnlyByHold(outer)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns the cluster time at which a server last granted or renewed a lease on hold. */
+  private long lastUse(LeaseRecord lease) {
+    long heldSince = 0;
+    for (HoldingSource holder : lease.holders()) {
+      long since = holds.find(holder.source()).orElseThrow().getSweep().getHold().getSince();
+      heldSince = Math.max(heldSince, DhcpTime.ofUnixSeconds(since));
+    }
+    // A CLT after the start of the hold comes from a clock that was ahead.
+    long cltt = overlay.clocks().toClusterTime(lease).cltt();
+    return Math.min(heldSince, Math.max(lease.since(), cltt));
+  }
+
+  private @Nullable BindingRecord bindingOf(LeaseKey lease) {
+    LeaseOwnerRow row = overlay.lease(lease);
+    BindingKey owner = row == null ? null : row.owner();
+    return owner == null ? null : overlay.binding(owner);
+  }
+
+  private static LeaseKey withLength(Ipv6Prefix prefix, int length) {
+    return LeaseKey.ofPrefix(new Ipv6Prefix(prefix.address().masked(length), length));
+  }
+}

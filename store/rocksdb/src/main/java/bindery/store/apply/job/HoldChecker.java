@@ -1,0 +1,100 @@
+package bindery.store.apply.job;
+
+import bindery.log.v1.ClockJump;
+import bindery.log.v1.Hold;
+import bindery.log.v1.Job;
+import bindery.log.v1.Sweep;
+import bindery.model.DhcpTime;
+import bindery.store.apply.clock.ClockGuard;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.model.ClusterTime;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.LeaseRecord;
+
+/**
+ * Runs one step of the periodic check of a sweep that is on hold. The check counts the leases that
+ * have neither returned nor expired, and applies the {@link CoveredPrefixRule} to them.
+ *
+ * <p>Expired leases are left to the purge, which keeps them if their source is silent or a clock is
+ * in doubt.
+ */
+final class HoldChecker {
+  private final RowReader reader;
+  private final Overlay overlay;
+  private final JobLimits limits;
+  private final CoveredPrefixRule coveredPrefixes;
+  private final long now;
+  private final long trustedNow;
+
+  /** Creates the checker at cluster time {@code now}, in seconds since 2000. */
+  HoldChecker(RowReader reader, Overlay overlay, JobLimits limits, long now) {
+    this.reader = reader;
+    this.overlay = overlay;
+    this.limits = limits;
+    this.now = now;
+    coveredPrefixes = new CoveredPrefixRule(reader, overlay, limits, now);
+    trustedNow =
+        overlay.clocks().verdict() == ClockJump.Verdict.CONFIRMED
+            ? now
+            : ClockGuard.withoutJump(reader, ClusterTime.ofSecond(now)).second();
+  }
+
+  /** Returns the job as it is at the start of a check. */
+  Job begin(Job job) {
+    long since = DhcpTime.toUnixSeconds(now);
+    if (job.getSweep().hasHold()) { // cluster time may have been set back
+      since = Math.min(since, job.getSweep().getHold().getSince());
+    }
+    Sweep.Builder sweep = job.getSweep().toBuilder().setHold(Hold.newBuilder().setSince(since));
+    return job.toBuilder().setSweep(sweep).clearVisited().build();
+  }
+
+  /** Checks the leases from the job's cursor on, and updates the job's counts. */
+  JobScan step(Job.Builder job) {
+    Sweep.Builder sweep = job.getSweepBuilder();
+    Hold.Builder hold = sweep.getHoldBuilder();
+    int source = sweep.getSourceId();
+    JobScan scan =
+        JobScan.scanLeases(
+            reader,
+            overlay,
+            job.getCursor(),
+            limits,
+            source,
+            lease -> {
+              boolean mayBeOnHold = overlay.holds().mayBeOnHold(source, lease);
+              hold.setReported(hold.getReported() + (mayBeOnHold ? 0 : 1));
+              return mayBeOnHold;
+            },
+            (binding, lease) -> check(binding, lease, source, hold));
+    if (scan.isComplete()) {
+      sweep.setGoing(hold.getMissing()).setLive(hold.getMissing() + hold.getReported());
+    }
+    return scan;
+  }
+
+  /** Returns true unless a lease on hold has expired by a time that can be trusted. */
+  boolean mayBeInUse(LeaseRecord lease) {
+    return overlay.clocks().mayBeInUse(lease, trustedNow, overlay.rules());
+  }
+
+  private int check(BindingRecord binding, LeaseRecord lease, int source, Hold.Builder hold) {
+    if (!overlay.holds().isOnHold(source, lease) || !mayBeInUse(lease)) {
+      return 0;
+    }
+    int rows =
+        isRenewedByOtherSource(lease, hold)
+            ? new LeaseHolderRemover(overlay, holder -> holder.source() == source, null, now)
+                .removeFrom(binding, lease)
+            : coveredPrefixes.endIfCovered(binding, lease);
+    hold.setMissing(hold.getMissing() + (rows == 0 ? 1 : 0));
+    return rows;
+  }
+
+  // The client has moved to another server. Its lease would neither return nor expire.
+  private boolean isRenewedByOtherSource(LeaseRecord lease, Hold.Builder hold) {
+    return lease.holders().size() > 1
+        && overlay.clocks().toClusterTime(lease).cltt() > DhcpTime.ofUnixSeconds(hold.getSince());
+  }
+}

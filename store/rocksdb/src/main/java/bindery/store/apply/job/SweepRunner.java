@@ -1,0 +1,212 @@
+package bindery.store.apply.job;
+
+import bindery.log.v1.Job;
+import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
+import bindery.log.v1.StepResult;
+import bindery.log.v1.Sweep;
+import bindery.log.v1.SweepOrBuilder;
+import bindery.model.LeaseKey;
+import bindery.store.apply.lease.Overlay;
+import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.PendingJobs;
+import bindery.store.apply.source.SyncMarks;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one step of a sweep. A sweep counts the leases that a resync omitted, and then either
+ * removes them or puts them on hold.
+ *
+ * <p>From level 9 on, a later sweep runs beside the source's hold and spares its leases. They still
+ * count against the limit. If the later sweep exceeds it, that sweep becomes the hold for both.
+ */
+final class SweepRunner {
+  private final RowReader reader;
+  private final Overlay overlay;
+  private final PendingJobs jobs;
+  private final List<Source> sources;
+  private final Settings settings;
+  private final JobLimits limits;
+  private final long now;
+  private final SyncMarks marks;
+  private @Nullable Source sweptSource;
+
+  /** Creates the runner for one entry at cluster time {@code now}, in seconds since 2000. */
+  SweepRunner(
+      RowReader reader,
+      Overlay overlay,
+      PendingJobs jobs,
+      List<Source> sources,
+      Settings settings,
+      JobLimits limits,
+      long now) {
+    this.reader = reader;
+    this.overlay = overlay;
+    this.jobs = jobs;
+    this.sources = sources;
+    this.settings = settings;
+    this.limits = limits;
+    this.now = now;
+    marks = new SyncMarks(reader);
+  }
+
+  StepResult step(Job job) {
+    StepResult idle = StepResult.newBuilder().setTaken(true).setDone(true).build();
+    return switch (job.getSweep().getPhase()) {
+      case COUNTING -> count(job);
+      case SWEEPING -> removeUnmarked(job);
+      case HELD -> overlay.rules().keepsHolds() ? checkHold(job) : idle;
+      case UNRECOGNIZED -> idle;
+    };
+  }
+
+  private JobScan scanLeases(
+      Job job, Predicate<LeaseKey> needsVisit, JobScan.LeaseVisitor visitor) {
+    int source = job.getSweep().getSourceId();
+    return JobScan.scanLeases(
+        reader, overlay, job.getCursor(), limits, source, needsVisit, visitor);
+  }
+
+  private StepResult count(Job job) {
+    Sweep.Builder sweep = job.getSweep().toBuilder();
+    HoldChecker checker = new HoldChecker(reader, overlay, limits, now);
+    JobScan scan =
+        scanLeases(
+            job,
+            lease -> {
+              boolean isMarked = isMarked(sweep, lease);
+              sweep.setLive(sweep.getLive() + (isMarked ? 1 : 0));
+              return !isMarked;
+            },
+            (binding, lease) -> {
+              if (!overlay.holds().isOnHold(sweep.getSourceId(), lease)) {
+                countLease(lease, sweep);
+              } else if (checker.mayBeInUse(lease)) {
+                sweep.setLive(sweep.getLive() + 1).setSpared(sweep.getSpared() + 1);
+              }
+              return 0;
+            });
+    if (!scan.isComplete()) {
+      return scan.saveProgress(jobs, job.toBuilder().setSweep(sweep));
+    }
+    long missing = sweep.getGoing() + sweep.getSpared();
+    boolean isHeld = sweep.getGoing() > 0 && exceedsLimit(missing, sweep.getLive());
+    if (isHeld) {
+      sweep.setGoing(missing).clearSpared();
+    }
+    overlay.holds().find(sweep.getSourceId()).ifPresent(hold -> updateEarlierHold(hold, sweep));
+    sweep.setPhase(isHeld ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
+    jobs.update(job.toBuilder().setSweep(sweep).clearCursor().clearVisited().build());
+    return scan.result(isHeld);
+  }
+
+  private boolean exceedsLimit(long missing, long live) {
+    boolean isMost = overlay.rules().holdsSweepOfMajority() ? 2 * missing > live : missing == live;
+    long share = live * StoreSettings.sweepLimitPermille(settings) / 1_000;
+    return (isMost && missing > limits.fullSweepAllowance())
+        || missing > Math.max(limits.sweepAllowance(), share);
+  }
+
+  /** Passes a new count to the source's hold, so that the feeder reports the current one. */
+  private void updateEarlierHold(Job hold, SweepOrBuilder counted) {
+    if (counted.getGeneration() < hold.getSweep().getGeneration()) {
+      return; // another feeder's resync began earlier, so its count skipped some leases on hold
+    }
+    if (counted.getSpared() == 0) {
+      jobs.removeIf(job -> job.getId() == hold.getId());
+    } else {
+      Job.Builder updated = hold.toBuilder();
+      updated.getSweepBuilder().setGoing(counted.getSpared()).setLive(counted.getLive());
+      jobs.update(updated.build());
+    }
+  }
+
+  private boolean isMarked(SweepOrBuilder sweep, LeaseKey lease) {
+    return overlay.rules().storesMarks()
+        && marks.generation(sweep.getSourceId(), lease) >= sweep.getGeneration();
+  }
+
+  private void countLease(LeaseRecord lease, Sweep.Builder sweep) {
+    for (HoldingSource holder : lease.holders()) {
+      if (holder.source() == sweep.getSourceId()) {
+        boolean isOmitted = holder.generation() < sweep.getGeneration();
+        sweep.setIsEmpty(sweep.getIsEmpty() && !isOmitted);
+        if (overlay.clocks().mayBeInUse(lease, now, overlay.rules())) {
+          sweep.setLive(sweep.getLive() + 1).setGoing(sweep.getGoing() + (isOmitted ? 1 : 0));
+        }
+      }
+    }
+  }
+
+  private StepResult checkHold(Job stored) {
+    HoldChecker checker = new HoldChecker(reader, overlay, limits, now);
+    Job.Builder job = (stored.getCursor().isEmpty() ? checker.begin(stored) : stored).toBuilder();
+    jobs.update(job.build());
+    JobScan scan = checker.step(job);
+    StepResult result =
+        scan.isComplete() && job.getSweep().getGoing() == 0
+            ? scan.saveOrFinish(jobs, stored)
+            : scan.saveProgress(jobs, job);
+    // UnchangedDetector skips leases on hold, so only comparisons from before the hold are
+    // outdated.
+    updateSource(stored.getSweep(), !stored.getSweep().hasHold());
+    return result;
+  }
+
+  private StepResult removeUnmarked(Job job) {
+    Sweep sweep = job.getSweep();
+    int source = sweep.getSourceId();
+    LeaseHolderRemover remover =
+        new LeaseHolderRemover(
+            overlay,
+            holder -> holder.source() == source && holder.generation() < sweep.getGeneration(),
+            new HoldingSource(source, sweep.getGeneration()),
+            now);
+    JobScan scan =
+        sweep.getIsEmpty()
+            ? new JobScan(ByteString.EMPTY, 0, 0)
+            : scanLeases(
+                job,
+                lease -> !isMarked(sweep, lease),
+                (binding, lease) ->
+                    overlay.holds().isOnHold(source, lease)
+                        ? 0
+                        : remover.removeFrom(binding, lease));
+    StepResult result = scan.saveOrFinish(jobs, job);
+    updateSource(sweep, scan.changed() > 0);
+    return result;
+  }
+
+  /**
+   * Deletes the marks that the source no longer needs.
+   *
+   * @param outdatesComparisons true if batches that were compared with the store must be resent
+   */
+  private void updateSource(Sweep sweep, boolean outdatesComparisons) {
+    for (Source source : sources) {
+      if (overlay.rules().storesMarks() && source.getId() == sweep.getSourceId()) {
+        if (!SyncMarks.areNeeded(source, jobs)) {
+          marks.stop(source.getId());
+        }
+        sweptSource = outdatesComparisons ? source : null;
+      }
+    }
+  }
+
+  /** Adds what the step changes besides leases and jobs to the batch. */
+  void writeTo(RowBatch batch) {
+    marks.writeTo(batch);
+    if (sweptSource != null) {
+      FeederSessions.write(
+          batch, sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1));
+    }
+  }
+}

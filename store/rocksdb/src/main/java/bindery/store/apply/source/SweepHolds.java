@@ -1,0 +1,84 @@
+package bindery.store.apply.source;
+
+import bindery.log.v1.Job;
+import bindery.log.v1.Sweep;
+import bindery.model.LeaseKey;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import java.util.Optional;
+
+/**
+ * Tells which leases are on hold: a resync omitted them, its sweep waits for approval, and their
+ * source has not reported them since. No list of them is stored, because their generations and
+ * {@link SyncMarks} show it. Serves one log entry.
+ *
+ * <p>A hold is <i>monitored</i> from the start of its first check, which needs level 9. Only then
+ * may its leases end without approval.
+ */
+public final class SweepHolds {
+  private final PendingJobs jobs;
+  private final SyncMarks marks;
+
+  /** Creates a view that follows the entry's changes to the jobs and marks. */
+  public SweepHolds(PendingJobs jobs, SyncMarks marks) {
+    this.jobs = jobs;
+    this.marks = marks;
+  }
+
+  /** Creates a view of the stored state. */
+  public SweepHolds(RowReader reader) {
+    this(new PendingJobs(reader), new SyncMarks(reader));
+  }
+
+  public static boolean isHold(Job job) {
+    return job.getSweep().getPhase() == Sweep.Phase.HELD;
+  }
+
+  /** Returns the source's sweep that is on hold. */
+  public Optional<Job> find(int source) {
+    return jobs.find(job -> isHold(job) && job.getSweep().getSourceId() == source);
+  }
+
+  public boolean isAnyMonitored() {
+    return jobs.find(job -> job.getSweep().hasHold()).isPresent();
+  }
+
+  /** Returns false if the marks show that the source does not have the lease on hold. */
+  public boolean mayBeOnHold(int source, LeaseKey lease) {
+    return isOnHold(new HoldingSource(source, 0), lease);
+  }
+
+  /** Returns true if this source has the lease on hold. */
+  public boolean isOnHold(int source, LeaseRecord lease) {
+    return lease.holders().stream()
+        .anyMatch(holder -> holder.source() == source && isOnHold(holder, lease.key()));
+  }
+
+  private boolean isOnHold(HoldingSource holder, LeaseKey lease) {
+    long generation = find(holder.source()).map(job -> job.getSweep().getGeneration()).orElse(0L);
+    return holder.generation() < generation
+        && marks.generation(holder.source(), lease) < generation;
+  }
+
+  /** Returns true if every source of the lease has it on a monitored hold. */
+  public boolean isKeptOnlyByHold(LeaseRecord lease) {
+    return lease.holders().stream()
+        .allMatch(holder -> isMonitored(holder.source()) && isOnHold(holder, lease.key()));
+  }
+
+  private boolean isMonitored(int source) {
+    return find(source).filter(job -> job.getSweep().hasHold()).isPresent();
+  }
+
+  /** Makes the leader check every monitored hold without the usual pause. */
+  public void requestChecks() {
+    for (Job job : jobs.all()) {
+      if (job.getSweep().hasHold() && !job.getSweep().getHold().getIsCheckDue()) {
+        Job.Builder due = job.toBuilder();
+        due.getSweepBuilder().getHoldBuilder().setIsCheckDue(true);
+        jobs.update(due.build());
+      }
+    }
+  }
+}
