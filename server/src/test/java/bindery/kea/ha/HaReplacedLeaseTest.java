@@ -34,6 +34,36 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
   }
 
   @Test
+  void restartOfTheStandby_doesNotRestoreTheLease() {
+    SimulatedLease reserved = replaceOnFirstServer();
+
+    simulation.restartServer(1);
+
+    assertLeases(reserved);
+    assertThat(simulation.trace()).containsOnlyOnce("sets 1 to Simulated");
+  }
+
+  @Test
+  void renewalByTheStandby_restoresTheLease() {
+    SimulatedLease reserved = replaceOnFirstServer();
+    SimulatedLease renewed = lease(1, 0);
+    second.put(renewed);
+
+    simulation.restartServer(1);
+
+    assertLeases(renewed, reserved);
+  }
+
+  private SimulatedLease replaceOnFirstServer() {
+    grant(lease(1, 100));
+    SimulatedLease reserved = lease(2, 0).withClient(1);
+    first.leases.remove(1);
+    grant(reserved);
+    assertLeases(reserved);
+    return reserved;
+  }
+
+  @Test
   void clientWithTwoPrefixes_keepsBoth() {
     SimulatedLease older = lease(1, 100);
     SimulatedLease newer = lease(2, 0).withClient(1);

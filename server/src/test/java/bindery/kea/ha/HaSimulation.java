@@ -132,6 +132,21 @@ final class HaSimulation {
     pass(45);
   }
 
+  /** Restarts one server of a pair. Its partner serves alone, until it has fetched its leases. */
+  void restartServer(int host) {
+    log("kea" + host + " restarts");
+    SimulatedKea restarted = servers.get(host);
+    SimulatedKea partner = servers.get(1 - host);
+    recordDisputes();
+    restarted.isRunning = false;
+    partner.isAlone = true;
+    pass(25);
+    recordDisputes();
+    restarted.start();
+    restarted.syncFrom(partner);
+    partner.isAlone = false;
+  }
+
   /** Returns the leases that the cluster holds, by ascending number. */
   List<SimulatedLease> leases() {
     return stored.values().stream().map(Stored::lease).toList();

@@ -104,6 +104,26 @@ final class RandomHaScenario {
       assertThat(waited).as("seconds until the gap is closed").isLessThan(600);
       simulation.pass(1);
     }
+    if (servers.size() > 1) {
+      restartWithOldCopies(host);
+    }
+  }
+
+  /** Checks that a server's restart restores no replaced lease of which it has an old copy. */
+  private void restartWithOldCopies(int host) {
+    List<Integer> ended =
+        servers.get(host).leases.values().stream()
+            .filter(successors::containsKey)
+            .map(SimulatedLease::number)
+            .filter(number -> simulation.cluster.lease(number) == null)
+            .toList();
+    if (!ended.isEmpty()) {
+      simulation.restartServer(host);
+      simulation.reconcile(host);
+      assertThat(simulation.leases())
+          .as("leases after the restart")
+          .noneMatch(lease -> ended.contains(lease.number()));
+    }
   }
 
   private void schedule(long delayMillis, Runnable change) {
