@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
  * serves no client while it builds the response. Backs off after a failure. Not thread-safe.
  *
  * <p>{@code status-get} shows restarts and reloads. The {@code subnet_cmds} hook and a
- * configuration database change subnets without either. Then a lease in an unknown subnet is the
- * sign, and for a small configuration also its hash, which Kea computes by serializing all of it.
+ * configuration database change subnets without either. Then the signs are a lease in an unknown
+ * subnet, other subnets in the file, and for a small configuration also its hash, which Kea
+ * computes by serializing all of it.
  */
 final class ConfigFetcher {
   private static final long SMALL_RESPONSE_MAX = 512 << 10;
@@ -72,6 +73,11 @@ final class ConfigFetcher {
   /** Makes the next call fetch, because the caller no longer has the server's configuration. */
   void invalidate() {
     isStale = true;
+  }
+
+  /** Notes that the file has other subnets than the last fetch, as after {@code config-write}. */
+  void onSubnetsSaved() {
+    isStale |= changesWithoutReload;
   }
 
   /** Returns the configuration if it may have changed and Kea has returned it. */

@@ -59,6 +59,10 @@ public record KeaConfig(
         subnets.stream(), networks.stream().flatMap(network -> network.subnets().stream()));
   }
 
+  boolean hasSubnetsOf(KeaConfig other) {
+    return subnets.equals(other.subnets) && networks.equals(other.networks);
+  }
+
   boolean hasConfigDatabase() {
     return !global.at("/config-control/config-databases").isEmpty();
   }

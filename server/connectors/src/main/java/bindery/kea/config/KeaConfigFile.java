@@ -53,6 +53,11 @@ final class KeaConfigFile {
     }
   }
 
+  /** Makes the next call read the file, even if it has not changed. */
+  void invalidate() {
+    attributes.clear();
+  }
+
   // Unlike the modification time, ctime also shows a restored copy and new permissions.
   private static Map<String, Object> stat(Path path) {
     try {

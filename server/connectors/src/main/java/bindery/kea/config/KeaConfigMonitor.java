@@ -2,6 +2,7 @@ package bindery.kea.config;
 
 import bindery.v1.Exchange;
 import bindery.v1.Item;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * Follows the configuration of one Kea server, for both the checks and the links. The running
  * server comes first: on the given control socket, or else on the one that Kea's file names. The
- * file counts while the server cannot be read, if it has changed since the last fetch.
+ * file counts while the server cannot be read, if it has changed since the last fetch. A server on
+ * the file's socket is ignored if its {@link ServerFingerprint} shows another Kea.
  *
  * <p>Kea logs every command, so the server is asked much less often than this class is polled.
  * Thread-safe. All methods but {@link #onItem} and {@link #onExchange} block while a configuration
@@ -51,6 +53,12 @@ public final class KeaConfigMonitor {
   private Optional<KeaEndpoint> server = Optional.empty();
   // The failure of the first endpoint, even if another one responds.
   private Optional<IOException> statusFailure = Optional.empty();
+  private Optional<ServerFingerprint> fileFingerprint = Optional.empty();
+  // Identifies the process that last responded.
+  private String instance = "";
+  // Once a process has matched the file, any difference is an edit or a command.
+  private boolean hasMatchedFile;
+  private Optional<IOException> mismatch = Optional.empty();
   private String socketToken = "";
   private String serverVersion = "";
 
@@ -98,7 +106,7 @@ public final class KeaConfigMonitor {
     if (server.isPresent()) {
       fetchConfig(server.get());
     }
-    Optional<IOException> serverFailure = server.isEmpty() ? statusFailure : fetcher.failure();
+    Optional<IOException> serverFailure = server.isEmpty() ? statusFailure : configFailure();
     boolean hasServer = server.isPresent() && serverFailure.isEmpty();
     if (!hasServer && changedFile.isPresent()) {
       use(changedFile.get(), OptionalLong.of(file.orElseThrow().changedMillis()));
@@ -116,7 +124,15 @@ public final class KeaConfigMonitor {
         serverFailure);
   }
 
+  private Optional<IOException> configFailure() {
+    return mismatch.or(fetcher::failure);
+  }
+
   private void onFileChanged(KeaConfig config) {
+    fileFingerprint = Optional.of(ServerFingerprint.of(config));
+    if (current.filter(config::hasSubnetsOf).isEmpty()) {
+      fetcher.onSubnetsSaved();
+    }
     changedFile = Optional.of(config);
     paths = new KeaPaths(config.global(), paths.environment());
     nextStatus.end();
@@ -154,7 +170,7 @@ public final class KeaConfigMonitor {
             : sockets().stream().map(socket -> new KeaControlSocket(socket, TIMEOUT)).toList();
     for (KeaEndpoint kea : endpoints) {
       try {
-        fetcher.onStatus(kea.name() + socketToken, kea.execute("status-get").path("arguments"));
+        onStatus(kea.name() + socketToken, kea.execute("status-get").path("arguments"));
         server = Optional.of(kea);
         nextStatus.start(reloadExpected.isOver() ? STATUS_INTERVAL : SHORT_STATUS_INTERVAL);
         return;
@@ -166,9 +182,27 @@ public final class KeaConfigMonitor {
     nextStatus.start(isDown ? Duration.ZERO : SHORT_STATUS_INTERVAL);
   }
 
+  private void onStatus(String responder, JsonNode status) {
+    if (!responder.equals(instance)) {
+      instance = responder;
+      hasMatchedFile = false;
+      mismatch = Optional.empty();
+    }
+    fetcher.onStatus(instance, status);
+  }
+
   private void fetchConfig(KeaEndpoint kea) throws InterruptedException {
     Optional<KeaConfig> fetched = fetcher.fetchIfChanged(kea);
     if (fetched.isEmpty()) {
+      return;
+    }
+    mismatch = findMismatch(kea, fetched.get());
+    hasMatchedFile = mismatch.isEmpty();
+    if (mismatch.isPresent()) {
+      serverVersion = "";
+      if (fileChangedMillis.isEmpty() && changedFile.isEmpty()) {
+        file.ifPresent(KeaConfigFile::invalidate); // the current configuration is a former server's
+      }
       return;
     }
     if (!usesListeners() && !fetched.equals(current)) {
@@ -179,6 +213,19 @@ public final class KeaConfigMonitor {
       }
     }
     use(fetched.get(), OptionalLong.empty());
+  }
+
+  private Optional<IOException> findMismatch(KeaEndpoint kea, KeaConfig running) {
+    if (hasMatchedFile || givenSocket.map(Path::toString).equals(Optional.of(kea.name()))) {
+      return Optional.empty();
+    }
+    return fileFingerprint
+        .flatMap(expected -> expected.findMismatch(ServerFingerprint.of(running)))
+        .map(
+            reason ->
+                new IOException(
+                    "%s seems to belong to another Kea than %s, because %s; the feeder uses the file"
+                        .formatted(kea.name(), filePath.orElseThrow(), reason)));
   }
 
   private Optional<String> findError(Optional<IOException> serverFailure) {
@@ -201,7 +248,7 @@ public final class KeaConfigMonitor {
     if (!usesListeners()) {
       statusFailure
           .filter(e -> givenSocket.isPresent())
-          .or(() -> server.flatMap(kea -> fetcher.failure()))
+          .or(() -> server.flatMap(kea -> configFailure()))
           .ifPresent(
               e -> problems.put(KeaRequirement.CONTROL_SOCKET, String.valueOf(e.getMessage())));
     }
@@ -221,12 +268,15 @@ public final class KeaConfigMonitor {
     if (server.isEmpty()) {
       throw statusFailure.orElseGet(() -> new IOException("Kea has no control socket"));
     }
+    if (mismatch.isPresent()) {
+      throw mismatch.get();
+    }
   }
 
   /** Returns how many leases Kea has granted since its start; empty if it cannot be asked. */
   public synchronized OptionalLong countGrants() {
     try {
-      return server.orElse(null) instanceof KeaControlSocket kea
+      return mismatch.isEmpty() && server.orElse(null) instanceof KeaControlSocket kea
           ? OptionalLong.of(
               kea.fetchStatistic("cumulative-assigned-nas")
                   + kea.fetchStatistic("cumulative-assigned-pds"))

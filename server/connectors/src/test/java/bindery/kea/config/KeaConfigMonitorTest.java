@@ -1,6 +1,7 @@
 package bindery.kea.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.kea.check.KeaChecker;
 import bindery.kea.check.LeaseFileChecks;
@@ -145,6 +146,79 @@ final class KeaConfigMonitorTest {
       assertThat(runFor(30)).isEmpty();
       assertThat(fetchCount()).isEqualTo(2);
     }
+  }
+
+  @Test
+  void largeConfiguration_isFetchedAgainWhenChangedSubnetsAreSaved() throws Exception {
+    serve(LARGE + subnet(1));
+    assertThat(runFor(0)).isEmpty();
+    writeFile(LARGE + subnet(1));
+    assertThat(runFor(60)).isEmpty();
+    assertThat(fetchCount()).isOne();
+
+    String changed = LARGE + subnet(1).replace("'id'", "'store-extended-info': false, 'id'");
+    serve(changed);
+    writeFile(changed);
+
+    assertThat(runFor(60)).containsExactly("store-extended-info");
+    assertThat(fetchCount()).isEqualTo(2);
+  }
+
+  private static String subnet(int number) {
+    return ", 'subnet6': [{'id': 1, 'subnet': '2001:db8:" + number + "::/64'}]";
+  }
+
+  private static String identity(String serverId, String device) {
+    return ", 'server-id': {'identifier': '%s'}, 'interfaces-config': {'interfaces': ['%s']}"
+        .formatted(serverId, device);
+  }
+
+  private static boolean usesServer(KeaConfigMonitor source) throws InterruptedException {
+    return source.poll().config().orElseThrow().isFromServer();
+  }
+
+  @Test
+  void socketOfAnotherKea_isAFindingAndTheFileIsUsed() throws Exception {
+    writeFile(RIGHT + subnet(1));
+    serve("'cache-max-age': 0" + subnet(9));
+
+    assertThat(usesServer(monitor)).isFalse();
+    assertThat(runFor(600)).containsExactly("control-socket");
+    assertThat(fetchCount()).isLessThanOrEqualTo(2);
+    assertThat(monitor.countGrants()).isEmpty();
+    assertThatThrownBy(monitor::checkStatus).hasMessageContaining("another Kea");
+    assertThat(usesServer(monitor(Optional.of(directory.resolve("socket"))))).isTrue();
+
+    serve(RIGHT + subnet(1));
+    setStatus(1, "a");
+    assertThat(runFor(21)).isEmpty();
+    assertThat(usesServer(monitor)).isTrue();
+  }
+
+  @Test
+  void serverWithTheSameSubnets_isAnotherOneOnlyIfSeveralSettingsDiffer() throws Exception {
+    writeFile(RIGHT + subnet(1) + identity("0A", "eth0"));
+
+    serve(RIGHT + subnet(1) + identity("0a", "eth1"));
+    assertThat(usesServer(monitor(Optional.empty()))).isTrue();
+    serve(RIGHT + subnet(1) + identity("0b", "eth1"));
+    assertThat(usesServer(monitor(Optional.empty()))).isFalse();
+  }
+
+  @Test
+  void serverThatOnceMatchedTheFile_isTrustedUntilAnotherTakesItsSocket() throws Exception {
+    writeFile(RIGHT + subnet(1));
+    serve(RIGHT + subnet(1));
+    assertThat(runFor(0)).isEmpty();
+    serve(RIGHT + subnet(9));
+    setStatus(1, "a");
+    assertThat(runFor(90)).isEmpty();
+    assertThat(fetchCount()).isEqualTo(2);
+
+    assertThat(directory.resolve("socket").toFile().setLastModified(1_000)).isTrue();
+
+    assertThat(runFor(60)).containsExactly("control-socket");
+    assertThat(usesServer(monitor)).isFalse();
   }
 
   @Test
