@@ -171,6 +171,9 @@ public final class BindingCodec {
     } catch (IllegalArgumentException e) {
       throw new StoreDamagedException("corrupt binding row of " + key + ": " + e.getMessage(), e);
     }
+    if (clientData.hasGrantAfterClt()) {
+      binding.flagGrantAfterClt();
+    }
     if (clientData.isDirect()) {
       binding.setRelayData(in.lengthPrefixed(ClientDataEncoder.RELAY_DATA_MAX));
       binding.markDirect();

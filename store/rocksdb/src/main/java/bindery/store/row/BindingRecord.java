@@ -40,6 +40,7 @@ public final class BindingRecord {
   private long lastChange;
   private Bytes relayData = Bytes.EMPTY;
   private boolean isDirect;
+  private boolean hasGrantAfterClt;
   private Bytes options = Bytes.EMPTY;
   private Bytes hardwareAddress = Bytes.EMPTY;
   private long scheduledExpiry = NOT_SCHEDULED;
@@ -89,6 +90,22 @@ public final class BindingRecord {
       setCltt(cltt() + seconds.applyAsLong(newest));
       stored.forEach(lease -> put(lease.shiftedBy(seconds.applyAsLong(lease))));
     }
+  }
+
+  /**
+   * Records in the row whether a lease was granted after the CLT, as when the server's clock was
+   * set back. Answers otherwise take the CLT as the time of the latest grant, without decoding the
+   * leases.
+   */
+  public void flagGrantAfterClt() {
+    hasGrantAfterClt = false;
+    for (LeaseRecord lease : leases.values()) {
+      hasGrantAfterClt |= lease.granted() > cltt;
+    }
+  }
+
+  boolean hasGrantAfterClt() {
+    return hasGrantAfterClt;
   }
 
   public void setCltt(long time) {

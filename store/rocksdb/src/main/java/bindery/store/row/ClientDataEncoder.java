@@ -44,7 +44,8 @@ final class ClientDataEncoder {
         .u8(
             (wide ? EncodedClientData.WIDE : 0)
                 | (binding.key().isRegistered() ? EncodedClientData.REGISTERED : 0)
-                | (binding.isDirect() ? EncodedClientData.DIRECT : 0))
+                | (binding.isDirect() ? EncodedClientData.DIRECT : 0)
+                | (binding.hasGrantAfterClt() ? EncodedClientData.GRANT_AFTER_CLT : 0))
         .u64(binding.cltt())
         .u64(binding.lastChange())
         .u64(earliest)

@@ -21,6 +21,7 @@ import java.util.List;
  * client-data = format(1)=01 flags(1)            ; 01: wide ends follow the leases
  *                                                ; 02: registered addresses (level 6)
  *                                                ; 04: the bookkeeping has the relay data (level 6)
+ *                                                ; 08: a lease was granted after the CLT (level 9)
  *               clt(8) last-change(8)            ; signed
  *               earliest-end(8)                  ; 7fffffffffffffff if no lease expires
  *               client-size(1) leases(2) leases-size(4) relay-data-size(2) options-size(2)
@@ -50,6 +51,7 @@ public final class EncodedClientData {
   static final int WIDE = 0x01;
   static final int REGISTERED = 0x02;
   static final int DIRECT = 0x04;
+  static final int GRANT_AFTER_CLT = 0x08;
 
   static final int HEADER_SIZE = 37;
 
@@ -155,6 +157,10 @@ public final class EncodedClientData {
 
   boolean isDirect() {
     return (buffer[offset + 1] & DIRECT) != 0;
+  }
+
+  boolean hasGrantAfterClt() {
+    return (buffer[offset + 1] & GRANT_AFTER_CLT) != 0;
   }
 
   boolean isWide() {

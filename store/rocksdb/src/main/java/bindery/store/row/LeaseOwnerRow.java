@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * prefix, or the tombstone of its last lease.
  *
  * <pre>
- * row       = owned / ended / absent
+ * row       = owned / ended / absent / superseded
  * owned     = format(1)=01 kind(1)=01 binding-key             ; link id (4), client DUID
  *           / format(1)=03 kind(1)=01 source(varint) binding-key
  * ended     = format(1)=01 kind(1)=02 size(1) client          ; size 0: unknown client
  *             clt(varint, zigzag) feeder(varint) sequence(varint) end(varint, zigzag)
  * absent    = format(1)=01 kind(1)=03, the fields of ended, source(varint) generation(varint)
+ * superseded = format(1)=01 kind(1)=04, the fields of ended, until(varint)     ; level 9
  *
- * in format 02, ended and absent are followed by the binding that held the lease:
+ * in format 02, a tombstone is followed by the binding that held the lease:
  * former    = link(varint) count(varint) *( size(varint) relay-ID )
  *             count(varint) *( size(varint) remote-ID )
  * in format 04, that is followed by size(varint) relay-data
@@ -46,6 +47,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
   private static final int OWNED = 1;
   private static final int ENDED = 2;
   private static final int ABSENT = 3;
+  private static final int SUPERSEDED = 4;
 
   public LeaseOwnerRow {
     if ((owner == null) == (tombstone == null)) {
@@ -90,8 +92,8 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     if (format == FORMAT_WITH_SOURCE) {
       throw in.corrupt("a tombstone in format " + format, "format 1, 2 or 4");
     }
-    if (kind != ENDED && kind != ABSENT) {
-      throw in.corrupt("kind " + kind, "1..3");
+    if (kind != ENDED && kind != ABSENT && kind != SUPERSEDED) {
+      throw in.corrupt("kind " + kind, "1..4");
     }
     int size = in.u8();
     if (size != 0 && !Duid.isValidSize(size)) {
@@ -104,9 +106,14 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     long end = in.zigzag();
     HoldingSource omittedBy =
         kind == ABSENT ? new HoldingSource((int) in.varint(), in.varint()) : null;
+    long supersededUntil = kind == SUPERSEDED ? in.varint() : 0;
+    if (kind == SUPERSEDED && supersededUntil <= 0) {
+      throw in.corrupt("the time " + supersededUntil, "one after 2000");
+    }
     FormerBinding former = format == FORMAT ? null : readFormer(in, format);
     in.expectEnd();
-    return ended(new Tombstone(client, cltt, feeder, sequence, end, omittedBy, former));
+    return ended(
+        new Tombstone(client, cltt, feeder, sequence, end, omittedBy, former, supersededUntil));
   }
 
   private static FormerBinding readFormer(RowDecoder in, int format) {
@@ -159,7 +166,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     }
     RowEncoder out = new RowEncoder(160).u8(format);
     HoldingSource omittedBy = tombstone.omittedBy();
-    out.u8(omittedBy == null ? ENDED : ABSENT);
+    out.u8(omittedBy != null ? ABSENT : tombstone.isSuperseded() ? SUPERSEDED : ENDED);
     Duid client = tombstone.client();
     if (client == null) {
       out.u8(0);
@@ -172,6 +179,8 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
         .zigzag(tombstone.end());
     if (omittedBy != null) {
       out.varint(Integer.toUnsignedLong(omittedBy.source())).varint(omittedBy.generation());
+    } else if (tombstone.isSuperseded()) {
+      out.varint(tombstone.supersededUntil());
     }
     if (former != null && format != FORMAT) {
       writeFormer(former, out);

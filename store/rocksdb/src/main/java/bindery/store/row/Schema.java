@@ -61,8 +61,8 @@ package bindery.store.row;
  * </pre>
  *
  * <p>A binding has at most one row in {@code expiry}, at its stored scheduled expiry. A tombstone
- * has exactly one, at its end time (0 if that is before 2000). The purge adds the retention time
- * itself, so changing that setting moves no row.
+ * has exactly one, at {@link Tombstone#retainedFrom}. The purge adds the retention time itself, so
+ * changing that setting moves no row.
  *
  * <p>A {@code history} record is keyed by the cluster time of the change that wrote it. Each of its
  * leases has an index row of the second form. A lease that expires and stays in its binding has no

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param cltt CLT of the update that ended it, in seconds since 2000
  * @param feeder id of the feeder that ended it
  * @param sequence sequence number of that update
- * @param end cluster time of the end, in seconds since 2000; retention counts from it
+ * @param end cluster time of the end, in seconds since 2000
  * @param omittedBy the source and sync generation that omitted the lease; null if the end was
  *     reported explicitly
  * @param former the binding that held it; null if the level did not store it
+ * @param supersededUntil if a correction ended the lease because its client has a newer one, the
+ *     time until which a server may still send copies of it; otherwise 0
  */
 public record Tombstone(
     @Nullable Duid client,
@@ -27,7 +29,19 @@ public record Tombstone(
     long sequence,
     long end,
     @Nullable HoldingSource omittedBy,
-    @Nullable FormerBinding former) {
+    @Nullable FormerBinding former,
+    long supersededUntil) {
+  public Tombstone(
+      @Nullable Duid client,
+      long cltt,
+      int feeder,
+      long sequence,
+      long end,
+      @Nullable HoldingSource omittedBy,
+      @Nullable FormerBinding former) {
+    this(client, cltt, feeder, sequence, end, omittedBy, former, 0);
+  }
+
   public Tombstone(@Nullable Duid client, long cltt, int feeder, long sequence, long end) {
     this(client, cltt, feeder, sequence, end, null, null);
   }
@@ -39,5 +53,14 @@ public record Tombstone(
   public boolean isInferredByOtherSync(ItemOrigin origin) {
     return omittedBy != null
         && (omittedBy.source() != origin.source() || omittedBy.generation() < origin.generation());
+  }
+
+  public boolean isSuperseded() {
+    return supersededUntil != 0;
+  }
+
+  /** Returns the time from which retention counts, which is its key in the expiry index. */
+  public long retainedFrom() {
+    return Math.max(supersededUntil, end);
   }
 }

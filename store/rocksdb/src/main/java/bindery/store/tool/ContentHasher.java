@@ -78,6 +78,9 @@ final class ContentHasher {
     out.lengthPrefixed(client == null ? Bytes.EMPTY : client.octets());
     out.u64(tombstone.cltt()).u32(tombstone.feeder()).u64(tombstone.sequence());
     out.u64(tombstone.end());
+    if (tombstone.isSuperseded()) {
+      out.u64(tombstone.supersededUntil());
+    }
     FormerBinding former = tombstone.former();
     if (former != null) {
       out.u32(former.link());
