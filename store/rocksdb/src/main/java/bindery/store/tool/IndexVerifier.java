@@ -62,13 +62,13 @@ final class IndexVerifier {
             continue;
           }
           hasher.add(Keys.space(key), lease, tombstone);
-          byte[] expiry = Keys.expiry(Math.max(0, tombstone.end()), Keys.space(key), lease);
+          byte[] expiry = Keys.expiry(tombstone.retainedFrom(), Keys.space(key), lease);
           if (reader.get(ColumnFamily.EXPIRY, expiry) == null) {
             errors.add(
                 "tombstone of "
                     + lease
                     + ": missing from the expiry index at time "
-                    + tombstone.end());
+                    + tombstone.retainedFrom());
           } else {
             tombstones++;
           }
@@ -182,7 +182,7 @@ final class IndexVerifier {
     }
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(parsed.space(), lease));
     Tombstone tombstone = row == null ? null : LeaseOwnerRow.decode(row).tombstone();
-    boolean ended = tombstone != null && Math.max(0, tombstone.end()) == parsed.time();
+    boolean ended = tombstone != null && tombstone.retainedFrom() == parsed.time();
     return ended ? null : "no tombstone of " + lease + " has this end time";
   }
 }
