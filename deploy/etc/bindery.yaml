@@ -240,8 +240,10 @@ feed:
   # bootstrap; change it later with `bindery settings set`.
   #source-silent-after: 15m
 
-  # Share of a source's live leases that a full resync may remove without an operator's approval.
-  # Used only at cluster bootstrap; change it later with `bindery settings set`.
+  # A resync needs approval to remove more than this share of a source's live leases and more than
+  # 1,000, or more than half of them and more than 20. So without approval, a source with up to
+  # 2,000 leases can lose half, and one with up to 20 can lose all. Used only at cluster bootstrap;
+  # change it later with `bindery settings set`.
   #sweep-limit: 10%
 
 kea-ha:

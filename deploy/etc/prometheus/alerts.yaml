@@ -240,7 +240,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a resync is on hold because it would remove more leases than sweep-limit allows"
+          summary: "a resync is on hold because it omitted many leases of its source"
           runbook: docs/monitor.md#binderysweepheld
       - alert: BinderyFeedRejects
         expr: sum by (job, instance, reason) (rate(bindery_feed_rejects_total[10m])) > 0

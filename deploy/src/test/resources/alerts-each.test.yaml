@@ -309,7 +309,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: warning }
             exp_annotations:
-              summary: "a resync is on hold because it would remove more leases than sweep-limit allows"
+              summary: "a resync is on hold because it omitted many leases of its source"
               runbook: docs/monitor.md#binderysweepheld
   - name: BinderyFeedRejects
     interval: 1m

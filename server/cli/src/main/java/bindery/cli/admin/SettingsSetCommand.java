@@ -9,6 +9,7 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.model.Quantity;
+import bindery.node.config.NodeSettings;
 import bindery.v1.SetSettingsRequest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -55,9 +56,7 @@ public final class SettingsSetCommand extends BaseCommand {
   @Option(
       names = "--sweep-limit",
       paramLabel = "PERCENT",
-      description =
-          "Largest share of a source's active leases that a resync may remove without approval,"
-              + " such as 10%%.")
+      description = "A percentage, such as 10%%. " + NodeSettings.SWEEP_LIMIT_RULE)
   private @Nullable String sweepLimit;
 
   @Override

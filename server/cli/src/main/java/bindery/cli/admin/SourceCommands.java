@@ -55,8 +55,9 @@ public abstract sealed class SourceCommands extends BaseCommand {
   @Command(
       name = "accept-sweep",
       description = {
-        "Removes the leases missing from a source's resync, which is on hold because they exceed"
-            + " sweep-limit or half of the source's leases."
+        "Removes the leases that a source's resync omitted and that are on hold. A hold begins if"
+            + " they are more than sweep-limit of the source's live leases and more than 1,000, or"
+            + " more than half and more than 20. It ends by itself when they have returned or expired."
             + " Check the count with bindery source list first: if"
             + " the DHCPv6 server restarted with an empty lease file, all its leases would be"
             + " removed."

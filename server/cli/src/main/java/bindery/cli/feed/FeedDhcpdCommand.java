@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
       "Replaces a source's leases with those in ISC dhcpd's DHCPv6 lease file, then exits"
           + " unless --follow is given.",
       "This is a full resync and is safe to repeat. The source's leases that are not in the file"
-          + " are removed, unless a lease was rejected or sweep-limit would be exceeded (see"
-          + " bindery source list).",
+          + " are removed, unless a lease was rejected or the removal needs approval (see"
+          + " bindery source accept-sweep).",
       "dhcpd stores no relay data, so relays must query by link, not by relay-ID or remote-ID."
           + " Create the links first, with --pool for each prefix6 range, or queries by link find"
           + " no delegated prefixes: bindery link put access-3 2001:db8:3::/64 --pool 3fff:3::/32.",

@@ -58,7 +58,7 @@ public final class FeedJsonCommand extends BaseCommand {
       description =
           "Runs a full resync: removes the source's leases that are not in the input, unless"
               + " another source holds them. Removes nothing if a line is rejected (not merely"
-              + " skipped for its DUID) or sweep-limit would be exceeded (see bindery source"
+              + " skipped for its DUID) or the removal needs approval (see bindery source"
               + " accept-sweep).")
   private boolean isSync;
 

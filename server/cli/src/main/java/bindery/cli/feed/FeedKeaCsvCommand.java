@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
           + " --follow is given. Also reads the files left by lease file cleanup (FILE.completed,"
           + " or else FILE.2 and FILE.1).",
       "This is a full resync and is safe to repeat. The source's leases that are not in the files"
-          + " are removed, unless a row was rejected or sweep-limit would be exceeded (see bindery"
-          + " source list). Run bindery link import-kea first."
+          + " are removed, unless a row was rejected or the removal needs approval (see bindery"
+          + " source accept-sweep). Run bindery link import-kea first."
     },
     footer = {
       "",

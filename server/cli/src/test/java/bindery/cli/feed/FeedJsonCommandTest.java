@@ -293,9 +293,11 @@ public final class FeedJsonCommandTest {
         .contains("bindery source list");
   }
 
-  private String sweepSummaryFor(JobStatus.Kind kind, int live, int toRemove) {
+  private String sweepSummaryFor(
+      JobStatus.Kind kind, int live, int toRemove, JobStatus... earlier) {
     node.setStatus(
         StatusResponse.newBuilder()
+            .addAllJobs(List.of(earlier))
             .addJobs(
                 JobStatus.newBuilder()
                     .setSource("json")
@@ -318,6 +320,21 @@ public final class FeedJsonCommandTest {
         .contains("Resync finished. Removing 17 leases not found in the input.");
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEP_HELD, 9_000, 8_000))
         .contains("it would remove 8000 of 9000 leases", "bindery source accept-sweep json");
+  }
+
+  @Test
+  void feedSync_duringHold_reportsItsOwnRemovalsOrElseTheHold() {
+    JobStatus hold =
+        JobStatus.newBuilder()
+            .setSource("json")
+            .setKind(JobStatus.Kind.SWEEP_HELD)
+            .setLive(900)
+            .setGoing(40)
+            .build();
+
+    assertThat(sweepSummaryFor(JobStatus.Kind.SWEEPING, 900, 17, hold)).contains("Removing 17");
+    assertThat(sweepSummaryFor(JobStatus.Kind.SWEEPING, 900, 0, hold))
+        .contains("40 of 900 leases", "on hold");
   }
 
   @Test

@@ -89,9 +89,9 @@ public final class SourceDiagnostics {
         add(
             SourceWarning.Kind.SWEEP_HELD,
             sweep.getSource(),
-            "omitted %s of its %s in its last resync"
+            "has not reported %s of its %s since a resync"
                 .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
-            "this exceeds sweep-limit, so no lease was removed");
+            "they are on hold, and relays still get them");
       }
     }
   }

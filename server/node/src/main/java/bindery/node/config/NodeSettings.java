@@ -160,14 +160,19 @@ public final class NodeSettings {
           "How long a source may send nothing before it is considered silent. Used only at cluster"
               + " bootstrap; change it later with `bindery settings set`.");
 
+  /** Describes {@code sweep-limit}, here and in the help of {@code bindery settings set}. */
+  public static final String SWEEP_LIMIT_RULE =
+      "A resync needs approval to remove more than this share of a source's live leases and more"
+          + " than 1,000, or more than half of them and more than 20. So without approval, a source"
+          + " with up to 2,000 leases can lose half, and one with up to 20 can lose all.";
+
   public static final Setting<Integer> FEED_SWEEP_LIMIT =
       GROUP.of(
           "feed.sweep-limit",
           SettingType.PERMILLE,
           "10%",
-          "Share of a source's live leases that a full resync may remove without an operator's"
-              + " approval. Used only at cluster bootstrap; change it later with `bindery settings"
-              + " set`.");
+          SWEEP_LIMIT_RULE
+              + " Used only at cluster bootstrap; change it later with `bindery settings set`.");
 
   public static final Setting<Long> STORE_CACHE =
       GROUP.of(

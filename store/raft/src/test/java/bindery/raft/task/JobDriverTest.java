@@ -17,12 +17,15 @@ import bindery.log.v1.LinkResult;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.PutLink;
+import bindery.log.v1.Result;
+import bindery.log.v1.SetCluster;
 import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -237,6 +240,58 @@ public class JobDriverTest {
       }
       assertThat(hashes).hasSize(1);
     }
+  }
+
+  @Test
+  void hold_isCheckedWithPauses_fromLevel9_untilItsLeasesReturn(@TempDir Path directory) {
+    try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
+      JobDriver driver =
+          new JobDriver(
+              store,
+              (step, timeout) -> CompletableFuture.completedFuture(apply(store, step.toBuilder())),
+              () -> true,
+              Runnable::run);
+      setLevel(store, LevelRules.LEVEL_OF_DOUBT);
+      send(store, 1, resync(1, 30));
+      send(store, 2, resync(2, 0));
+      assertThat(countSteps(driver, store, 10)).as("only the count").isEqualTo(1);
+
+      setLevel(store, LevelRules.LEVEL_OF_HOLDS);
+      assertThat(countSteps(driver, store, 1)).isEqualTo(1);
+      assertThat(countSteps(driver, store, 10)).isEqualTo(2);
+
+      Group.Builder renewals = resync(3, 30).removeItems(31).removeItems(0);
+      send(store, 3, renewals);
+      assertThat(countSteps(driver, store, 20)).isEqualTo(1);
+      try (StoreView view = store.view()) {
+        assertThat(view.jobs()).isEmpty();
+      }
+    }
+  }
+
+  private static Result apply(BindingStore store, Command.Builder command) {
+    command.setLevel(1).setProposedAtMillis(1_750_000_010_000L);
+    return store.apply(1, Math.max(0, store.applied().index()) + 1, command.build());
+  }
+
+  private static void setLevel(BindingStore store, int level) {
+    apply(store, Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level)));
+  }
+
+  private static void send(BindingStore store, int epoch, Group.Builder group) {
+    OpenSession.Builder open =
+        OpenSession.newBuilder().setSource("kea").setFeeder("a").setEpoch(epoch);
+    group.setSession(
+        apply(store, Command.newBuilder().setOpenSession(open)).getOpen().getSession());
+    apply(store, Command.newBuilder().setApply(Apply.newBuilder().addGroups(group)));
+  }
+
+  private static long countSteps(JobDriver driver, BindingStore store, int ticks) {
+    long before = store.applied().index();
+    for (int i = 0; i < ticks; i++) {
+      driver.tick();
+    }
+    return store.applied().index() - before;
   }
 
   @Test

@@ -57,7 +57,7 @@ final class ReconciliationReporterTest {
     reporter.report(Outcome.WHOLE, 0);
     countSweep(JobStatus.Kind.SWEEP_HELD, 5_000);
 
-    awaitRemoved("0 (removing 5000 would exceed sweep-limit", "0.0", "0.0");
+    awaitRemoved("0 (5000 on hold; to approve the removal", "0.0", "0.0");
     assertThat(reporter.text()).contains("bindery source accept-sweep kea1");
   }
 
