@@ -240,6 +240,16 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_HOLDS;
   }
 
+  /** A binding's row shows whether a lease was granted after its CLT. */
+  public boolean flagsGrantsAfterClt() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
+  /** A put ends each prefix of another length that its exchange does not grant too. */
+  public boolean replacesUnlessGranted() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
   /** Returns the limit on the parts of all links, which is three times as high with batches. */
   public long linkPartsMax() {
     return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);

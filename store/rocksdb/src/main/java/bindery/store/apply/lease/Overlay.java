@@ -504,7 +504,7 @@ public final class Overlay {
   }
 
   private static byte[] expiryKey(LeaseKey key, Tombstone tombstone) {
-    return Keys.expiry(Math.max(0, tombstone.end()), Keys.GLOBAL_SPACE, key);
+    return Keys.expiry(tombstone.retainedFrom(), Keys.GLOBAL_SPACE, key);
   }
 
   private void writeBinding(RowBatch batch, Entry entry, int format, CarriedIdTracker carried) {
@@ -518,6 +518,9 @@ public final class Overlay {
     }
     reschedule(batch, entry);
     carried.track(record);
+    if (rules.flagsGrantsAfterClt()) {
+      record.flagGrantAfterClt();
+    }
     encoded.clear();
     int clientDataSize = BindingCodec.write(record, format, encoded);
     batch.put(ColumnFamily.BINDING, key.toBytes(), encoded, encoded.size());
