@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * therefore have the columns of another version than the header, in the same order.
  */
 final class LeaseFileColumns {
-  private static final List<String> KEA_COLUMNS =
+  static final List<String> KEA_COLUMNS =
       List.of(
           "address",
           "duid",

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the cells of one row of a Kea lease file to a feed exchange. */
 final class LeaseRowParser {
-  private static final int TYPE_ADDRESS = 0;
+  static final int TYPE_ADDRESS = 0;
   private static final int TYPE_TEMPORARY = 1;
-  private static final int TYPE_PREFIX = 2;
+  static final int TYPE_PREFIX = 2;
   private static final int ADDRESS_CHARS_MAX = 45; // characters of an IPv6 address
 
   private final LeaseRowCells cells;
