@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
+import bindery.store.rocks.StoreOptions;
+import bindery.store.row.ColumnFamily;
+import bindery.store.tool.ClosedStore;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -26,6 +29,7 @@ final class BackupTest {
   private static final String OLDEST = "bindery-20200101T000000Z.snapshot";
   private static final String OLDER = "bindery-20200102T000000Z.snapshot";
   private static final String FUTURE = "bindery-29990101T000000Z.snapshot";
+  private static final String UNVERIFIED = "bindery-snapshot.unverified";
   private static final String UNREACHABLE = "127.0.0.1:1";
 
   private static SingleNodeCluster node;
@@ -141,6 +145,56 @@ final class BackupTest {
     assertThat(metrics())
         .content()
         .contains("\nbindery_backup_failed 1\n", "timestamp_seconds 1577923200\n");
+  }
+
+  /** Backs up a node that has a stray row, and then restores the file that the backup has kept. */
+  private CommandRun backUpAndRestoreWithStrayRow(ColumnFamily family) throws Exception {
+    create(OLDEST, OLDER, UNVERIFIED);
+    SingleNodeCluster.start(directory).close();
+    var unused =
+        ClosedStore.edit(
+            directory.resolve("data/store"),
+            StoreOptions.DEFAULT,
+            database -> {
+              database.write(database.newBatch().put(family, new byte[20], new byte[] {1}));
+              return true;
+            });
+    Path kept = backups().resolve(UNVERIFIED);
+    try (SingleNodeCluster faulty = SingleNodeCluster.start(directory);
+        StubApiNode damaged = StubApiNode.start()) {
+      CommandRun run = backUp(1, faulty.apiAddress(), damaged.address());
+
+      assertThat(run.exit()).isEqualTo(3);
+      assertThat(run.err()).contains("kept the newest as " + kept);
+    }
+    assertThat(names()).containsExactly(OLDEST, OLDER, UNVERIFIED);
+    assertThat(mode(kept)).isEqualTo("rw-------");
+    assertThat(metrics()).content().contains("failed 1\n", "timestamp_seconds 1577923200\n");
+    return CommandRun.of(
+        "snapshot", "restore", kept.toString(), "--data=" + directory.resolve("new"), "--node=m1");
+  }
+
+  @Test
+  void snapshotWithWrongIndex_isKeptAndRestored_untilABackupSucceeds() throws Exception {
+    CommandRun restore = backUpAndRestoreWithStrayRow(ColumnFamily.CLIENT);
+
+    assertThat(restore.exit()).as(restore.err()).isZero();
+    assertThat(restore.err()).contains("Warning: rebuilt the indexes", "client row");
+    assertThat(CommandRun.of("snapshot", "verify", directory.resolve("new").toString()).exit())
+        .isZero();
+    assertThat(backUp(7, node.apiAddress()).exit()).isZero();
+    assertThat(names()).hasSize(3).doesNotContain(UNVERIFIED);
+  }
+
+  @Test
+  void snapshotWithDamagedBinding_isKeptButNotRestored() throws Exception {
+    CommandRun restore = backUpAndRestoreWithStrayRow(ColumnFamily.BINDING);
+
+    assertThat(restore.exit()).isEqualTo(1);
+    assertThat(restore.err())
+        .contains("binding row", "use another snapshot")
+        .doesNotContain("rebuilt");
+    assertThat(directory.resolve("new")).isEmptyDirectory();
   }
 
   @Test

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Stores and rotates the snapshots of one cluster, in files such as {@code
- * bindery-20261226T031500Z.snapshot}. It ignores files with other names.
+ * bindery-20261226T031500Z.snapshot}. It also keeps the newest snapshot that failed verification,
+ * until a later one passes. It ignores files with other names.
  *
  * <p>An open instance holds a lock that excludes other runs. Unfinished files are in a hidden
  * subdirectory, which the next run deletes if this one is killed. Not thread-safe.
@@ -37,12 +38,14 @@ final class BackupDirectory implements AutoCloseable {
 
   private final Path directory;
   private final Path unfinished;
+  private final Path unverified;
   private final FileChannel lockFile;
 
   private BackupDirectory(Path directory, FileChannel lockFile) {
     this.directory = directory;
     this.lockFile = lockFile;
     unfinished = directory.resolve(".bindery-unfinished");
+    unverified = directory.resolve("bindery-snapshot.unverified");
   }
 
   /**
@@ -100,23 +103,38 @@ final class BackupDirectory implements AutoCloseable {
     return pathOf(time);
   }
 
+  /**
+   * Durably replaces the unverified snapshot, and returns its name, which {@code *.snapshot} does
+   * not match.
+   */
+  Path replaceUnverified(Path download) throws IOException {
+    DurableFiles.sync(download);
+    DurableFiles.move(download, unverified);
+    return unverified;
+  }
+
   private Path pathOf(Instant time) {
     return directory.resolve(FILE_NAME.format(time));
   }
 
   /**
-   * Deletes the oldest snapshots until {@code keep} remain, and returns the deleted files.
+   * Deletes the oldest snapshots until {@code keep} remain, and the unverified one. Returns the
+   * deleted files.
    *
    * @param latest the snapshot of this run, which is kept even if the clock was set back
    */
   List<Path> rotate(Path latest, int keep) throws IOException {
     List<Path> others = new ArrayList<>(snapshots(directory).values());
     others.remove(latest);
-    List<Path> oldest = others.subList(0, Math.max(0, others.size() - (keep - 1)));
-    for (Path file : oldest) {
+    List<Path> obsolete =
+        new ArrayList<>(others.subList(0, Math.max(0, others.size() - (keep - 1))));
+    if (Files.isRegularFile(unverified, LinkOption.NOFOLLOW_LINKS)) {
+      obsolete.add(unverified);
+    }
+    for (Path file : obsolete) {
       Files.deleteIfExists(file);
     }
-    return oldest;
+    return obsolete;
   }
 
   /** Returns the snapshots in a directory by the time in their names. Needs no lock. */

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
       "Creates the data directory of a new cluster's first node from a snapshot. Every feeder must"
           + " then resync. Until it has, a query that matches nothing returns QueryTerminated"
           + " instead of an empty answer.",
+      SnapshotRestoreCommand.REPAIR_HELP,
       "Start that node as the only member, then add the others (see bindery member). No node of the"
           + " old cluster may run again, because both clusters use the same DUID."
     },
@@ -32,6 +33,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class SnapshotRestoreCommand extends BaseCommand {
+  static final String REPAIR_HELP =
+      "Rebuilds a wrong index and marks unreadable history as unknown, with a warning. Refuses a damaged file or binding.";
 
   @Parameters(index = "0", paramLabel = "FILE", description = "Snapshot file.")
   private Path file = Path.of("");
@@ -69,6 +72,7 @@ public final class SnapshotRestoreCommand extends BaseCommand {
     } catch (StoreException e) {
       throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
+    restored.warnings().forEach(warning -> printMessage("Warning: " + warning));
     printMessage(
         "restored into " + data + " for node " + node + " of cluster " + restored.cluster());
     return ExitCode.OK.number();

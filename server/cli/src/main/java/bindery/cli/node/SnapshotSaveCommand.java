@@ -11,6 +11,7 @@ import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
+import bindery.raft.storage.SnapshotFile;
 import bindery.raft.storage.SnapshotRestore;
 import bindery.store.model.StoreException;
 import bindery.store.tool.StoreVerifier;
@@ -73,7 +74,8 @@ public final class SnapshotSaveCommand extends BaseCommand {
       description =
           "Saves bindery-TIME.snapshot in the directory FILE, verifies it, and then deletes all but"
               + " the newest COUNT such files. Tries each server until one sends an intact snapshot."
-              + " If none does, nothing is deleted.")
+              + " If none does, nothing is deleted, and the newest complete download is kept as"
+              + " bindery-snapshot.unverified.")
   private @Nullable Integer keep;
 
   @Option(
@@ -184,6 +186,7 @@ public final class SnapshotSaveCommand extends BaseCommand {
       throws CommandException, IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     ExitCode exitCode = ExitCode.ERROR;
+    Path unverified = null;
     for (ServerList node : nodes) {
       Path download = directory.createUnfinishedFile();
       try {
@@ -198,7 +201,17 @@ public final class SnapshotSaveCommand extends BaseCommand {
       } catch (CommandException e) {
         problems.add(String.valueOf(e.getMessage()));
         exitCode = e.exitCode();
+        // A file with a wrong hash can never be restored, and must not replace one that can.
+        if (SnapshotFile.hasValidHash(download)) {
+          unverified = directory.replaceUnverified(download);
+        }
       }
+    }
+    if (unverified != null) {
+      problems.add(
+          "no snapshot passed verification; kept the newest as "
+              + unverified
+              + ". If only indexes or history have faults, bindery snapshot restore repairs them");
     }
     throw new CommandException(exitCode, problems);
   }

@@ -47,7 +47,12 @@ public final class SnapshotVerifyCommand extends BaseCommand {
       throw new CommandException(ExitCode.UNHEALTHY, String.valueOf(e.getMessage()), e);
     }
     printReport(report, out());
-    return report.errors().isEmpty() ? ExitCode.OK.number() : ExitCode.UNHEALTHY.number();
+    if (report.errors().isEmpty()) {
+      return ExitCode.OK.number();
+    }
+    printMessage(
+        "If only indexes or history have faults, bindery snapshot restore and bindery recover repair them.");
+    return ExitCode.UNHEALTHY.number();
   }
 
   static void printReport(StoreVerifier.Report report, PrintWriter out) {

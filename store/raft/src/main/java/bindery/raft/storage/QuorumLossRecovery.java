@@ -12,6 +12,7 @@ import bindery.store.model.AppliedIndex;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.tool.OfflineStoreCopier;
+import bindery.store.tool.StoreSalvage;
 import bindery.store.tool.StoreVerifier;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
@@ -37,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * show which were committed. It contains everything acknowledged that reached this member, and
  * possibly unacknowledged writes. Writes that only the lost members received are gone.
  *
- * <p>The survivor's directory is only read. Opening a store writes to it, so a copy is verified.
- * The file {@code member}, which makes the new directory usable, is written last.
+ * <p>The survivor's directory is only read. Opening a store writes to it, so a copy is verified,
+ * and repaired by {@link StoreSalvage}. The file {@code member}, which makes the new directory
+ * usable, is written last.
  */
 public final class QuorumLossRecovery {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -75,7 +77,7 @@ public final class QuorumLossRecovery {
   public record Target(Path dataDirectory, Optional<String> cluster, String node) {}
 
   /**
-   * Runs the recovery. Reads the store three times and the log twice, and probes each other member
+   * Runs the recovery. Reads the store four times and the log twice, and probes each other member
    * for up to 2 s; none may answer. A failure leaves nothing in the target.
    *
    * @param dataDirectory the directory of the surviving member, which must be stopped
@@ -236,21 +238,23 @@ public final class QuorumLossRecovery {
   private RecoveryResult replayAndBootstrap(
       Path store, RaftLogFiles log, Path dataDirectory, String cluster, String node)
       throws IOException {
+    // The replay relies on the indexes and the history, and can itself cause a fault in them.
+    warnings.addAll(StoreSalvage.run(store, StoreOptions.DEFAULT).warnings());
     long flushed;
     long replayedEntries;
+    String duid;
+    String before;
     try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT)) {
       flushed = openStore.applied().index();
       replayedEntries = replay(log, openStore);
+      try (StoreView view = openStore.view()) {
+        duid = view.clusterDuid().map(clusterDuid -> clusterDuid.octets().hex()).orElse("");
+        before = view.incarnation().hex();
+      }
     }
-    StoreVerifier.Report report;
-    String duid;
-    String before;
-    try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT);
-        StoreView view = openStore.view()) {
-      report = StoreVerifier.verify(view);
-      duid = view.clusterDuid().map(clusterDuid -> clusterDuid.octets().hex()).orElse("");
-      before = view.incarnation().hex();
-    }
+    StoreSalvage.Result salvaged = StoreSalvage.run(store, StoreOptions.DEFAULT);
+    warnings.addAll(salvaged.warnings());
+    StoreVerifier.Report report = salvaged.report();
     if (!report.errors().isEmpty()) {
       throw new StoreException(
           "the store in %s is inconsistent: %s; use another member's data directory, or a snapshot"

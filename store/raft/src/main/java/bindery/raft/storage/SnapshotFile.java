@@ -102,7 +102,9 @@ public final class SnapshotFile {
   }
 
   private static Manifest unpackInto(Path file, Path target) throws IOException {
-    checkHash(file);
+    if (!hasValidHash(file)) {
+      throw damaged(file, "the SHA-256 checksum in its last 64 bytes does not match its content");
+    }
     Manifest manifest = null;
     int files = 0;
     try (ZipInputStream zip =
@@ -131,7 +133,8 @@ public final class SnapshotFile {
     return manifest;
   }
 
-  private static void checkHash(Path file) throws IOException {
+  /** Returns true if the file is complete, and unchanged since a node wrote it. */
+  public static boolean hasValidHash(Path file) throws IOException {
     MessageDigest digest = Sha256.newDigest();
     try (FileChannel channel = FileChannel.open(file)) {
       long hashedBytes = channel.size() - Sha256TrailerOutput.TRAILER_BYTES;
@@ -150,10 +153,8 @@ public final class SnapshotFile {
       while (hashedBytes >= 0
           && trailer.hasRemaining()
           && channel.read(trailer, position + trailer.position()) > 0) {}
-      if (!new String(trailer.array(), StandardCharsets.US_ASCII)
-          .equals(Sha256TrailerOutput.hex(digest))) {
-        throw damaged(file, "the SHA-256 checksum in its last 64 bytes does not match its content");
-      }
+      return new String(trailer.array(), StandardCharsets.US_ASCII)
+          .equals(Sha256TrailerOutput.hex(digest));
     }
   }
 

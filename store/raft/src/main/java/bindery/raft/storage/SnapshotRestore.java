@@ -2,17 +2,17 @@ package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
 import bindery.model.Bytes;
-import bindery.store.BindingStore;
-import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.tool.IncarnationReset;
 import bindery.store.tool.OfflineStoreCopier;
+import bindery.store.tool.StoreSalvage;
 import bindery.store.tool.StoreVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -28,10 +28,11 @@ public final class SnapshotRestore {
 
   private SnapshotRestore() {}
 
-  public record RestoreResult(String cluster, StoreVerifier.Report report) {}
+  /** The result of a restore. The warnings say what {@link StoreSalvage} has repaired. */
+  public record RestoreResult(String cluster, StoreVerifier.Report report, List<String> warnings) {}
 
   /**
-   * Restores a snapshot, reading it twice.
+   * Restores a snapshot, reading it twice. Faults in its indexes and history are repaired.
    *
    * @param dataDirectory created if missing; must be empty
    * @param cluster the new cluster's name; by default the snapshot's
@@ -46,26 +47,26 @@ public final class SnapshotRestore {
     Path store = dataDirectory.resolve("store");
     try {
       SnapshotFile.Manifest manifest = SnapshotFile.unpack(file, store);
-      StoreVerifier.Report report = requireConsistent(file, store);
+      StoreSalvage.Result salvaged = StoreSalvage.run(store, StoreOptions.DEFAULT);
+      requireConsistent(file, salvaged.report());
       String name = cluster.orElse(manifest.cluster());
       var unused = bootstrap(dataDirectory, name, node);
-      return new RestoreResult(name, report);
+      return new RestoreResult(name, salvaged.report(), salvaged.warnings());
     } catch (IOException | RuntimeException e) {
       undo(dataDirectory);
       throw e;
     }
   }
 
-  private static StoreVerifier.Report requireConsistent(Path file, Path store) throws IOException {
-    StoreVerifier.Report report = verify(store);
+  private static void requireConsistent(Path file, StoreVerifier.Report report) throws IOException {
     if (!report.errors().isEmpty()) {
       throw new IOException(
           "the store in the snapshot "
               + file
               + " is inconsistent: "
-              + String.join("; ", report.errors()));
+              + String.join("; ", report.errors())
+              + "; use another snapshot");
     }
-    return report;
   }
 
   /**
@@ -106,7 +107,7 @@ public final class SnapshotRestore {
     Path temporary = createSiblingDirectory(file);
     try {
       var unused = SnapshotFile.unpack(file, temporary);
-      return verify(temporary);
+      return StoreVerifier.verifyClosed(temporary, StoreOptions.DEFAULT);
     } finally {
       DurableFiles.delete(temporary);
     }
@@ -126,7 +127,7 @@ public final class SnapshotRestore {
       try {
         Path copy = temporary.resolve("store");
         OfflineStoreCopier.copy(stopped.store(), copy);
-        return verify(copy);
+        return StoreVerifier.verifyClosed(copy, StoreOptions.DEFAULT);
       } finally {
         DurableFiles.delete(temporary);
       }
@@ -136,18 +137,6 @@ public final class SnapshotRestore {
   private static Path createSiblingDirectory(Path target) throws IOException {
     return Files.createTempDirectory(
         Objects.requireNonNull(target.toAbsolutePath().getParent()), target.getFileName() + ".");
-  }
-
-  /**
-   * Checks that the rows and indexes of a closed store agree, reading every row once.
-   *
-   * @throws bindery.store.StoreException if it is open or cannot be read
-   */
-  public static StoreVerifier.Report verify(Path store) {
-    try (BindingStore openStore = BindingStore.open(store, StoreOptions.DEFAULT);
-        StoreView view = openStore.view()) {
-      return StoreVerifier.verify(view);
-    }
   }
 
   static void checkEmpty(Path dataDirectory) throws IOException {

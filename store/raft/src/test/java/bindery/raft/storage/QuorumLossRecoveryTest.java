@@ -14,6 +14,9 @@ import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.row.ColumnFamily;
+import bindery.store.row.HistoryKeys;
+import bindery.store.tool.ClosedStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -134,6 +137,37 @@ class QuorumLossRecoveryTest {
               }
               return true;
             });
+  }
+
+  @Test
+  void recover_unreadableHistory_repairsOnlyTheCopy(@TempDir Path directory) throws Exception {
+    Path killed = directory.resolve("killed");
+    try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
+      copy(cluster.dataDirectory("n1"), killed);
+    }
+    var unused =
+        ClosedStore.edit(
+            killed.resolve("store"),
+            StoreOptions.DEFAULT,
+            database -> {
+              database.write(
+                  database
+                      .newBatch()
+                      .put(ColumnFamily.HISTORY, HistoryKeys.record(60, 1), new byte[] {99}));
+              return true;
+            });
+
+    QuorumLossRecovery.RecoveryResult result =
+        QuorumLossRecovery.recover(killed, OTHERS, target(directory.resolve("made")));
+
+    assertThat(result.replayedEntries()).isPositive();
+    assertThat(result.warnings())
+        .hasSize(2)
+        .last()
+        .asString()
+        .endsWith("unknown until 2000-01-01T00:01:00Z");
+    assertThat(SnapshotRestore.verifyDirectory(directory.resolve("made")).errors()).isEmpty();
+    assertThat(SnapshotRestore.verifyDirectory(killed).errors()).hasSize(1);
   }
 
   @Test

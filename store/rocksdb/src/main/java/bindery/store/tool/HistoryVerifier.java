@@ -10,9 +10,7 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
 
 /** Checks that every history record is readable and that the index by lease matches the records. */
 final class HistoryVerifier {
@@ -44,17 +42,22 @@ final class HistoryVerifier {
     }
   }
 
+  /**
+   * Returns the keys of a record's index rows, or throws {@link StoreException} if it is
+   * unreadable.
+   */
+  static List<byte[]> indexKeys(byte[] key, byte[] row) {
+    HistoryEntry entry = HistoryEntry.decode(row);
+    var unused = entry.formerBinding(); // decodes every field
+    return entry.indexKeys(key);
+  }
+
   /** Returns how many index rows of the record exist. */
   private static int verifyRecord(
       RowReader reader, byte[] key, byte[] row, VerificationErrors errors) {
     int indexed = 0;
     try {
-      HistoryEntry entry = HistoryEntry.decode(row);
-      var unused = entry.formerBinding(); // decodes every field
-      // A record can have several periods of one lease, which share an index row.
-      Set<byte[]> indexKeys = new TreeSet<>(Arrays::compareUnsigned);
-      indexKeys.addAll(entry.indexKeys(key));
-      for (byte[] index : indexKeys) {
+      for (byte[] index : indexKeys(key, row)) {
         if (reader.get(ColumnFamily.HISTORY, index) != null) {
           indexed++;
         } else {

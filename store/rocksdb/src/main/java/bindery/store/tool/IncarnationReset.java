@@ -11,15 +11,12 @@ import bindery.store.model.LevelRules;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RocksDbHandle;
-import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
-import bindery.store.rocks.StoreDirectory;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.MetaKey;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import org.rocksdb.Cache;
 
 /**
  * Gives a restored store a new cluster incarnation, so that it can bootstrap a new cluster. Every
@@ -39,17 +36,8 @@ public final class IncarnationReset {
    */
   public static AppliedIndex reset(
       Path directory, StoreOptions options, String cluster, Bytes incarnation) {
-    Path store = StoreDirectory.requireDatabase(directory);
-    try (StoreDirectory storeDirectory = StoreDirectory.open(directory);
-        Cache cache = RocksDbOptions.newCache(options.cacheBytes())) {
-      storeDirectory.deleteDatabasesExcept(store);
-      RocksDbHandle database = new RocksDbHandle(store, cache, options);
-      try {
-        return reset(database, options, cluster, incarnation);
-      } finally {
-        database.release();
-      }
-    }
+    return ClosedStore.edit(
+        directory, options, database -> reset(database, options, cluster, incarnation));
   }
 
   private static AppliedIndex reset(
@@ -86,7 +74,6 @@ public final class IncarnationReset {
       HistoryCoverage.openGap(store, batch);
     }
     database.write(batch);
-    database.flush();
     return MetaRowCodec.readApplied(store);
   }
 }

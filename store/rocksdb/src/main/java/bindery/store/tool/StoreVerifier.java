@@ -6,6 +6,7 @@ import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
+import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
@@ -13,6 +14,7 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
@@ -21,6 +23,7 @@ import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
@@ -96,6 +99,14 @@ public final class StoreVerifier {
           verifier.hasher.finish());
     } finally {
       pinned.release();
+    }
+  }
+
+  /** Opens and verifies a store, or throws {@link StoreException} if it is open or unreadable. */
+  public static Report verifyClosed(Path directory, StoreOptions options) {
+    try (BindingStore store = BindingStore.open(directory, options);
+        StoreView view = store.view()) {
+      return verify(view);
     }
   }
 
@@ -194,17 +205,23 @@ public final class StoreVerifier {
     }
   }
 
-  private void verifyScheduledExpiry(BindingRecord binding) {
+  /** Returns true if the purge would check the binding only after a lease has expired, or never. */
+  static boolean isScheduledTooLate(BindingRecord binding, long now) {
     long earliest = binding.earliestEnd();
     boolean isScheduled = binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
     // The purge may have kept an expired lease for a silent source and rescheduled the binding.
     boolean isKept = isScheduled && earliest < now;
     boolean isLate = !isScheduled || binding.scheduledExpiry() > Math.max(0, earliest);
-    if (earliest != Long.MAX_VALUE && isLate && !isKept) {
+    return earliest != Long.MAX_VALUE && isLate && !isKept;
+  }
+
+  private void verifyScheduledExpiry(BindingRecord binding) {
+    boolean isScheduled = binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
+    if (isScheduledTooLate(binding, now)) {
       errors.add(
           binding.key()
               + ": a lease expires at time "
-              + earliest
+              + binding.earliestEnd()
               + (isScheduled
                   ? ", but the expiry check is scheduled later, at " + binding.scheduledExpiry()
                   : ", but no expiry check is scheduled"));

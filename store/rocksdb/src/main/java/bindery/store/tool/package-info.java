@@ -1,4 +1,4 @@
-/** Operations on a whole store: verification, hashing, compaction and restore. */
+/** Operations on a whole store: verification, hashing, compaction, salvage and restore. */
 @NullMarked
 package bindery.store.tool;
 
