@@ -2,16 +2,22 @@ package bindery.lookup;
 
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
+import bindery.store.SameAddressLeases;
 import bindery.store.row.BindingKey;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingDetails.LeaseDetails;
+import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeasesResponse;
 import bindery.v1.ScanProgress;
+import bindery.v1.ServerData;
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +29,7 @@ final class LeaseBatcher {
   private final Consumer<LeasesResponse> out;
   private final long limit;
   private final boolean includesExpired;
+  private final boolean includesServerData;
   private LeasesResponse.Builder batch = LeasesResponse.newBuilder();
   private int batchBytes;
   private long count;
@@ -34,6 +41,19 @@ final class LeaseBatcher {
   private LeaseHolder lastHolder = LeaseHolder.getDefaultInstance();
 
   LeaseBatcher(Consumer<LeasesResponse> out, long limit, boolean includesExpired) {
+    this(out, limit, includesExpired, false);
+  }
+
+  LeaseBatcher(Consumer<LeasesResponse> out, ExportLeasesRequest request) {
+    this(out, Long.MAX_VALUE, request.getIncludeExpired(), request.getIncludeServerData());
+  }
+
+  private LeaseBatcher(
+      Consumer<LeasesResponse> out,
+      long limit,
+      boolean includesExpired,
+      boolean includesServerData) {
+    this.includesServerData = includesServerData;
     this.out = out;
     this.limit = limit;
     this.includesExpired = includesExpired;
@@ -78,6 +98,10 @@ final class LeaseBatcher {
     if (lease.validEnd() != Long.MAX_VALUE) {
       found.setValidEnd(DhcpTime.toUnixSeconds(lease.validEnd()));
     }
+    if (includesServerData) {
+      found.setServerData(
+          serverData(binding, details).addAllSupersededIn(supersededIn(snapshot, lease)));
+    }
     FoundLease built = found.build();
     batch.addLeases(built);
     count++;
@@ -86,6 +110,28 @@ final class LeaseBatcher {
       flush();
     }
     return true;
+  }
+
+  private static ServerData.Builder serverData(BindingDetails binding, LeaseDetails details) {
+    return ServerData.newBuilder()
+        .setRelayData(ByteString.copyFrom(binding.relayData().toArray()))
+        .setSubnetId(details.subnetId())
+        .setPoolId(details.stored().poolId())
+        .setHardwareAddress(
+            HexFormat.ofDelimiter(":").formatHex(binding.hardwareAddress().toArray()));
+  }
+
+  private static List<String> supersededIn(LookupSnapshot snapshot, StoredLease lease) {
+    Comparator<StoredLease> rank =
+        Comparator.comparing((StoredLease each) -> each.validEnd() > snapshot.now())
+            .thenComparingLong(StoredLease::cltt)
+            .thenComparing(StoredLease::key);
+    return snapshot.sourceNames(
+        SameAddressLeases.find(snapshot.view(), lease.key()).stream()
+            .filter(other -> rank.compare(other.stored(), lease) > 0)
+            .flatMap(other -> other.sources().stream())
+            .distinct()
+            .toList());
   }
 
   static LeaseKind kind(LeaseKey lease) {

@@ -130,7 +130,7 @@ public final class LeaseLookup implements AutoCloseable {
   /** Sends all leases of one snapshot, ordered by link and client. */
   public void export(
       ExportLeasesRequest request, LookupCaller caller, Consumer<LeasesResponse> out) {
-    LeaseBatcher leases = new LeaseBatcher(out, Long.MAX_VALUE, request.getIncludeExpired());
+    LeaseBatcher leases = new LeaseBatcher(out, request);
     ScanPacer pacer = newPacer(EXPORT_TIMEOUT, caller.isCancelled(), leases::sendProgress);
     LookupAudit.run(
         caller,

@@ -1,11 +1,14 @@
 package bindery.cli.lookup;
 
+import bindery.argument.ArgumentConverters.Name;
 import bindery.base.DurableFiles;
 import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.StopHook;
+import bindery.kea.config.SubnetFinder;
+import bindery.kea.syntax.KeaFormatException;
 import bindery.lookup.LeaseColumns;
 import bindery.lookup.LeaseWorkbook;
 import bindery.model.FutureFailure;
@@ -35,14 +38,16 @@ import picocli.CommandLine.Parameters;
     name = "export",
     description = {
       "Exports all leases from one consistent snapshot, as CSV, JSON lines or an Excel workbook. Times are in UTC. Use xlsx for spreadsheets, which change some values in CSV.",
+      "With --output kea-csv, writes a lease file for a Kea server that has lost its own. It has the IAIDs, lifetimes and relay data. Leases that match no subnet are listed and omitted.",
       "FILE appears only when the export is complete, and only its owner can read it. On standard"
           + " output, a failed export ends with a line that is not valid CSV or JSON."
     },
     footer = {
       "",
-      "Exit codes: 0 complete, 6 leases may be missing because a source is silent or in its first resync.",
+      "Exit codes: 0 complete, 6 leases may be missing because a source is silent or in its first resync, or because Kea cannot load them.",
       "",
-      "Example: bindery lease export leases.csv --server n2"
+      "Example: bindery lease export leases.csv --server n2",
+      "         bindery lease export leases6.csv -o kea-csv --source kea1 --kea-config kea-dhcp6.conf"
     })
 final class LeaseExportCommand extends LookupCommand {
   /** Ends a failed export. The unclosed quote makes CSV and JSON parsers fail. */
@@ -53,7 +58,13 @@ final class LeaseExportCommand extends LookupCommand {
   enum Format {
     csv,
     json,
-    xlsx
+    xlsx,
+    kea_csv;
+
+    @Override
+    public String toString() {
+      return name().replace('_', '-');
+    }
   }
 
   private interface LeaseSink {
@@ -68,13 +79,30 @@ final class LeaseExportCommand extends LookupCommand {
 
   @Option(
       names = {"-o", "--output"},
-      paramLabel = "csv|json|xlsx",
+      paramLabel = "csv|json|xlsx|kea-csv",
       description =
           "Output format. Default: by FILE's extension (.json, .jsonl, .xlsx), otherwise csv.")
   private @Nullable Format format;
 
   @Option(names = "--expired", description = "Also exports expired leases that are still stored.")
   private boolean includesExpired;
+
+  @Option(
+      names = "--source",
+      paramLabel = "NAME",
+      description =
+          "Exports only the leases that this source holds, and fails if there are none. Required for kea-csv; other formats ignore the environment variable.")
+  private @Nullable Name source;
+
+  @Option(
+      names = "--kea-config",
+      paramLabel = "FILE",
+      description =
+          "Configuration of the Kea that will load the leases, or a saved response to config-get. It supplies the subnet IDs. Required for kea-csv.")
+  private @Nullable Path keaConfig;
+
+  private ExportRows rows =
+      new ExportRows.Complete(LeaseFields.CSV_HEADER + "\n", LeaseFields::csv);
 
   LeaseExportCommand(Invocation invocation) {
     super(invocation);
@@ -85,10 +113,38 @@ final class LeaseExportCommand extends LookupCommand {
     if (format() == Format.xlsx && file.toString().equals("-")) {
       throw usageError("-o xlsx cannot write to standard output (expected a FILE)");
     }
+    if (format() == Format.kea_csv) {
+      rows = readKeaConfig();
+    } else if (isOnCommandLine("--kea-config")) {
+      throw usageError(
+          "--kea-config is valid only with --output kea-csv (expected both or neither)");
+    } else if (format() == Format.json) {
+      rows = new ExportRows.Complete("", LeaseFields::json);
+    }
     // After a signal, the command still has to remove its file or write the marker.
     try (StopHook hook = new StopHook(Thread.currentThread()::interrupt, STOP_TIMEOUT, ok -> {})) {
       hook.start();
       return file.toString().equals("-") ? exportToStandardOutput() : exportToFile();
+    }
+  }
+
+  // A feeder's host may set BINDERY_SOURCE and BINDERY_KEA_CONFIG, which must not narrow a full
+  // export.
+  private boolean isOnCommandLine(String option) {
+    return commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private ExportRows readKeaConfig() throws CommandException, IOException {
+    if (source == null || keaConfig == null) {
+      throw usageError(
+          "--output kea-csv lacks an option (expected --source NAME and --kea-config FILE)");
+    }
+    try {
+      SubnetFinder subnets = SubnetFinder.read(keaConfig, source.text());
+      subnets.problems().forEach(problem -> printMessage("Warning: " + problem));
+      return new KeaExportRows(source.text(), keaConfig, subnets);
+    } catch (KeaFormatException e) {
+      throw new CommandException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -171,27 +227,40 @@ final class LeaseExportCommand extends LookupCommand {
 
   private LookupSummary exportText(Writer writer, boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
-    boolean isJson = format() == Format.json;
     // The header is written with the first response, so that a refused export has none.
-    StringBuilder text = new StringBuilder(isJson ? "" : LeaseFields.CSV_HEADER + "\n");
-    return export(
-        leases -> {
-          for (FoundLease lease : leases) {
-            text.append(isJson ? LeaseFields.json(lease) : LeaseFields.csv(lease)).append('\n');
-          }
-          writer.write(text.toString());
-          text.setLength(0);
-          if (writer instanceof PrintWriter printer && printer.checkError()) {
-            throw new IOException("cannot write to standard output");
-          }
-        },
-        showsProgress);
+    StringBuilder text = new StringBuilder(rows.header());
+    LookupSummary summary =
+        export(
+            leases -> {
+              leases.forEach(lease -> rows.append(lease, text));
+              writer.write(text.toString());
+              text.setLength(0);
+              if (writer instanceof PrintWriter printer && printer.checkError()) {
+                throw new IOException("cannot write to standard output");
+              }
+            },
+            showsProgress);
+    rows.finish();
+    return summary;
   }
 
   private LookupSummary export(LeaseSink sink, boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
+    if (source == null || (format() != Format.kea_csv && !isOnCommandLine("--source"))) {
+      return exportAll(sink, showsProgress);
+    }
+    SourceFilter filter = new SourceFilter(source.text());
+    LookupSummary summary = exportAll(leases -> sink.add(filter.select(leases)), showsProgress);
+    return summary.toBuilder().setResults(filter.finish()).build();
+  }
+
+  private LookupSummary exportAll(LeaseSink sink, boolean showsProgress)
+      throws CommandException, IOException, InterruptedException {
     ExportLeasesRequest request =
-        ExportLeasesRequest.newBuilder().setIncludeExpired(includesExpired).build();
+        ExportLeasesRequest.newBuilder()
+            .setIncludeExpired(includesExpired)
+            .setIncludeServerData(format() == Format.kea_csv)
+            .build();
     try {
       return request(
           showsProgress,
@@ -217,11 +286,12 @@ final class LeaseExportCommand extends LookupCommand {
     printMessage(
         "exported %s as of %s (revision %s, node %s)"
             .formatted(
-                Plural.of(summary.getResults(), "lease"),
+                Plural.of(summary.getResults() - rows.omitted(), "lease"),
                 LeaseColumns.time(summary.getTime()),
                 summary.getRevision(),
                 summary.getNode()));
+    rows.messages().forEach(this::printMessage);
     printWarnings(summary);
-    return summary.getWarningsCount() > 0 ? ExitCode.INCOMPLETE : ExitCode.OK;
+    return summary.getWarningsCount() > 0 || rows.omitted() > 0 ? ExitCode.INCOMPLETE : ExitCode.OK;
   }
 }

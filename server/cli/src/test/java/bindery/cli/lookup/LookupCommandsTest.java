@@ -126,6 +126,19 @@ final class LookupCommandsTest {
   }
 
   @Test
+  void export_keaCsvFromAnOlderNode_isRefused(@TempDir Path directory) throws IOException {
+    answer(LookupSummary.newBuilder().setResults(1));
+    Path config = Files.writeString(directory.resolve("kea.conf"), "{ \"Dhcp6\": {} }");
+
+    CommandRun run =
+        run("lease", "export", "-o", "kea-csv", "--source=kea", "--kea-config=" + config);
+
+    assertThat(run.exit()).isEqualTo(1);
+    assertThat(run.err()).contains("the node does not export relay data");
+    assertThat(run.lines()).hasSize(2).endsWith(LeaseExportCommand.INCOMPLETE_MARKER);
+  }
+
+  @Test
   void export_clientText_staysTextInCsvAndJson() throws IOException {
     answer(LookupSummary.newBuilder().setResults(1));
 

@@ -27,8 +27,11 @@ public record BindingDetails(
     List<Duid> relayIds,
     List<RemoteId> remoteIds,
     List<LeaseDetails> leases) {
-  /** Holds one lease of the binding, and the ids of the sources that hold it. */
-  public record LeaseDetails(StoredLease stored, int iaid, List<Integer> sources) {}
+  /**
+   * Holds one lease of the binding, its last reported subnet id or 0, and the ids of the sources
+   * that hold it.
+   */
+  public record LeaseDetails(StoredLease stored, int iaid, long subnetId, List<Integer> sources) {}
 
   static BindingDetails decode(BindingKey key, byte[] row, AnswerClocks clocks) {
     BindingRecord binding = clocks.toClusterTime(BindingCodec.decode(key, row));
@@ -38,6 +41,7 @@ public record BindingDetails(
           new LeaseDetails(
               StoredLease.of(lease),
               lease.iaid(),
+              lease.hint().subnet(),
               lease.holders().stream().map(HoldingSource::source).toList()));
     }
     return new BindingDetails(
