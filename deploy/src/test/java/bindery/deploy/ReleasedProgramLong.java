@@ -46,6 +46,7 @@ final class ReleasedProgramLong {
                                   assertThat(cluster.finalizeUpgrade())
                                       .contains("already at level"))));
       cluster.assertNothingLost();
+      BackupCheck.run(current, directory, cluster.nodes().apiAddress(1));
     }
   }
 }

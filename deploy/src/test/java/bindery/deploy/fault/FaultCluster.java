@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.deploy.BackupCheck;
 import bindery.deploy.PackagedProgram;
 import bindery.model.HostPort;
 import bindery.v1.BeginHashResponse;
@@ -341,6 +342,12 @@ final class FaultCluster implements AutoCloseable {
   /** Returns the errors that a host's node finds in its store. */
   List<String> verify(int host) throws ApiException, InterruptedException {
     return call(host, HASH_TIMEOUT, AdminClient::verify).getFaultsList();
+  }
+
+  /** Ends a drill with the {@link BackupCheck}. */
+  void checkBackup() throws IOException, InterruptedException {
+    BackupCheck.run(
+        program, directory, SimulatedNetwork.address(leader().orElse(1)) + ":" + API_PORT);
   }
 
   @Override

@@ -55,6 +55,7 @@ final class FaultRun {
           MirrorWorkload mirrors = new MirrorWorkload(report, seed)) {
         new FaultRun(cluster, workload, report).run(FaultSchedule.generate(seed, faults), mirrors);
       }
+      cluster.checkBackup();
     }
     System.out.println("seed=" + seed + " faults=" + faults + " " + report.summary());
     System.exit(report.isClean() ? 0 : 1);

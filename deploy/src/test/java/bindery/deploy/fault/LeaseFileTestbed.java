@@ -34,13 +34,14 @@ final class LeaseFileTestbed {
     this.directory = directory;
   }
 
-  /** Starts the cluster, runs the scenario, and stops the cluster. */
+  /** Starts the cluster, runs the scenario, checks a backup, and stops the cluster. */
   static void run(Path directory, Scenario scenario) throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);
     try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
       LeaseFileTestbed testbed = new LeaseFileTestbed(program, cluster, directory);
       assertThat(testbed.bindery(1, "link", "put", "a", LINK + "/64").exitCode()).isZero();
       scenario.run(testbed);
+      cluster.checkBackup();
     }
   }
 

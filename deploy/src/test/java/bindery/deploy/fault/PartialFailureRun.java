@@ -58,6 +58,7 @@ final class PartialFailureRun {
         new PartialFailureRun(program, cluster, workload, report)
             .run(failure, Integer.parseInt(arguments[2]));
       }
+      cluster.checkBackup();
     }
     System.out.println("failure=" + failure + " " + report.summary());
     System.exit(report.isClean() ? 0 : 1);

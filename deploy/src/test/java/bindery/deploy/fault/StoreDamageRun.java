@@ -65,6 +65,7 @@ final class StoreDamageRun {
     PackagedProgram program = PackagedProgram.unpack(directory);
     try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
       new StoreDamageRun(program, cluster, directory).run(Fault.valueOf(arguments[1]));
+      cluster.checkBackup();
     }
   }
 

@@ -2,6 +2,7 @@ package bindery.deploy.kea;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.deploy.BackupCheck;
 import bindery.deploy.PackagedProgram;
 import bindery.deploy.ParsedClientData;
 import bindery.deploy.SocketRequestor;
@@ -34,6 +35,7 @@ final class FedNode implements AutoCloseable {
   private final PackagedProgram program;
   private final int leasequeryPort;
   private final String api;
+  private final Path home;
   private final RestartableProcess node;
   private final RestartableProcess feeder;
 
@@ -47,7 +49,7 @@ final class FedNode implements AutoCloseable {
     this.program = program;
     leasequeryPort = basePort + 1;
     api = "127.0.0.1:" + (basePort + 2);
-    Path home = Files.createDirectories(directory.resolve(feed.get(0)));
+    home = Files.createDirectories(directory.resolve(feed.get(0)));
     Map<String, String> environment = Map.of("XDG_STATE_HOME", home.toString());
     node =
         new RestartableProcess(
@@ -130,6 +132,14 @@ final class FedNode implements AutoCloseable {
           .toList();
     } finally {
       channel.shutdownNow();
+    }
+  }
+
+  /** Stops the feeder and runs the {@link BackupCheck}, if this run is part of a drill. */
+  void endDrill() throws IOException, InterruptedException {
+    if (KeaRunParameters.CHECKS_BACKUP) {
+      feeder.close();
+      BackupCheck.run(program, home, api);
     }
   }
 

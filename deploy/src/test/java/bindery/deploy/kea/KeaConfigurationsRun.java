@@ -99,6 +99,8 @@ final class KeaConfigurationsRun {
           run.play(group, Long.parseLong(arguments[1]) + group);
         }
         assertThat(run.failures).isEmpty();
+        csv.endDrill();
+        ha.endDrill();
       }
     }
   }

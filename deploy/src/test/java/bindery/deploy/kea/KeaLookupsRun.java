@@ -118,6 +118,8 @@ final class KeaLookupsRun {
                 .map(api -> new LookupJudge(new LookupClient(api, TIMEOUT), release))
                 .toList();
         new KeaLookupsRun(kea, judges, Long.parseLong(arguments[2]), seeds).play(ha);
+        csv.endDrill();
+        ha.endDrill();
       }
     }
   }

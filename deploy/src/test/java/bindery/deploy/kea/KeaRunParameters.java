@@ -23,6 +23,12 @@ final class KeaRunParameters {
 
   static final int CONFIGURATIONS = Integer.getInteger("kea.configurations", 1);
 
+  /**
+   * Whether each run ends with a {@code BackupCheck}, which takes too long for every build. It is
+   * an environment variable, so that the runs inherit it in their namespaces.
+   */
+  static final boolean CHECKS_BACKUP = "true".equals(System.getenv("KEA_CHECK_BACKUP"));
+
   private KeaRunParameters() {}
 
   /** Returns the arguments for {@link KeaConfigurationsRun}. */

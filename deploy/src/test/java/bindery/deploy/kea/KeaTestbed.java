@@ -2,6 +2,7 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.BackupCheck;
 import bindery.deploy.PackagedProgram;
 import bindery.deploy.fault.SystemCommands;
 import bindery.model.LineLimit;
@@ -39,6 +40,7 @@ final class KeaTestbed implements AutoCloseable {
 
   private final Path directory;
   private final PackagedProgram program;
+  private final String apiHost;
   private final List<KeaTestbedNode> nodes = new ArrayList<>();
   private final List<RestartableProcess> feeders = new ArrayList<>();
   private final List<KeaProcess> keaServers;
@@ -52,7 +54,12 @@ final class KeaTestbed implements AutoCloseable {
   private volatile long skewedTo = Long.MAX_VALUE / 2;
 
   private KeaTestbed(
-      Path directory, PackagedProgram program, List<KeaProcess> keaServers, int authoritative) {
+      Path directory,
+      PackagedProgram program,
+      List<KeaProcess> keaServers,
+      int authoritative,
+      String apiHost) {
+    this.apiHost = apiHost;
     this.directory = directory;
     this.program = program;
     this.keaServers = List.copyOf(keaServers);
@@ -95,8 +102,8 @@ final class KeaTestbed implements AutoCloseable {
     }
     KeaTestbed testbed =
         new KeaTestbed(
-            directory, PackagedProgram.unpack(directory), keaServers, authoritativeCount);
-    testbed.startAll(apiHost);
+            directory, PackagedProgram.unpack(directory), keaServers, authoritativeCount, apiHost);
+    testbed.startAll();
     return testbed;
   }
 
@@ -142,11 +149,19 @@ final class KeaTestbed implements AutoCloseable {
     try (KeaTestbed testbed = started) {
       try {
         scenario.run(testbed);
+        if (KeaRunParameters.CHECKS_BACKUP) {
+          testbed.checkBackup();
+        }
       } catch (AssertionError | RuntimeException e) {
         System.err.println(testbed.logTails());
         throw e;
       }
     }
+  }
+
+  private void checkBackup() throws IOException, InterruptedException {
+    feeders.forEach(RestartableProcess::close);
+    BackupCheck.run(program, directory, KeaTestbedNode.apiAddress(apiHost, 1));
   }
 
   // Hosts without systemd lack these directories. They are created and stay empty on the host.
@@ -156,7 +171,7 @@ final class KeaTestbed implements AutoCloseable {
     SystemCommands.run("mount --bind " + privateDirectory + " " + mountPoint);
   }
 
-  private void startAll(String apiHost) throws IOException {
+  private void startAll() throws IOException {
     for (int number = 1; number <= NODE_COUNT; number++) {
       KeaTestbedNode node = KeaTestbedNode.create(program, directory, number, apiHost);
       nodes.add(node);
