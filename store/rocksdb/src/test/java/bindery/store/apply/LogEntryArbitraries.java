@@ -178,7 +178,7 @@ public final class LogEntryArbitraries {
             });
   }
 
-  private static Link link(int number, int shape) {
+  static Link link(int number, int shape) {
     Link.Builder link = ApplyFixture.link("edge-" + number);
     // This pool is on every link, so it selects none once there are two.
     link.addPools(ApplyFixture.prefix("3fff::/20"));
