@@ -193,7 +193,8 @@ public final class UnchangedDetector {
     boolean causesWarning = false;
     for (LeaseDecision decision : decisions) {
       causesWarning |=
-          decision.link == LinkResolver.NO_LINK || subnet.orElse(decision.link) != decision.link;
+          decision.link() == LinkResolver.NO_LINK
+              || subnet.orElse(decision.link()) != decision.link();
     }
     if ((causesWarning && sampledHints.size() < RecentLinkHints.HINTS_MAX && sampledHints.add(hint))
         || samples == 0) {

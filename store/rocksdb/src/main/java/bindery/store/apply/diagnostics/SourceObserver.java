@@ -35,11 +35,14 @@ public final class SourceObserver {
   private static final int NO_SOURCE = 0;
 
   // By source id, least recently used first.
-  @GuardedBy("this") private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
+  @GuardedBy("this")
+  private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
 
-  @GuardedBy("this") private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
+  @GuardedBy("this")
+  private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
 
-  @GuardedBy("this") private SourceCounters statsFor(int source) {
+  @GuardedBy("this")
+  private SourceCounters statsFor(int source) {
     SourceCounters stats = sources.get(source);
     if (stats == null) {
       if (sources.size() >= SOURCES_MAX) {
@@ -68,23 +71,23 @@ public final class SourceObserver {
       long now) {
     SourceCounters stats = null;
     for (LeaseDecision decision : decisions) {
-      if (decision.update.operation() == Lease.Operation.PUT) {
+      if (decision.update().operation() == Lease.Operation.PUT) {
         if (stats == null) {
           stats = statsFor(origin.source());
           stats.recordPut(exchange.relayed(), !exchange.relayIds().isEmpty());
         }
-        if (decision.link == LinkResolver.NO_LINK) {
-          stats.recordUnlinked(hint, decision.update.key(), now);
-        } else if (subnet.isPresent() && subnet.getAsInt() != decision.link) {
-          stats.recordMisplaced(hint, decision.update.key(), now);
+        if (decision.link() == LinkResolver.NO_LINK) {
+          stats.recordUnlinked(hint, decision.update().key(), now);
+        } else if (subnet.isPresent() && subnet.getAsInt() != decision.link()) {
+          stats.recordMisplaced(hint, decision.update().key(), now);
         }
         int from =
-            decision.applies
+            decision.applies()
                 ? takenFrom(exchange.client(), decision, origin, overlay, now)
                 : NO_SOURCE;
         if (from != NO_SOURCE) {
           stats.recordTakeover();
-          conflictTracker.add(decision.update.key(), from, origin.source(), now);
+          conflictTracker.add(decision.update().key(), from, origin.source(), now);
         }
       }
     }
@@ -93,8 +96,8 @@ public final class SourceObserver {
   /** Returns the other source that held the lease live for a different client before this put. */
   private static int takenFrom(
       @Nullable Duid client, LeaseDecision decision, ItemOrigin origin, Overlay overlay, long now) {
-    LeaseRecord existing = decision.existing;
-    BindingRecord holder = decision.holder;
+    LeaseRecord existing = decision.existing();
+    BindingRecord holder = decision.holder();
     if (existing == null
         || holder == null
         || existing.isHeldBy(origin.source())

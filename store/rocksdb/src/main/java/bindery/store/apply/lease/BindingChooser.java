@@ -30,20 +30,23 @@ final class BindingChooser {
     this.overlay = overlay;
   }
 
-  /** Sets the line and the target of a put whose link is resolved. */
-  void choose(LeaseDecision put, DecodedExchange exchange, Duid client) {
-    BindingKey primary = new BindingKey(put.link, client);
-    BindingRecord holder = put.holder;
+  /** Returns the line and the binding of a put on this link. */
+  LeaseDecision.Placement choose(
+      LeaseCandidate put, int link, DecodedExchange exchange, Duid client) {
+    BindingKey primary = new BindingKey(link, client);
+    BindingRecord holder = put.holder();
     BindingRecord own = holder != null && holder.key().primary().equals(primary) ? holder : null;
 
+    ClientLine line = ClientLine.UNKNOWN;
     if (exchange.relayed()) {
-      put.line = ClientLine.of(exchange);
+      line = ClientLine.of(exchange);
     } else if (own != null) {
-      put.line = ClientLine.of(own);
+      line = ClientLine.of(own);
     } else if (exchange.relaysUnknown()) {
-      put.line = formerLine(put.tombstone, primary);
+      line = formerLine(put.tombstone(), primary);
     }
-    put.target = choose(primary, put.line, put.update.isRegistered(), own);
+    return LeaseDecision.Placement.in(
+        choose(primary, line, put.update().isRegistered(), own), line);
   }
 
   private static ClientLine formerLine(@Nullable Tombstone tombstone, BindingKey primary) {

@@ -12,8 +12,8 @@ import bindery.store.row.Tombstone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an update to a lease wins over the stored state: the later CLT wins, regardless
- * of client, and the update's origin breaks ties.
+ * Compares an update to a lease with the stored state, for {@link LeaseArbiter}: the later CLT
+ * wins, regardless of client, and the update's origin breaks ties.
  *
  * <p>At equal CLT, a copy only marks its source as a holder. An update from the feeder that made
  * the last change wins, because its items are applied once and in order. Across feeders, an end
@@ -33,12 +33,35 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
     return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
   }
 
-  boolean putBeats(LeaseRecord existing) {
+  /** Returns true if the update is later than the stored lease or its tombstone. */
+  boolean beatsSameLease(LeaseCandidate candidate, @Nullable Duid client) {
+    LeaseRecord existing = candidate.existing();
+    BindingRecord holder = candidate.holder();
+    Tombstone tombstone = candidate.tombstone();
+    return switch (candidate.update().operation()) {
+      case PUT ->
+          client != null
+              && (existing != null
+                  ? putBeats(existing)
+                  : (tombstone == null || putBeats(tombstone, client)));
+      case END -> {
+        if (existing != null && holder != null) {
+          yield endBeats(existing, client, holder.client(), candidate.update().isDecline());
+        }
+        yield tombstone == null ? !copy : endBeats(tombstone);
+      }
+      case SEEN ->
+          holder != null && holder.client().equals(client) && attributesBeat(holder.cltt());
+      case UNRECOGNIZED -> false;
+    };
+  }
+
+  private boolean putBeats(LeaseRecord existing) {
     return isNewerThan(existing.cltt())
         || (cltt == existing.cltt() && !copy && existing.feeder() == origin.feeder());
   }
 
-  boolean putBeats(Tombstone tombstone, Duid client) {
+  private boolean putBeats(Tombstone tombstone, Duid client) {
     boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
     return isNewerThan(tombstone.cltt())
         || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
@@ -67,7 +90,8 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    * @param client the client in the update; null for a decline without a client
    * @param isDecline a decline ends the lease whichever client holds it
    */
-  boolean endBeats(LeaseRecord existing, @Nullable Duid client, Duid holder, boolean isDecline) {
+  private boolean endBeats(
+      LeaseRecord existing, @Nullable Duid client, Duid holder, boolean isDecline) {
     boolean isFromHolder = client == null || client.equals(holder);
     if (copy || (!isFromHolder && !isDecline)) {
       return false;
@@ -77,25 +101,30 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   }
 
   /**
-   * Returns true if this put replaces a prefix of another length. Kea's {@code lease6-update} can
-   * keep the CLT, so even a copy wins a tie.
+   * Returns true if this put replaces all prefixes of other lengths. Kea's {@code lease6-update}
+   * can keep the CLT, so even a copy wins a tie.
    */
-  boolean putReplaces(LeaseRecord otherLength) {
-    return isNewerThan(otherLength.cltt()) || cltt == otherLength.cltt();
+  boolean beatsOtherLengths(LeaseCandidate put) {
+    for (LeaseCandidate.OtherLength other : put.otherLengths()) {
+      if (!isNewerThan(other.lease().cltt()) && cltt != other.lease().cltt()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
    * Returns true if the update reports the expiry of a lease that has expired only by a clock that
    * is or was ahead. The client still uses that lease. Reads hide it until the clock is corrected.
    */
-  boolean isEarlyExpiry(LeaseDecision decision) {
-    LeaseRecord stored = decision.existing;
+  boolean isEarlyExpiry(LeaseCandidate candidate) {
+    LeaseRecord stored = candidate.existing();
     return stored != null
-        && decision.update.operation() == Operation.END
-        && decision.update.reason() == EndReason.EXPIRED
+        && candidate.update().operation() == Operation.END
+        && candidate.update().reason() == EndReason.EXPIRED
         && stored.isLive(now)
         && (!stored.isLive(now + origin.state().futureAfter())
-            || (decision.update.isReasonAssumed() && expiresByReportedClock(stored)));
+            || (candidate.update().isReasonAssumed() && expiresByReportedClock(stored)));
   }
 
   // A lease file keeps an early expiry after the clock is corrected. With another CLT, the server
@@ -108,13 +137,13 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    * Returns true if this copy is older than the stored lease, and has expired by both cluster time
    * and its server's clock. It then does not show that the server holds the stored lease.
    */
-  boolean isExpiredOlderCopy(LeaseDecision lost) {
-    LeaseRecord stored = lost.existing;
+  boolean isExpiredOlderCopy(LeaseCandidate lost) {
+    LeaseRecord stored = lost.existing();
     return copy
         && stored != null
-        && lost.update.operation() == Operation.PUT
-        && lost.update.granted() < stored.granted()
-        && DhcpTime.end(lost.update.granted(), lost.update.valid()) <= slowerNow();
+        && lost.update().operation() == Operation.PUT
+        && lost.update().granted() < stored.granted()
+        && DhcpTime.end(lost.update().granted(), lost.update().valid()) <= slowerNow();
   }
 
   /** Returns the time by the cluster's clock or the source's, whichever is behind. */
@@ -122,7 +151,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
     return now + Math.min(0, origin.state().futureAfter());
   }
 
-  boolean endBeats(Tombstone tombstone) {
+  private boolean endBeats(Tombstone tombstone) {
     boolean isReached =
         cltt == tombstone.cltt()
             && tombstone.feeder() == origin.feeder()
@@ -149,12 +178,12 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    * Returns the stored lease's CLT, in seconds since 1970, if this copy lost to a later grant that
    * only its own source holds; otherwise 0.
    */
-  long newerCltt(LeaseDecision lost) {
-    LeaseRecord stored = lost.existing;
+  long newerCltt(LeaseCandidate lost) {
+    LeaseRecord stored = lost.existing();
     if (!copy || stored == null || stored.onlySource() != origin.source()) {
       return 0;
     }
-    boolean isLaterGrant = stored.cltt() > cltt && stored.granted() > lost.update.granted();
+    boolean isLaterGrant = stored.cltt() > cltt && stored.granted() > lost.update().granted();
     return isLaterGrant ? DhcpTime.toUnixSeconds(stored.cltt()) : 0;
   }
 

@@ -55,37 +55,40 @@ public final class CurrentStateRule {
     return feeder.getDifferencesOrBuilder().getCount();
   }
 
-  /** Reconsiders a put or end that has lost by its CLT. */
-  void reconsider(LeaseDecision decision, DecodedExchange exchange, LevelRules rules) {
-    boolean reportsConflicts = exchange.reportsConflicts() && rules.acceptsCorrections();
-    if (!exchange.isCurrent() && !(reportsConflicts && exchange.copy())) {
-      return;
+  /** Returns true if a put or end that has lost by its CLT wins as the server's current state. */
+  boolean overrules(LeaseCandidate candidate, DecodedExchange exchange, LevelRules rules) {
+    if (!rules.followsServerOrder()
+        || !exchange.isCurrent()
+        || differsUntil(candidate, exchange) <= serverTime()) {
+      return false;
     }
-    long until = differsUntil(decision, exchange);
-    if (until <= time.second() + ServerClock.secondsAhead(feeder)) {
-      return;
-    }
-    List<LeaseRecord> rivals = decision.rivals();
     // Unlike a journal's row, a copy can be overtaken by an update between its reading and sending.
-    boolean isChangedInResync =
-        !feeder.getSyncOpen()
-            || rivals.stream().anyMatch(this::isFromThisResync)
-            || isFromThisResync(decision.tombstone);
     boolean isOvertaken =
         exchange.copy()
-            ? isChangedInResync
-            : rules.keepsUpdatesDuringResync() && isChangedByOtherFeeder(decision);
-    boolean isOwn = isFromThisSource(decision);
-    if (exchange.isCurrent() && isOwn && mayOverrule() && !isOvertaken) {
-      decision.applies = true;
-      decision.overrules = true;
-    } else if (!(reportsConflicts && isOwn)
-        && !isChangedInResync
-        && hasPropagated(rivals, decision.tombstone)) {
+            ? isChangedInResync(candidate)
+            : rules.keepsUpdatesDuringResync() && isChangedByOtherFeeder(candidate);
+    return isFromThisSource(candidate) && mayOverrule() && !isOvertaken;
+  }
+
+  /**
+   * Counts a server's lease that has lost in a resync, unless a correction or a later update
+   * resolves it.
+   */
+  void countDifference(LeaseCandidate candidate, DecodedExchange exchange, LevelRules rules) {
+    boolean reportsConflicts = exchange.reportsConflicts() && rules.acceptsCorrections();
+    if (!rules.followsServerOrder()
+        || !(exchange.isCurrent() || (reportsConflicts && exchange.copy()))) {
+      return;
+    }
+    long until = differsUntil(candidate, exchange);
+    if (until > serverTime()
+        && !(reportsConflicts && isFromThisSource(candidate))
+        && !isChangedInResync(candidate)
+        && hasPropagated(candidate.rivals(), candidate.tombstone())) {
       ResyncDifferences.Builder differences = feeder.getDifferencesBuilder();
       differences
           .setCount(differences.getCount() + 1)
-          .setExample(decision.update.key().toString())
+          .setExample(candidate.update().key().toString())
           .setUntil(
               Math.max(
                   differences.getUntil(),
@@ -94,9 +97,9 @@ public final class CurrentStateRule {
   }
 
   /** Returns until when the stored state would give other answers; 0 if it equals the update. */
-  static long differsUntil(LeaseDecision decision, DecodedExchange exchange) {
-    DecodedLease update = decision.update;
-    LeaseRecord stored = decision.existing;
+  static long differsUntil(LeaseCandidate candidate, DecodedExchange exchange) {
+    DecodedLease update = candidate.update();
+    LeaseRecord stored = candidate.existing();
     long storedEnd = stored == null ? 0 : stored.validEnd();
     if (update.operation() != Operation.PUT || exchange.client() == null) {
       return update.operation() == Operation.END && !exchange.copy() ? storedEnd : 0;
@@ -104,12 +107,22 @@ public final class CurrentStateRule {
     long end = DhcpTime.end(update.granted(), update.valid());
     boolean isEqual =
         stored != null
-            && decision.holder != null
-            && decision.holder.client().equals(exchange.client())
+            && candidate.holder() != null
+            && candidate.holder().client().equals(exchange.client())
             && storedEnd == end
             && stored.preferredEnd()
                 == Math.min(end, DhcpTime.end(update.granted(), update.preferred()));
     return isEqual ? 0 : Math.max(end, storedEnd);
+  }
+
+  private long serverTime() {
+    return time.second() + ServerClock.secondsAhead(feeder);
+  }
+
+  private boolean isChangedInResync(LeaseCandidate candidate) {
+    return !feeder.getSyncOpen()
+        || candidate.rivals().stream().anyMatch(this::isFromThisResync)
+        || isFromThisResync(candidate.tombstone());
   }
 
   private boolean mayOverrule() {
@@ -120,19 +133,19 @@ public final class CurrentStateRule {
   }
 
   /** Returns false if another source holds the stored lease, or has reported its end. */
-  boolean isFromThisSource(LeaseDecision decision) {
-    Tombstone tombstone = decision.tombstone;
+  boolean isFromThisSource(LeaseCandidate candidate) {
+    Tombstone tombstone = candidate.tombstone();
     boolean isOwnEnd =
         tombstone == null
             || tombstone.omittedBy() != null
             || source.getFeedersOrBuilderList().stream()
                 .anyMatch(each -> each.getId() == tombstone.feeder());
     return isOwnEnd
-        && decision.rivals().stream().allMatch(lease -> lease.onlySource() == source.getId());
+        && candidate.rivals().stream().allMatch(lease -> lease.onlySource() == source.getId());
   }
 
-  private boolean isChangedByOtherFeeder(LeaseDecision decision) {
-    Tombstone tombstone = decision.tombstone;
+  private boolean isChangedByOtherFeeder(LeaseCandidate candidate) {
+    Tombstone tombstone = candidate.tombstone();
     boolean isEnded =
         tombstone != null
             && tombstone.omittedBy() == null
@@ -140,7 +153,7 @@ public final class CurrentStateRule {
             && isFromThisResync(tombstone);
     return feeder.getSyncOpen()
         && (isEnded
-            || decision.rivals().stream()
+            || candidate.rivals().stream()
                 .anyMatch(lease -> lease.feeder() != feeder.getId() && isFromThisResync(lease)));
   }
 

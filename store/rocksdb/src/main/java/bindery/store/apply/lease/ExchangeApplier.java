@@ -16,7 +16,6 @@ import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.FormerBinding;
 import bindery.store.row.HoldingSource;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import bindery.v1.RejectReason;
@@ -26,14 +25,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one client exchange to the bindings. For each address or prefix the newest update wins;
  * the binding's CLT, relay data, ids and options come from the newest exchange.
  *
- * <p>All lookups and checks run before the first change, so a rejected item changes nothing.
+ * <p>{@link ExchangePlanner} runs all lookups and checks before the first change, so a rejected
+ * item changes nothing.
  */
 public final class ExchangeApplier {
   private final Overlay overlay;
@@ -115,34 +114,21 @@ public final class ExchangeApplier {
     if (exchange.leases().isEmpty()) {
       return applyWithoutLeases(exchange, hint, resolver, sizeCheck);
     }
-    OptionalInt link = links.byHint(hint, exchange.relayData());
-    List<LeaseDecision> decisions = lookUpLeases(exchange, hint, link, sizeCheck);
-    resolveConflicts(exchange, decisions, resolver);
-    Consumer<LeaseDecision> reconsider =
-        decision -> {
-          if (!decision.applies && rules.followsServerOrder()) {
-            current.reconsider(decision, exchange, rules);
-          }
-        };
-    for (LeaseDecision decision : decisions) {
-      if (rules.ignoresEarlyExpiry() && resolver.isEarlyExpiry(decision)) {
-        decision.applies = false;
-      } else {
-        reconsider.accept(decision);
-      }
-    }
-    if (rules.replacesOtherLengths() && exchange.hasOneLeasePerAddress()) {
-      ReplacedPrefixFinder.find(decisions, overlay, resolver, sizeCheck, reconsider);
-    }
-    CorrectionRule corrections =
-        new CorrectionRule(overlay, exchange, resolver, current, sizeCheck);
-    corrections.check(decisions);
-    chooseBindings(exchange, decisions, sizeCheck);
-    sizeCheck.check(exchange, decisions);
+    LeaseArbiter arbiter = new LeaseArbiter(exchange, rules, resolver, current);
+    List<LeaseDecision> decisions =
+        new ExchangePlanner(overlay, links, arbiter, sizeCheck).plan(hint);
+    ConflictReporter conflicts =
+        arbiter.reportsConflicts()
+            ? new ConflictReporter(
+                overlay,
+                arbiter,
+                new SiblingLeaseFinder(overlay, exchange, resolver, sizeCheck),
+                decisions)
+            : null;
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
-    return corrections.addConflicts(result, decisions, marker);
+    return conflicts == null ? result : conflicts.addConflicts(result, marker);
   }
 
   private ItemResult.@Nullable Builder applyWithoutLeases(
@@ -185,100 +171,6 @@ public final class ExchangeApplier {
     return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
   }
 
-  private List<LeaseDecision> lookUpLeases(
-      DecodedExchange exchange, LinkHint hint, OptionalInt likelyLink, ExchangeSizeCheck sizeCheck)
-      throws RejectedItemException {
-    List<LeaseDecision> decisions = new ArrayList<>(exchange.leases().size());
-    for (DecodedLease lease : exchange.leases()) {
-      LeaseDecision decision = new LeaseDecision(lease);
-      findHolder(decision, exchange.client(), likelyLink);
-      decisions.add(decision);
-      sizeCheck.checkLoaded(decision.holder);
-    }
-    links.resolve(decisions, hint, exchange.relayData());
-    return decisions;
-  }
-
-  /** Finds the lease's holder. The hint usually points to it, which saves a read. */
-  private void findHolder(LeaseDecision decision, @Nullable Duid client, OptionalInt link) {
-    LeaseKey key = decision.update.key();
-    if (client != null && link.isPresent()) {
-      BindingRecord likely = overlay.binding(new BindingKey(link.getAsInt(), client));
-      LeaseRecord existing = likely.leases().get(key);
-      if (existing != null) {
-        decision.holder = likely;
-        decision.existing = existing;
-        return;
-      }
-    }
-    LeaseOwnerRow row = overlay.lease(key);
-    if (row == null) {
-      return;
-    }
-    decision.tombstone = row.tombstone();
-    BindingKey owner = row.owner();
-    if (owner != null) {
-      decision.holder = overlay.binding(owner);
-      decision.existing = decision.holder.indexedLease(key);
-    }
-  }
-
-  private static void resolveConflicts(
-      DecodedExchange exchange, List<LeaseDecision> decisions, ConflictResolver resolver) {
-    for (LeaseDecision decision : decisions) {
-      decision.applies =
-          switch (decision.update.operation()) {
-            case PUT -> shouldApplyPut(decision, exchange.client(), resolver);
-            case END -> shouldApplyEnd(decision, exchange.client(), resolver);
-            case SEEN ->
-                belongsTo(exchange.client(), decision.holder)
-                    && resolver.attributesBeat(clttOf(decision.holder));
-            case UNRECOGNIZED -> false;
-          };
-    }
-  }
-
-  private static boolean shouldApplyPut(
-      LeaseDecision decision, @Nullable Duid client, ConflictResolver resolver) {
-    if (client == null) {
-      return false;
-    }
-    if (decision.existing != null) {
-      return resolver.putBeats(decision.existing);
-    }
-    return decision.tombstone == null || resolver.putBeats(decision.tombstone, client);
-  }
-
-  private static boolean shouldApplyEnd(
-      LeaseDecision decision, @Nullable Duid client, ConflictResolver resolver) {
-    if (decision.existing != null && decision.holder != null) {
-      return resolver.endBeats(
-          decision.existing, client, decision.holder.client(), decision.update.isDecline());
-    }
-    return decision.tombstone == null ? !resolver.copy() : resolver.endBeats(decision.tombstone);
-  }
-
-  private void chooseBindings(
-      DecodedExchange exchange, List<LeaseDecision> decisions, ExchangeSizeCheck sizeCheck)
-      throws RejectedItemException {
-    BindingChooser chooser = new BindingChooser(overlay);
-    Duid client = exchange.client();
-    for (LeaseDecision decision : decisions) {
-      if (client != null && decision.applies && decision.update.operation() == Operation.PUT) {
-        if (rules.storesLinePerLease()) {
-          chooser.choose(decision, exchange, client);
-          sizeCheck.checkLoaded(decision.target);
-        } else {
-          decision.target = Level5BindingRule.choose(overlay, decision.link, client);
-        }
-      }
-    }
-  }
-
-  private static long clttOf(@Nullable BindingRecord binding) {
-    return binding == null ? Long.MAX_VALUE : binding.cltt();
-  }
-
   private static boolean belongsTo(@Nullable Duid client, @Nullable BindingRecord binding) {
     return binding != null && binding.client().equals(client);
   }
@@ -296,18 +188,20 @@ public final class ExchangeApplier {
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
-      if (!decision.applies) {
+      if (!decision.applies()) {
         stale.addStaleLeases(i);
         if (rules.followsServerOrder()) {
-          stale.setNewerCltt(Math.max(stale.getNewerCltt(), resolver.newerCltt(decision)));
+          stale.setNewerCltt(
+              Math.max(stale.getNewerCltt(), resolver.newerCltt(decision.candidate())));
         }
         periods.recordStale(decision, origin.source());
-        if (!(rules.sweepsDespiteExpiredCopy() && resolver.isExpiredOlderCopy(decision))) {
+        if (!(rules.sweepsDespiteExpiredCopy()
+            && resolver.isExpiredOlderCopy(decision.candidate()))) {
           markHolder(decision, exchange.client(), origin);
         }
         continue;
       }
-      switch (decision.update.operation()) {
+      switch (decision.update().operation()) {
         case PUT ->
             clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
         case END -> {
@@ -324,7 +218,7 @@ public final class ExchangeApplier {
       }
     }
     for (LeaseDecision decision : decisions) {
-      if (decision.applies) {
+      if (decision.applies()) {
         endReplaced(exchange, decision, origin, periods);
       }
     }
@@ -349,8 +243,8 @@ public final class ExchangeApplier {
       }
     }
     for (LeaseDecision decision : decisions) {
-      clearIfEmpty(decision.holder);
-      decision.replaced.forEach(replaced -> clearIfEmpty(replaced.holder()));
+      clearIfEmpty(decision.holder());
+      decision.otherLengths().forEach(replaced -> clearIfEmpty(replaced.holder()));
     }
     for (BindingRecord binding : clientBindings) {
       new BindingChooser(overlay).restorePrimary(binding, now);
@@ -370,17 +264,17 @@ public final class ExchangeApplier {
     return decisions.stream()
         .anyMatch(
             decision ->
-                decision.applies
-                    && decision.update.operation() == Operation.SEEN
-                    && binding.equals(decision.holder));
+                decision.applies()
+                    && decision.update().operation() == Operation.SEEN
+                    && binding.equals(decision.holder()));
   }
 
   private static void addClientBinding(
       Set<BindingRecord> clientBindings, DecodedExchange exchange, LeaseDecision decision) {
-    if (decision.holder != null
-        && belongsTo(exchange.client(), decision.holder)
-        && decision.update.involvesClient()) {
-      clientBindings.add(decision.holder);
+    if (decision.holder() != null
+        && belongsTo(exchange.client(), decision.holder())
+        && decision.update().involvesClient()) {
+      clientBindings.add(decision.holder());
     }
   }
 
@@ -391,15 +285,15 @@ public final class ExchangeApplier {
       LinkHint hint,
       LeasePeriodTracker periods,
       AttributeUpdater attributes) {
-    DecodedLease lease = decision.update;
-    BindingRecord target = Objects.requireNonNull(decision.target);
+    DecodedLease lease = decision.update();
+    BindingRecord target = Objects.requireNonNull(decision.target());
     LinkHint mergedHint = hint;
     List<HoldingSource> holders = List.of(new HoldingSource(origin.source(), origin.generation()));
-    BindingRecord holder = decision.holder;
-    if (decision.existing != null && holder != null) {
-      mergedHint = links.chooseHint(decision.existing.hint(), hint);
+    BindingRecord holder = decision.holder();
+    if (decision.existing() != null && holder != null) {
+      mergedHint = links.chooseHint(decision.existing().hint(), hint);
       if (holder.client().equals(target.client())) {
-        holders = withHolder(decision.existing.holders(), origin);
+        holders = withHolder(decision.existing().holders(), origin);
       }
     }
     boolean isNew = !target.leases().containsKey(lease.key());
@@ -412,7 +306,7 @@ public final class ExchangeApplier {
     LeaseRecord granted =
         LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
             .withLineAssumed(isLineAssumed(exchange, decision, target));
-    if (!isNew && isRepeated(decision.existing, granted)) {
+    if (!isNew && isRepeated(decision.existing(), granted)) {
       markHolder(decision, exchange.client(), origin);
       return target;
     }
@@ -426,8 +320,9 @@ public final class ExchangeApplier {
       marker.mark(origin, lease.key()); // saves the sweep from reading the binding
     }
     target.setLastChange(now);
-    attributes.setFirstLine(target, decision.line);
-    if (decision.createsBinding || (decision.overrules && target.leases().size() == 1)) {
+    attributes.setFirstLine(target, decision.line());
+    if (decision.createsBinding()
+        || (decision.verdict().overrules() && target.leases().size() == 1)) {
       attributes.update(target);
     }
     if (exchange.relayed() && hint.linkAddress() != null && mergedHint.equals(hint)) {
@@ -445,7 +340,7 @@ public final class ExchangeApplier {
     if (!rules.storesLinePerLease() || exchange.relayed()) {
       return false;
     }
-    LeaseRecord before = target.leases().get(decision.update.key());
+    LeaseRecord before = target.leases().get(decision.update().key());
     // Kea drops a lease's relay data only when it ends, so the client may have moved since.
     return before == null
         || before.isLineAssumed()
@@ -455,7 +350,7 @@ public final class ExchangeApplier {
 
   private void endReplaced(
       DecodedExchange exchange, LeaseDecision put, ItemOrigin origin, LeasePeriodTracker periods) {
-    for (LeaseDecision.Replaced replaced : put.replaced) {
+    for (LeaseCandidate.OtherLength replaced : put.otherLengths()) {
       BindingRecord holder = replaced.holder();
       LeaseKey key = replaced.lease().key();
       // The same exchange may have ended or renewed it.
@@ -481,16 +376,16 @@ public final class ExchangeApplier {
       LeaseDecision decision,
       ItemOrigin origin,
       LeasePeriodTracker periods) {
-    LeaseKey key = decision.update.key();
+    LeaseKey key = decision.update().key();
     Duid client = exchange.client();
     FormerBinding former =
-        decision.tombstone == null ? FormerBinding.NONE : decision.tombstone.former();
-    if (decision.holder != null && decision.existing != null) {
-      periods.end(decision.holder, decision.existing, decision);
-      client = decision.holder.client();
-      former = FormerBinding.of(decision.holder, rules);
-      overlay.remove(decision.holder, key);
-      decision.holder.setLastChange(now);
+        decision.tombstone() == null ? FormerBinding.NONE : decision.tombstone().former();
+    if (decision.holder() != null && decision.existing() != null) {
+      periods.end(decision.holder(), decision.existing(), decision);
+      client = decision.holder().client();
+      former = FormerBinding.of(decision.holder(), rules);
+      overlay.remove(decision.holder(), key);
+      decision.holder().setLastChange(now);
     }
     overlay.putTombstone(
         key,
@@ -506,21 +401,21 @@ public final class ExchangeApplier {
 
   /** Records the source as a holder of the lease, even if its update is stale. */
   private void markHolder(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
-    if (decision.existing == null
-        || decision.holder == null
-        || !belongsTo(client, decision.holder)
-        || decision.update.operation() == Operation.END) {
+    if (decision.existing() == null
+        || decision.holder() == null
+        || !belongsTo(client, decision.holder())
+        || decision.update().operation() == Operation.END) {
       return;
     }
-    List<HoldingSource> holders = withHolder(decision.existing.holders(), origin);
-    if (rules.storesMarks() && decision.existing.isLive(now)) {
-      marker.mark(origin, decision.existing.key());
-      if (holders.size() == decision.existing.holders().size()) {
+    List<HoldingSource> holders = withHolder(decision.existing().holders(), origin);
+    if (rules.storesMarks() && decision.existing().isLive(now)) {
+      marker.mark(origin, decision.existing().key());
+      if (holders.size() == decision.existing().holders().size()) {
         return; // only the generation would change, and the mark has that
       }
     }
-    if (!holders.equals(decision.existing.holders())) {
-      overlay.put(decision.holder, decision.existing.withHolders(holders), false);
+    if (!holders.equals(decision.existing().holders())) {
+      overlay.put(decision.holder(), decision.existing().withHolders(holders), false);
     }
   }
 

@@ -68,22 +68,24 @@ final class ExchangeSizeCheck {
   }
 
   /**
-   * Checks the planned changes before they are made, and flags each put that creates a binding.
-   * Ending a lease is never rejected for size, unless the exchange touches too many bindings.
+   * Checks the planned changes before they are made. Ending a lease is never rejected for size,
+   * unless the exchange touches too many bindings.
    */
   void check(DecodedExchange exchange, List<LeaseDecision> decisions) throws RejectedItemException {
     Map<BindingRecord, Growth> touched = new LinkedHashMap<>();
     for (LeaseDecision decision : decisions) {
-      if (decision.holder != null) {
-        Growth growth = touched.computeIfAbsent(decision.holder, key -> new Growth());
-        boolean isMarked = !decision.applies && decision.holder.client().equals(exchange.client());
-        if (decision.existing != null && isMarked && decision.update.operation() != Operation.END) {
-          growth.bytes += LeaseRecord.HOLDER_BYTES * newHolders(decision.existing);
+      if (decision.holder() != null) {
+        Growth growth = touched.computeIfAbsent(decision.holder(), key -> new Growth());
+        boolean isMarked =
+            !decision.applies() && decision.holder().client().equals(exchange.client());
+        if (decision.existing() != null
+            && isMarked
+            && decision.update().operation() != Operation.END) {
+          growth.bytes += LeaseRecord.HOLDER_BYTES * newHolders(decision.existing());
         }
       }
-      BindingRecord target = decision.target;
+      BindingRecord target = decision.target();
       if (target != null) {
-        decision.createsBinding = target.leases().isEmpty();
         addGrowth(decision, exchange, target, touched.computeIfAbsent(target, key -> new Growth()));
       }
     }
@@ -103,12 +105,12 @@ final class ExchangeSizeCheck {
 
   private void addGrowth(
       LeaseDecision decision, DecodedExchange exchange, BindingRecord target, Growth growth) {
-    DecodedLease lease = decision.update;
+    DecodedLease lease = decision.update();
     LeaseRecord existing = target.leases().get(lease.key());
     int holders =
-        decision.existing == null
+        decision.existing() == null
             ? 1
-            : decision.existing.holders().size() + newHolders(decision.existing);
+            : decision.existing().holders().size() + newHolders(decision.existing());
     long bytes =
         LeaseRecord.maxEncodedSize(lease.options(), lease.hostname(), exchange.linkName(), holders);
     growth.isPut = true;

@@ -1,6 +1,5 @@
 package bindery.store.apply.lease;
 
-import bindery.log.v1.Lease.Operation;
 import bindery.store.history.ClientLine;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
@@ -11,64 +10,105 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the working state for one lease of an exchange: the update, the stored lease or tombstone,
- * the target link, and whether the update applies.
+ * Describes what an exchange does to one lease: the verdict, the link and the binding. It is made
+ * before any change, and never revised.
  */
 public final class LeaseDecision {
-  public final DecodedLease update;
-  public @Nullable BindingRecord holder;
-  public @Nullable LeaseRecord existing;
-  @Nullable Tombstone tombstone;
-  public int link;
+  private final LeaseCandidate candidate;
+  private final Verdict verdict;
+  private final int link;
+  private final Placement placement;
 
-  /** The binding that a put goes to; null for other updates, and for a put that does not apply. */
-  @Nullable BindingRecord target;
+  /**
+   * Describes where a put goes.
+   *
+   * @param line the line that the put has or assumes; unknown below level 6
+   */
+  record Placement(@Nullable BindingRecord target, ClientLine line, boolean createsBinding) {
+    static final Placement NONE = new Placement(null, ClientLine.UNKNOWN, false);
 
-  /** The line that a put has or assumes. Set from level 6 on. */
-  ClientLine line = ClientLine.UNKNOWN;
+    static Placement in(BindingRecord target, ClientLine line) {
+      return new Placement(target, line, target.leases().isEmpty());
+    }
+  }
 
-  /** The stored prefixes of other lengths that a put ends. */
-  List<Replaced> replaced = List.of();
+  LeaseDecision(LeaseCandidate candidate, Verdict verdict, int link, Placement placement) {
+    this.candidate = candidate;
+    this.verdict = verdict;
+    this.link = link;
+    this.placement = placement;
+  }
 
-  public boolean applies;
+  LeaseCandidate candidate() {
+    return candidate;
+  }
 
-  /** True if the update applies only because it is the server's current state. */
-  boolean overrules;
+  public DecodedLease update() {
+    return candidate.update();
+  }
 
-  /** True if the stored version decides whether the update applies; see {@link CorrectionRule}. */
-  boolean isCorrection;
+  public @Nullable BindingRecord holder() {
+    return candidate.holder();
+  }
 
-  boolean createsBinding;
+  /** Returns the lease as it was stored before the exchange. */
+  public @Nullable LeaseRecord existing() {
+    return candidate.existing();
+  }
 
-  LeaseDecision(DecodedLease update) {
-    this.update = update;
+  @Nullable Tombstone tombstone() {
+    return candidate.tombstone();
+  }
+
+  List<LeaseCandidate.OtherLength> otherLengths() {
+    return candidate.otherLengths();
+  }
+
+  Verdict verdict() {
+    return verdict;
+  }
+
+  public boolean applies() {
+    return verdict.applies();
+  }
+
+  public int link() {
+    return link;
+  }
+
+  /** Returns the binding of a put that applies; otherwise null. */
+  @Nullable BindingRecord target() {
+    return placement.target();
+  }
+
+  ClientLine line() {
+    return placement.line();
+  }
+
+  boolean createsBinding() {
+    return placement.createsBinding();
   }
 
   /**
-   * Returns the CLT that ranks the stored result. An update that overrules ranks above what it
+   * Returns the CLT that ranks the stored result. A server's current state ranks above what it
    * replaces, so that a replay of the server's journal does not bring that back. A copy comes from
    * no journal.
    */
   long rank(DecodedExchange exchange) {
-    if (isCorrection && existing != null && update.operation() == Operation.END) {
-      return Math.max(exchange.cltt(), existing.cltt()); // a copy of the ended lease must lose
-    }
-    if (!overrules || exchange.copy() || isCorrection) {
-      return exchange.cltt();
-    }
     long rank = exchange.cltt();
-    for (Replaced other : replaced) {
+    LeaseRecord existing = existing();
+    if (verdict == Verdict.CORRECTION && existing != null && !candidate.isPut()) {
+      return Math.max(rank, existing.cltt()); // a copy of the ended lease must lose
+    }
+    if (verdict != Verdict.CURRENT_STATE || exchange.copy()) {
+      return rank;
+    }
+    for (LeaseCandidate.OtherLength other : otherLengths()) {
       rank = Math.max(rank, other.lease().cltt() + 1);
     }
+    Tombstone tombstone = tombstone();
     return Math.max(
         rank,
         existing != null ? existing.cltt() + 1 : tombstone != null ? tombstone.cltt() + 1 : 0);
   }
-
-  /** Returns the stored leases that a put would replace. */
-  List<LeaseRecord> rivals() {
-    return existing != null ? List.of(existing) : replaced.stream().map(Replaced::lease).toList();
-  }
-
-  record Replaced(BindingRecord holder, LeaseRecord lease) {}
 }

@@ -56,15 +56,15 @@ final class LeasePeriodTracker {
 
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
-    LeaseRecord existing = decision.existing;
-    BindingRecord holder = decision.holder;
-    if (decision.overrules) {
+    LeaseRecord existing = decision.existing();
+    BindingRecord holder = decision.holder();
+    if (decision.verdict().overrules()) {
       return putBackdated(decision, target, lease);
     }
     if (existing == null || holder == null) {
       return start(lease, effectiveTime);
     }
-    if (!isSameLocation(holder, target, decision.line) || expiry(existing) < effectiveTime) {
+    if (!isSameLocation(holder, target, decision.line()) || expiry(existing) < effectiveTime) {
       Reason reason = reasonForLeaving(holder, target);
       history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
       return start(lease, effectiveTime);
@@ -92,11 +92,11 @@ final class LeasePeriodTracker {
 
   /** The CLT does not say when the server made this change, so the time before now is uncertain. */
   private LeaseRecord putBackdated(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
-    LeaseRecord existing = decision.existing;
-    BindingRecord holder = decision.holder;
-    long unchangedUntil = decision.tombstone == null ? now : decision.tombstone.end();
+    LeaseRecord existing = decision.existing();
+    BindingRecord holder = decision.holder();
+    long unchangedUntil = decision.tombstone() == null ? now : decision.tombstone().end();
     if (existing != null && holder != null) {
-      boolean isInPlace = isSameLocation(holder, target, decision.line);
+      boolean isInPlace = isSameLocation(holder, target, decision.line());
       if (isInPlace && expiry(existing) > now && expiry(lease) > now) {
         if (changesDetails(holder, existing, target, lease)) {
           history.endPeriod(holder, existing, now, existing.cltt(), Reason.UPDATED);
@@ -172,7 +172,7 @@ final class LeasePeriodTracker {
   /** Ends the period of a prefix that the client's prefix of another length replaces. */
   void replace(BindingRecord holder, LeaseRecord existing, Duid client, LeaseDecision put) {
     Reason reason = holder.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
-    if (put.overrules) {
+    if (put.verdict().overrules()) {
       endBackdated(holder, existing, reason);
     } else {
       history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
@@ -185,7 +185,7 @@ final class LeasePeriodTracker {
   }
 
   void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
-    DecodedLease end = decision.update;
+    DecodedLease end = decision.update();
     Reason reason =
         switch (end.reason()) {
           case RELEASED -> Reason.RELEASED;
@@ -200,7 +200,7 @@ final class LeasePeriodTracker {
     }
     if (!overlay.rules().provesHistory()) {
       history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
-    } else if (decision.overrules && end.endedAt() == 0) {
+    } else if (decision.verdict().overrules() && end.endedAt() == 0) {
       endBackdated(holder, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // A feeder has resent the end of an earlier period, so that time says nothing about this one.
@@ -224,25 +224,25 @@ final class LeasePeriodTracker {
    * update, which a lookup finds out.
    */
   void recordStale(LeaseDecision decision, int source) {
-    DecodedLease update = decision.update;
+    DecodedLease update = decision.update();
     if (update.operation() == Operation.PUT && overlay.rules().recordsContradictions()) {
       recordContradiction(decision, source);
     }
     if (!feeder.isLive()
         || exchange.copy()
-        || decision.isCorrection
+        || decision.verdict().isCorrection()
         || update.operation() == Operation.SEEN) {
       return;
     }
-    LeaseRecord existing = decision.existing;
+    LeaseRecord existing = decision.existing();
     boolean isEnd = update.operation() == Operation.END;
     long since = isEnd && update.endedAt() != 0 ? toClusterTime(update.endedAt()) : effectiveTime;
     long until = since;
-    if (existing != null && decision.holder != null) {
-      boolean isHolder = decision.holder.client().equals(exchange.client());
+    if (existing != null && decision.holder() != null) {
+      boolean isHolder = decision.holder().client().equals(exchange.client());
       until = isEnd && isHolder ? toClusterTime(existing.cltt()) : existing.since();
-    } else if (!isEnd && decision.tombstone != null) {
-      until = decision.tombstone.end();
+    } else if (!isEnd && decision.tombstone() != null) {
+      until = decision.tombstone().end();
     }
     if (since < until - 1 && !(isEnd && update.reason() == EndReason.EXPIRED)) {
       history.addLate(update.key(), exchange.client(), isEnd, effectiveTime, since, until);
@@ -251,14 +251,14 @@ final class LeasePeriodTracker {
 
   /** Records the time in which a losing grant overlaps the lease of another source's client. */
   private void recordContradiction(LeaseDecision lost, int source) {
-    LeaseRecord existing = lost.existing;
+    LeaseRecord existing = lost.existing();
     if (existing == null
-        || lost.holder == null
+        || lost.holder() == null
         || existing.isHeldBy(source)
-        || lost.holder.client().equals(exchange.client())) {
+        || lost.holder().client().equals(exchange.client())) {
       return;
     }
-    DecodedLease grant = lost.update;
+    DecodedLease grant = lost.update();
     long since = Math.max(effectiveTime, existing.since());
     long until = Math.min(now, DhcpTime.end(toClusterTime(grant.granted()), grant.valid()));
     if (since < until) {

@@ -257,50 +257,55 @@ public final class LinkResolver {
   }
 
   /**
-   * Sets the link of each lease from its exchange's hint and relay data, which may be empty. The
-   * stored state of the leases must have been looked up.
+   * Returns the link of each lease, from its exchange's hint and relay data, which may be empty.
    */
-  public void resolve(List<LeaseDecision> decisions, LinkHint hint, Bytes relayData) {
+  int[] resolve(List<LeaseCandidate> candidates, LinkHint hint, Bytes relayData) {
     OptionalInt hinted = isSubnetFirst ? byHint(hint) : OptionalInt.empty();
+    int[] links = new int[candidates.size()];
     int siblingLink = NO_LINK;
-    for (LeaseDecision decision : decisions) {
-      decision.link =
+    for (int i = 0; i < links.length; i++) {
+      LeaseCandidate candidate = candidates.get(i);
+      links[i] =
           isSubnetFirst
-              ? hinted.orElseGet(() -> currentOrByPrefix(decision))
+              ? hinted.orElseGet(() -> currentOrByPrefix(candidate))
               : byHintOrPrefix(
-                      decision.update.key(),
-                      effectiveHint(decision, hint),
-                      lastRelayData(decision, relayData))
+                      candidate.update().key(),
+                      effectiveHint(candidate, hint),
+                      lastRelayData(candidate, relayData))
                   .orElse(NO_LINK);
-      if (siblingLink == NO_LINK && decision.update.key().kind() == LeaseKey.Kind.ADDRESS) {
-        siblingLink = decision.link;
+      if (siblingLink == NO_LINK && candidate.update().key().kind() == LeaseKey.Kind.ADDRESS) {
+        siblingLink = links[i];
       }
     }
-    for (LeaseDecision decision : decisions) {
-      if (decision.link == NO_LINK) {
-        decision.link = siblingLink;
+    for (int i = 0; i < links.length; i++) {
+      LeaseCandidate candidate = candidates.get(i);
+      if (links[i] == NO_LINK) {
+        links[i] = siblingLink;
       }
-      if (decision.link == NO_LINK && !isSubnetFirst) {
-        decision.link = bySubnet(effectiveHint(decision, hint)).orElse(currentLink(decision));
+      if (links[i] == NO_LINK && !isSubnetFirst) {
+        links[i] = bySubnet(effectiveHint(candidate, hint)).orElse(currentLink(candidate));
       }
     }
+    return links;
   }
 
-  private LinkHint effectiveHint(LeaseDecision decision, LinkHint hint) {
-    return decision.existing == null ? hint : chooseHint(decision.existing.hint(), hint);
+  private LinkHint effectiveHint(LeaseCandidate candidate, LinkHint hint) {
+    return candidate.existing() == null ? hint : chooseHint(candidate.existing().hint(), hint);
   }
 
-  private static Bytes lastRelayData(LeaseDecision decision, Bytes relayData) {
-    return relayData.isEmpty() && decision.holder != null ? decision.holder.relayData() : relayData;
+  private static Bytes lastRelayData(LeaseCandidate candidate, Bytes relayData) {
+    return relayData.isEmpty() && candidate.holder() != null
+        ? candidate.holder().relayData()
+        : relayData;
   }
 
-  private static int currentLink(LeaseDecision decision) {
-    return decision.holder == null ? NO_LINK : decision.holder.link();
+  private static int currentLink(LeaseCandidate candidate) {
+    return candidate.holder() == null ? NO_LINK : candidate.holder().link();
   }
 
-  private int currentOrByPrefix(LeaseDecision decision) {
-    int current = currentLink(decision);
-    return current == NO_LINK ? byPrefixOrPool(decision.update.key()).orElse(NO_LINK) : current;
+  private int currentOrByPrefix(LeaseCandidate candidate) {
+    int current = currentLink(candidate);
+    return current == NO_LINK ? byPrefixOrPool(candidate.update().key()).orElse(NO_LINK) : current;
   }
 
   /** Resolves the link of a stored lease again; empty if nothing but its current link matches. */

@@ -1,6 +1,5 @@
 package bindery.store.apply.lease;
 
-import bindery.log.v1.Lease;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
@@ -11,7 +10,6 @@ import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Finds the prefixes that a put replaces at a server with one lease for each address: those of the
@@ -22,35 +20,11 @@ import java.util.function.Consumer;
 final class ReplacedPrefixFinder {
   private ReplacedPrefixFinder() {}
 
-  /** Sets what each put replaces, or makes the put stale if the other prefix is newer. */
-  static void find(
-      List<LeaseDecision> decisions,
-      Overlay overlay,
-      ConflictResolver resolver,
-      ExchangeSizeCheck sizeCheck,
-      Consumer<LeaseDecision> onStale)
-      throws RejectedItemException {
-    for (LeaseDecision decision : decisions) {
-      if (decision.applies
-          && decision.existing == null
-          && decision.update.operation() == Lease.Operation.PUT
-          && decision.update.key().kind() == LeaseKey.Kind.PREFIX) {
-        List<LeaseDecision.Replaced> others =
-            otherLengths(decision.update.key(), resolver.origin().source(), overlay, sizeCheck);
-        decision.applies = others.stream().allMatch(other -> resolver.putReplaces(other.lease()));
-        decision.replaced = others;
-        if (!decision.applies) {
-          onStale.accept(decision);
-        }
-      }
-    }
-  }
-
   /** Returns the source's stored prefixes that have this address and another length. */
-  static List<LeaseDecision.Replaced> otherLengths(
+  static List<LeaseCandidate.OtherLength> otherLengths(
       LeaseKey put, int source, Overlay overlay, ExchangeSizeCheck sizeCheck)
       throws RejectedItemException {
-    List<LeaseDecision.Replaced> found = new ArrayList<>(0);
+    List<LeaseCandidate.OtherLength> found = new ArrayList<>(0);
     Ipv6Address address = put.prefix().address();
     for (int length : overlay.prefixLengths()) {
       if (length == put.prefix().length() || !address.masked(length).equals(address)) {
@@ -64,7 +38,7 @@ final class ReplacedPrefixFinder {
         sizeCheck.checkLoaded(holder);
         LeaseRecord lease = holder.leases().get(key);
         if (lease != null && lease.isHeldBy(source)) {
-          found.add(new LeaseDecision.Replaced(holder, lease));
+          found.add(new LeaseCandidate.OtherLength(holder, lease));
         }
       }
     }

@@ -1,0 +1,192 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Conflict;
+import bindery.log.v1.ItemResult;
+import bindery.log.v1.Lease.Operation;
+import bindery.model.DhcpTime;
+import bindery.model.LeaseKey;
+import bindery.store.model.ItemOrigin;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the stored leases that one exchange puts in doubt, so that the feeder can ask its server
+ * and send a correction.
+ *
+ * <p>A feeder cannot ask another source's server, so that source's leases and ends are not
+ * reported. {@link CurrentStateRule} counts them.
+ */
+final class ConflictReporter {
+  // Kea's release keeps the CLT. One that arrives this soon may have been overtaken by a new grant.
+  private static final long REORDER_SECONDS = 30;
+  private static final long CLOCK_ERROR_SECONDS = 5;
+
+  // These bound the work for a client with thousands of leases. A resync still compares each one.
+  private static final int PREDECESSORS_MAX = 8;
+  private static final int SUCCESSORS_MAX = 4;
+  private static final int GRANTS_MAX = 16;
+
+  private final Overlay overlay;
+  private final DecodedExchange exchange;
+  private final SiblingLeaseFinder siblings;
+  private final ItemOrigin origin;
+  private final long now;
+  private final List<LeaseDecision> decisions;
+  private final List<LeaseDecision> doubted = new ArrayList<>();
+
+  /** Compares the updates with the stored leases, so create it before any change. */
+  ConflictReporter(
+      Overlay overlay,
+      LeaseArbiter arbiter,
+      SiblingLeaseFinder siblings,
+      List<LeaseDecision> decisions) {
+    this.overlay = overlay;
+    this.siblings = siblings;
+    this.decisions = decisions;
+    exchange = arbiter.exchange();
+    origin = arbiter.order().origin();
+    now = arbiter.order().now();
+    for (LeaseDecision decision : decisions) {
+      if (isInDoubt(decision) && arbiter.isCorrectable(decision.candidate())) {
+        doubted.add(decision);
+      }
+    }
+  }
+
+  private boolean isInDoubt(LeaseDecision decision) {
+    return switch (decision.verdict()) {
+      case CORRECTION, NEWEST_CORRECTION -> false;
+      case NEWEST, CURRENT_STATE -> mayBeOutOfOrder(decision);
+      case REFUSED_CORRECTION, EARLY_EXPIRY, STALE -> true;
+    };
+  }
+
+  /** Returns true if the update wins although the stored state may be the later one. */
+  private boolean mayBeOutOfOrder(LeaseDecision decision) {
+    long storedCltt = storedCltt(decision.existing(), decision.tombstone());
+    long age = now + origin.state().clockAhead() - exchange.cltt();
+    if (exchange.copy()) {
+      // The clock was set back, so a renewal since the copy was read has an older CLT.
+      return storedCltt > 0 && age < -CLOCK_ERROR_SECONDS;
+    }
+    return exchange.cltt() < storedCltt
+        || (exchange.cltt() == storedCltt
+            && (decision.update().operation() == Operation.PUT || age <= REORDER_SECONDS));
+  }
+
+  private static long storedCltt(@Nullable LeaseRecord lease, @Nullable Tombstone tombstone) {
+    return lease != null ? lease.cltt() : tombstone != null ? tombstone.cltt() : 0;
+  }
+
+  /**
+   * Adds the conflicts to the result of the applied exchange. A lease against which a put has lost
+   * is marked, so that no sweep removes it while the feeder asks its server.
+   */
+  ItemResult.@Nullable Builder addConflicts(
+      ItemResult.@Nullable Builder result, ExchangeApplier.Marker marker) {
+    Map<LeaseKey, Conflict> conflicts = new LinkedHashMap<>();
+    for (LeaseDecision decision : doubted) {
+      if (!decision.applies() && decision.update().operation() == Operation.PUT) {
+        decision.candidate().rivals().stream()
+            .filter(lease -> lease.isLive(now) && ownerOf(lease.key()) != null)
+            .forEach(lease -> marker.mark(origin, lease.key()));
+      }
+      List<LeaseRecord> successors =
+          conflicts.size() < GRANTS_MAX ? siblings.othersOf(decision) : List.of();
+      conflicts.put(
+          decision.update().key(),
+          conflict(
+              decision.update().key(),
+              decision.applies() ? List.of() : decision.otherLengths(),
+              successors));
+    }
+    for (LeaseDecision decision : decisions.subList(0, Math.min(GRANTS_MAX, decisions.size()))) {
+      // A correction that only confirms a lease must not raise its conflict again.
+      if (decision.update().operation() == Operation.PUT
+          && (decision.applies() || decision.update().expectedVersion().orElse(0) == 0)) {
+        addPredecessors(decision, conflicts);
+      }
+    }
+    if (conflicts.isEmpty()) {
+      return result;
+    }
+    return (result == null
+            ? ItemResult.newBuilder().setOutcome(ItemResult.Outcome.ACCEPTED)
+            : result)
+        .addAllConflicts(conflicts.values());
+  }
+
+  private @Nullable BindingKey ownerOf(LeaseKey lease) {
+    LeaseOwnerRow row = overlay.lease(lease);
+    return row == null ? null : row.owner();
+  }
+
+  private void addPredecessors(LeaseDecision put, Map<LeaseKey, Conflict> conflicts) {
+    BindingRecord binding = put.applies() ? put.target() : put.holder();
+    if (binding == null
+        || !binding.client().equals(exchange.client())
+        || binding.key().isRegistered()) {
+      return;
+    }
+    BindingKey own = binding.key();
+    LeaseKey key = put.update().key();
+    // Finding all lines needs an index scan. A live grant and the usual copy search only the
+    // bindings that they read anyway.
+    boolean searchesAllLines =
+        put.verdict().isCorrection()
+            || (exchange.copy()
+                && (!own.isPrimary() || (put.applies() && !binding.equals(put.holder()))));
+    List<BindingKey> usual = own.isPrimary() ? List.of(own) : List.of(own, own.primary());
+    List<LeaseRecord> leases =
+        siblings.newestFirst(
+            searchesAllLines ? siblings.allLines(own.primary()) : usual,
+            key.kind(),
+            put.update().iaid());
+    for (int i = 1; i < leases.size(); i++) {
+      LeaseRecord older = leases.get(i);
+      if (older.cltt() < leases.get(0).cltt()
+          && (conflicts.size() < PREDECESSORS_MAX || older.key().equals(key))) {
+        conflicts.putIfAbsent(older.key(), conflict(older.key(), List.of(), leases.subList(0, i)));
+      }
+    }
+  }
+
+  private Conflict conflict(
+      LeaseKey key, List<LeaseCandidate.OtherLength> otherLengths, List<LeaseRecord> successors) {
+    LeaseOwnerRow row = overlay.lease(key);
+    BindingKey owner = ownerOf(key);
+    Tombstone tombstone = row == null ? null : row.tombstone();
+    List<LeaseRecord> stored =
+        owner == null
+            ? otherLengths.stream().map(LeaseCandidate.OtherLength::lease).toList()
+            : List.of(overlay.binding(owner).indexedLease(key));
+    long cltt = storedCltt(stored.isEmpty() ? null : stored.get(0), tombstone);
+    return Conflict.newBuilder()
+        .setKind(key.kind().code())
+        .setAddress(addressOf(key))
+        .setPrefixLength(key.prefix().length())
+        .setVersion(LeaseVersion.of(stored, tombstone))
+        .setClient(
+            owner == null
+                ? ByteString.EMPTY
+                : ByteString.copyFrom(owner.client().octets().toArray()))
+        .setCltt(cltt == 0 ? 0 : DhcpTime.toUnixSeconds(cltt))
+        .addAllSuccessors(
+            successors.stream().limit(SUCCESSORS_MAX).map(lease -> addressOf(lease.key())).toList())
+        .build();
+  }
+
+  private static ByteString addressOf(LeaseKey key) {
+    return ByteString.copyFrom(key.prefix().address().toArray());
+  }
+}

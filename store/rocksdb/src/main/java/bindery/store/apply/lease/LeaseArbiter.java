@@ -1,0 +1,100 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease.Operation;
+import bindery.store.history.ClientLine;
+import bindery.store.model.LevelRules;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import bindery.store.row.LeaseRecord;
+import java.util.List;
+
+/**
+ * Decides whether each update of one exchange wins. {@link #verdict} has the rules in the order of
+ * "Which update wins" in {@code docs/feeding.md}. It changes nothing.
+ */
+record LeaseArbiter(
+    DecodedExchange exchange, LevelRules rules, ConflictResolver order, CurrentStateRule current) {
+  Verdict verdict(LeaseCandidate lease) {
+    if (isCorrection(lease)) {
+      if (!isCorrectable(lease) || !hasExpectedVersion(lease)) {
+        return Verdict.REFUSED_CORRECTION;
+      }
+      return lease.isPut() && isNewest(lease) ? Verdict.NEWEST_CORRECTION : Verdict.CORRECTION;
+    }
+    if (isEarlyExpiry(lease)) {
+      return Verdict.EARLY_EXPIRY;
+    }
+    if (isNewest(lease)) {
+      return Verdict.NEWEST;
+    }
+    return losesToSameLease(lease) || losesToOtherLength(lease)
+        ? Verdict.STALE
+        : Verdict.CURRENT_STATE;
+  }
+
+  /**
+   * A correction is a compare-and-set: it wins with any CLT, but only over the {@link LeaseVersion}
+   * that the feeder knew before it asked its server.
+   */
+  boolean isCorrection(LeaseCandidate lease) {
+    return rules.acceptsCorrections()
+        && lease.update().expectedVersion().isPresent()
+        && (lease.isPut()
+            || (lease.update().operation() == Operation.END && lease.existing() != null));
+  }
+
+  /** A feeder cannot ask another source's server, so it corrects only its own source's state. */
+  boolean isCorrectable(LeaseCandidate lease) {
+    return differs(lease) && current.isFromThisSource(lease);
+  }
+
+  boolean reportsConflicts() {
+    return exchange.reportsConflicts() && rules.acceptsCorrections();
+  }
+
+  private static boolean hasExpectedVersion(LeaseCandidate lease) {
+    return lease.update().expectedVersion().getAsLong()
+        == LeaseVersion.of(lease.rivals(), lease.tombstone());
+  }
+
+  private boolean isEarlyExpiry(LeaseCandidate lease) {
+    return rules.ignoresEarlyExpiry() && order.isEarlyExpiry(lease);
+  }
+
+  private boolean isNewest(LeaseCandidate lease) {
+    return order.beatsSameLease(lease, exchange.client()) && order.beatsOtherLengths(lease);
+  }
+
+  /**
+   * Returns true if the stored lease or tombstone is newer, and the current state does not overrule
+   * it.
+   */
+  boolean losesToSameLease(LeaseCandidate lease) {
+    return !order.beatsSameLease(lease, exchange.client())
+        && !isEarlyExpiry(lease)
+        && !current.overrules(lease.withOtherLengths(List.of()), exchange, rules);
+  }
+
+  boolean losesToOtherLength(LeaseCandidate lease) {
+    return !order.beatsOtherLengths(lease) && !current.overrules(lease, exchange, rules);
+  }
+
+  private boolean differs(LeaseCandidate lease) {
+    if (CurrentStateRule.differsUntil(lease, exchange) > order.slowerNow()) {
+      return true;
+    }
+    DecodedLease update = lease.update();
+    LeaseRecord stored = lease.existing();
+    BindingRecord holder = lease.holder();
+    return update.operation() == Operation.PUT
+        && stored != null
+        && holder != null
+        && stored.isLive(order.slowerNow())
+        && (stored.iaid() != update.iaid()
+            || !stored.hostname().equals(update.hostname())
+            || (exchange.relayed()
+                && !holder.hasRelaysOf(exchange)
+                && !ClientLine.of(holder).isSamePath(ClientLine.of(exchange))));
+  }
+}

@@ -1,0 +1,40 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease.Operation;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange.DecodedLease;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pairs one lease update with the stored state that it competes with.
+ *
+ * @param holder the binding that has {@code existing}; both are null if the lease is not stored
+ * @param otherLengths the source's prefixes with the same address, which a put of a new prefix
+ *     replaces
+ */
+record LeaseCandidate(
+    DecodedLease update,
+    @Nullable BindingRecord holder,
+    @Nullable LeaseRecord existing,
+    @Nullable Tombstone tombstone,
+    List<OtherLength> otherLengths) {
+  record OtherLength(BindingRecord holder, LeaseRecord lease) {}
+
+  LeaseCandidate withOtherLengths(List<OtherLength> found) {
+    return new LeaseCandidate(update, holder, existing, tombstone, found);
+  }
+
+  boolean isPut() {
+    return update.operation() == Operation.PUT;
+  }
+
+  /** Returns the stored leases that a put would replace. */
+  List<LeaseRecord> rivals() {
+    return existing != null
+        ? List.of(existing)
+        : otherLengths.stream().map(OtherLength::lease).toList();
+  }
+}
