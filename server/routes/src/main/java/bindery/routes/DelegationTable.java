@@ -5,6 +5,7 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.routes.kernel.Expiry;
+import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -44,7 +46,9 @@ final class DelegationTable {
   private final RoutePlan plan;
   private final RouteCalculator calculator;
   private final List<Duid> relayIds;
+  private final boolean routesAddresses;
   private final IntSupplier seconds;
+  private final PortChecks checks;
 
   // The latest claim on each prefix, which links to earlier ones.
   private final Map<Ipv6Prefix, Claim> claims = new HashMap<>();
@@ -67,9 +71,10 @@ final class DelegationTable {
       ClientLocation location,
       int round,
       boolean isFromCluster,
+      boolean isAddress,
       @Nullable Claim earlier) {
     Claim withEarlier(@Nullable Claim other) {
-      return new Claim(subject, holder, expiry, location, round, isFromCluster, other);
+      return new Claim(subject, holder, expiry, location, round, isFromCluster, isAddress, other);
     }
   }
 
@@ -79,13 +84,23 @@ final class DelegationTable {
   /** The last change of a prefix during a round; see {@link #isOutdated}. */
   private record Change(long holder, boolean isDecisive) {}
 
-  /** Creates an empty table for this host's relay-IDs, on the clock of the plan. */
+  /**
+   * Creates an empty table for this host's relay-IDs, on the clock of the plan.
+   *
+   * @param routesAddresses whether leased addresses count as prefixes of length 128
+   */
   DelegationTable(
-      RoutePlan plan, RouteCalculator calculator, List<Duid> relayIds, IntSupplier seconds) {
+      RoutePlan plan,
+      RouteCalculator calculator,
+      List<Duid> relayIds,
+      boolean routesAddresses,
+      IntSupplier seconds) {
     this.plan = plan;
     this.calculator = calculator;
     this.relayIds = relayIds;
+    this.routesAddresses = routesAddresses;
     this.seconds = seconds;
+    checks = new PortChecks(plan, seconds);
   }
 
   // FNV-1a. Duid.hashCode collides for MAC addresses that are close together.
@@ -97,9 +112,9 @@ final class DelegationTable {
     return hash;
   }
 
-  private static List<LeaseOption> prefixes(ClientData data) {
+  private List<LeaseOption> prefixes(ClientData data) {
     return data.leases().stream()
-        .filter(lease -> lease.key().kind() == LeaseKey.Kind.PREFIX)
+        .filter(lease -> routesAddresses || lease.key().kind() == LeaseKey.Kind.PREFIX)
         .toList();
   }
 
@@ -281,6 +296,7 @@ final class DelegationTable {
             location,
             round,
             isKnownToCluster,
+            lease.key().kind() == LeaseKey.Kind.ADDRESS,
             rest));
   }
 
@@ -324,6 +340,11 @@ final class DelegationTable {
 
   private void removeClaims(Ipv6Prefix prefix) {
     claims.remove(prefix);
+    clearStatus(prefix);
+  }
+
+  private void clearStatus(Ipv6Prefix prefix) {
+    checks.remove(prefix);
     skipped.remove(prefix);
     uncertain.remove(prefix);
   }
@@ -332,6 +353,18 @@ final class DelegationTable {
     int now = seconds.getAsInt();
     RouteCalculator.Result result =
         calculator.compute(prefix, claim.expiry(), claim.location(), now);
+    if (claim.isAddress() && !calculator.needsHostRoute(prefix.address(), result)) {
+      clearStatus(prefix);
+      plan.remove(prefix);
+      return;
+    }
+    if (result instanceof RouteCalculator.Undecided undecided) {
+      InterfaceChooser.Choice choice =
+          checks.choose(prefix, undecided.evidence(), claim.location().lastExchange());
+      result = calculator.decide(prefix, claim.expiry(), undecided.evidence().nextHop(), choice);
+    } else {
+      checks.remove(prefix);
+    }
     if (result instanceof RouteCalculator.Routed routed && routed.isUncertain()) {
       uncertain.add(prefix, "via " + routed.route().nextHop());
     } else {
@@ -365,6 +398,17 @@ final class DelegationTable {
     int now = seconds.getAsInt();
     removeAll((prefix, claim) -> claim.expiry() <= now).forEach(plan::remove);
     claims.forEach(this::updatePlan);
+  }
+
+  PortChecks checks() {
+    return checks;
+  }
+
+  /** Updates the routes from the answers to the last probes of {@link #checks}. */
+  void onProbed(Set<Neighbor> answered) {
+    for (Ipv6Prefix prefix : checks.record(answered)) {
+      updatePlan(prefix, Objects.requireNonNull(claims.get(prefix)));
+    }
   }
 
   Set<QuerySubject> takeInconsistent() {

@@ -1,12 +1,14 @@
 package bindery.routes;
 
 import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -37,6 +39,9 @@ final class DelegationTracker implements DelegationReceiver {
 
   @GuardedBy("this")
   private int heldBack;
+
+  @GuardedBy("this")
+  private boolean hasEndedRound;
 
   @GuardedBy("this")
   private long completedNanos;
@@ -84,6 +89,7 @@ final class DelegationTracker implements DelegationReceiver {
   @Override
   public synchronized boolean endRound(
       Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
+    hasEndedRound = true;
     return table.endRound(complete, byFallback, unanswered);
   }
 
@@ -153,6 +159,35 @@ final class DelegationTracker implements DelegationReceiver {
           reason);
     }
     unavailableReason = reason;
+  }
+
+  /** Returns the probes that are due. They start after the first round, to fill the first batch. */
+  synchronized Set<Neighbor> takeProbes(InterfaceSnapshot host, IntSupplier count) {
+    return hasEndedRound && table.checks().hasDueProbes()
+        ? table.checks().takeProbes(host, count.getAsInt())
+        : Set.of();
+  }
+
+  synchronized void onProbed(Set<Neighbor> answered) {
+    table.onProbed(answered);
+    onPlanChanged.run();
+  }
+
+  synchronized boolean areProbesSettled() {
+    return table.checks().isSettled();
+  }
+
+  /** Logs the prefixes that the probes have left without a route so far. */
+  synchronized void logProbeResults() {
+    logWarnings();
+    long pending = table.checks().pendingCount();
+    if (pending > 0) {
+      LOG.warn(
+          "event=probes_pending {} of the delegated prefixes still wait for neighbor discovery,"
+              + " because their Interface-ID is the index of another port; to avoid this delay {}",
+          pending,
+          InterfaceChooser.INDEX_REMEDY);
+    }
   }
 
   /** Does the periodic work. Call it about once a second, and after the interfaces changed. */

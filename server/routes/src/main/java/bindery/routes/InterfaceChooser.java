@@ -1,12 +1,14 @@
 package bindery.routes;
 
 import bindery.model.Bytes;
+import bindery.model.Ipv6Address;
 import bindery.routes.ClientLocation.Hop;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.RouteRules;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +27,24 @@ import org.jspecify.annotations.Nullable;
  * 8  this    names one                         one on link, or it has no     the named one
  *                                              global address
  * 9  this    index of one with other addresses one certain on link           the one on link
- * 10 this    identifies one                    anything else                 none
+ * 10 this    index of one without addresses    one certain on link           see below
+ * 11 this    identifies one                    anything else                 none
  * </pre>
  *
  * <p>A name outranks the link-address, which a relay may borrow from another interface. An index
- * does not, because it can change at a reboot. It is outdated if its interface has addresses, since
- * the relay would have sent one of those. Otherwise there is no way to know.
+ * does not: it can change at a reboot, and dhcrelay sends its own counter in the same format. It is
+ * wrong if its interface has other addresses, since the relay would have sent one of those. In row
+ * 10, and in row 7 if the link-address does not single out the same port, the result is {@link
+ * Unverified}.
+ *
+ * <p>A PPP session is not chosen for a lease that belongs to another session.
  */
 final class InterfaceChooser {
+
+  /** Tells the operator how to make a numeric Interface-ID reliable. */
+  static final String INDEX_REMEDY = "with dhcrelay, use -l port#INDEX";
+
+  private static final Pattern REUSABLE_NAME = Pattern.compile("ppp\\d+");
 
   // Allows for a DHCPv6 server whose clock is behind that of the leasequery server.
   private static final long CLOCK_SLACK_SECONDS = 30;
@@ -46,6 +58,19 @@ final class InterfaceChooser {
   record Chosen(String name) implements Choice {}
 
   record None(String reason) implements Choice {}
+
+  /**
+   * A number that may not be an interface index. {@link PortCheck} decides by neighbor discovery.
+   *
+   * @param numbered the interface whose index is the number
+   * @param linkPort the other port that the link-address identifies; null if it identifies none
+   */
+  record Unverified(
+      Ipv6Address link,
+      Ipv6Address nextHop,
+      HostInterface numbered,
+      @Nullable HostInterface linkPort)
+      implements Choice {}
 
   /**
    * Creates the chooser for one client.
@@ -97,7 +122,7 @@ final class InterfaceChooser {
     return new None("another relay serves it, and " + interfaces + " on the link of " + hop.link());
   }
 
-  /** Applies rows 3 to 10, given the second of the client's last exchange. */
+  /** Applies rows 3 to 11, given the second of the client's last exchange. */
   Choice choose(long lastExchange) {
     List<HostInterface> onLink = interfacesOnLink();
     if (!isOwnHop) {
@@ -109,7 +134,7 @@ final class InterfaceChooser {
     Bytes id = hop.interfaceId();
     if (id == null) {
       return onLink.size() == 1
-          ? new Chosen(onLink.get(0).name())
+          ? unlessOtherPeer(onLink.get(0))
           : new None(linkAddress(onLink) + ", and the relay sent no Interface-ID");
     }
     Optional<HostInterface> named = host.findByNameId(id);
@@ -124,14 +149,35 @@ final class InterfaceChooser {
       return unlessEarlierSession(found, lastExchange);
     }
     if (agrees) {
-      return new Chosen(found.name());
+      return byNumber(found, onLink);
     }
     if (found.addresses().isEmpty()) {
-      return new None(
-          "link-address %s is on %s, but the Interface-ID is the index of %s"
-              .formatted(hop.link(), onLink.get(0).name(), found.name()));
+      HostInterface linkPort = onLink.get(0);
+      if (isCertain(onLink) && linkPort.isOnLink(hop.peer())) {
+        return new Chosen(linkPort.name());
+      }
+      return isCertain(onLink) && canProbe(linkPort) && !found.peer().equals(hop.peer())
+          ? new Unverified(hop.link(), hop.peer(), found, linkPort)
+          : new None(conflict(hop.link(), linkPort, found) + "; " + INDEX_REMEDY);
     }
     return isCertain(onLink) ? new Chosen(onLink.get(0).name()) : noMatch(onLink, id);
+  }
+
+  private Choice byNumber(HostInterface numbered, List<HostInterface> onLink) {
+    HostInterface linkPort = onLink.size() == 1 ? onLink.get(0) : null;
+    boolean isSamePort = linkPort != null && host.portOf(linkPort).equals(host.portOf(numbered));
+    return isSamePort || !canProbe(numbered)
+        ? unlessOtherPeer(numbered)
+        : new Unverified(hop.link(), hop.peer(), numbered, isCertain(onLink) ? linkPort : null);
+  }
+
+  private boolean canProbe(HostInterface port) {
+    return port.kind() == HostInterface.Kind.PORT && RouteRules.isLinkLocal(hop.peer());
+  }
+
+  static String conflict(Ipv6Address link, HostInterface linkPort, HostInterface numbered) {
+    return "link-address %s is on %s, but the Interface-ID is the index of %s"
+        .formatted(link, linkPort.name(), numbered.name());
   }
 
   private List<HostInterface> interfacesOnLink() {
@@ -152,7 +198,31 @@ final class InterfaceChooser {
     return named.kind() == HostInterface.Kind.PPP
             && lastExchange + CLOCK_SLACK_SECONDS < host.createdAfter(named)
         ? new None("the lease is from an earlier PPP session on " + named.name())
-        : new Chosen(named.name());
+        : unlessOtherPeer(named);
+  }
+
+  // Kea keeps the relay data of an earlier session until the client renews. A different peer alone
+  // proves nothing under a fixed name, because a client may pick a new address for each session.
+  private Choice unlessOtherPeer(HostInterface port) {
+    if (port.kind() != HostInterface.Kind.PPP
+        || !RouteRules.isLinkLocal(hop.peer())
+        || port.peer().equals(hop.peer())) {
+      return new Chosen(port.name());
+    }
+    Optional<HostInterface> other = host.findByPeer(hop.peer());
+    if (other.isEmpty()
+        && (port.peer().isUnspecified() || !REUSABLE_NAME.matcher(port.name()).matches())) {
+      return new Chosen(port.name());
+    }
+    return new None(
+        ("the relay data is outdated: it has peer %s on %s, but %s; add Kea's binding-variables"
+                + " as in kea.md, or make the client renew")
+            .formatted(
+                hop.peer(),
+                port.name(),
+                other
+                    .map(session -> "that peer is on " + session.name())
+                    .orElse("that session's peer is " + port.peer())));
   }
 
   private String linkAddress(List<HostInterface> onLink) {
@@ -162,8 +232,11 @@ final class InterfaceChooser {
   }
 
   private None noMatch(List<HostInterface> onLink, Bytes id) {
+    boolean isNumber =
+        id.size() == Integer.BYTES
+            && (id.toArray()[0] == 0 || id.toArray()[Integer.BYTES - 1] == 0);
     return new None(
-        "%s, and Interface-ID %s matches no interface that is up on that link"
-            .formatted(linkAddress(onLink), id));
+        "%s, and Interface-ID %s matches no interface that is up on that link%s"
+            .formatted(linkAddress(onLink), id, isNumber ? "; " + INDEX_REMEDY : ""));
   }
 }

@@ -1,30 +1,34 @@
 package bindery.routes;
 
 import bindery.model.Ipv6Prefix;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * Tracks the prefixes that have one kind of problem, so that each is logged once. Not thread-safe.
+ * Tracks the prefixes that have one kind of problem, so that each is logged once, and again if its
+ * detail changes. Not thread-safe.
  */
 final class PrefixWarnings {
   private static final int REPORTED_MAX = 10;
 
-  private final Set<Ipv6Prefix> prefixes = new HashSet<>();
+  // Holds a hash of each detail, because the texts would take too much memory.
+  private final Map<Ipv6Prefix, Integer> prefixes = new HashMap<>();
   private final Map<Ipv6Prefix, String> unreported = new LinkedHashMap<>();
 
+  /** Adds a prefix. With an empty detail, it is counted but not reported. */
   void add(Ipv6Prefix prefix, String detail) {
-    if (prefixes.add(prefix)) {
+    Integer previous = prefixes.put(prefix, detail.hashCode());
+    if (previous == null || previous != detail.hashCode()) {
+      unreported.remove(prefix);
       report(prefix, detail);
     }
   }
 
   /** Reports a prefix without tracking it. */
   void report(Ipv6Prefix prefix, String detail) {
-    if (unreported.size() < REPORTED_MAX) {
+    if (!detail.isEmpty() && unreported.size() < REPORTED_MAX) {
       unreported.put(prefix, detail);
     }
   }

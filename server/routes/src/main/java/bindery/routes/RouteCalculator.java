@@ -76,6 +76,9 @@ public final class RouteCalculator {
     }
   }
 
+  /** A route whose interface depends on probes; see {@link #decide}. */
+  record Undecided(InterfaceChooser.Unverified evidence) implements Result {}
+
   /**
    * Creates a calculator.
    *
@@ -164,6 +167,41 @@ public final class RouteCalculator {
     return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay();
   }
 
+  /** Turns the choice of an interface into a route, or into the reason why there is none. */
+  Result decide(
+      Ipv6Prefix prefix, long expiry, Ipv6Address nextHop, InterfaceChooser.Choice choice) {
+    if (choice instanceof InterfaceChooser.Chosen chosen) {
+      return new Routed(route(prefix, nextHop, chosen.name()), expiry, false);
+    }
+    return choice instanceof InterfaceChooser.Unverified evidence
+        ? new Undecided(evidence)
+        : new Skipped(((InterfaceChooser.None) choice).reason());
+  }
+
+  private Route route(Ipv6Prefix prefix, Ipv6Address nextHop, String name) {
+    return new Route(prefix, nextHop, name, table.orElse(interfaces.get().table(name)));
+  }
+
+  /**
+   * Returns whether a leased address needs a host route, given the result for its /128. It needs
+   * none if a connected route leads to the only port on which its holder is known or likely to be.
+   */
+  boolean needsHostRoute(Ipv6Address address, Result result) {
+    InterfaceSnapshot host = interfaces.get();
+    if (host.hasAddress(address)) {
+      return false;
+    }
+    Optional<HostInterface> connected = host.connectedPort(address);
+    Optional<HostInterface> holder = connected;
+    if (result instanceof Routed routed) {
+      holder = host.findByName(routed.route().device());
+    } else if (result instanceof Undecided undecided) {
+      HostInterface linkPort = undecided.evidence().linkPort();
+      holder = Optional.of(linkPort == null ? undecided.evidence().numbered() : linkPort);
+    }
+    return connected.isEmpty() || !holder.map(host::portOf).equals(connected);
+  }
+
   /** Returns whether this service is responsible for the table that a kernel route is in. */
   boolean isInManagedTable(Route route) {
     return table.isPresent()
@@ -184,10 +222,6 @@ public final class RouteCalculator {
       this.prefix = prefix;
       this.expiry = expiry;
       this.location = location;
-    }
-
-    private Route route(Ipv6Address nextHop, String name) {
-      return new Route(prefix, nextHop, name, table.orElse(host.table(name)));
     }
 
     // The route ends with the address: the server may then give that address to another client.
@@ -214,7 +248,7 @@ public final class RouteCalculator {
       Optional<LeasedAddress> granted = grantedWithPrefix(candidates);
       LeasedAddress chosen = granted.orElse(candidates.get(0));
       return new Routed(
-          route(chosen.address(), device.or(() -> interfaceOf(chosen)).orElseThrow()),
+          route(prefix, chosen.address(), device.or(() -> interfaceOf(chosen)).orElseThrow()),
           Math.min(expiry, chosen.expiry()),
           granted.isEmpty() && candidates.size() > 1);
     }
@@ -254,9 +288,7 @@ public final class RouteCalculator {
           device.isPresent()
               ? chooser.confirm(device.get(), queriedLinks)
               : chooser.choose(location.lastExchange());
-      return choice instanceof InterfaceChooser.Chosen chosen
-          ? new Routed(route(hop.peer(), chosen.name()), expiry, false)
-          : new Skipped(((InterfaceChooser.None) choice).reason());
+      return decide(prefix, expiry, hop.peer(), choice);
     }
   }
 }

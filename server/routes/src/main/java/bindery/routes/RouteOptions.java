@@ -19,6 +19,7 @@ import java.util.OptionalLong;
  * @param device the interface of all clients; empty to determine it from their link-addresses
  * @param table the routing table of all routes; empty for the table of each interface's VRF
  * @param rules which prefixes may have a route
+ * @param routesAddresses whether leased addresses get host routes where they need one
  * @param protocol the routing protocol number, {@value #PROTOCOL_MIN}..255; nothing else on this
  *     host may use it
  * @param pollInterval the interval for polling servers without a subscription, 1 s..1 day
@@ -33,6 +34,7 @@ public record RouteOptions(
     Optional<String> device,
     OptionalLong table,
     RouteRules rules,
+    boolean routesAddresses,
     int protocol,
     Duration pollInterval,
     int removeLimitPermille,

@@ -1,6 +1,7 @@
 package bindery.routes;
 
 import bindery.model.DhcpTime;
+import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.CompactRouteMap;
 import bindery.routes.kernel.ForeignRouteSet;
@@ -231,6 +232,13 @@ public final class RoutePlan {
     }
     claim(row, validLifetime);
     return true;
+  }
+
+  synchronized boolean hasRoute(Ipv6Prefix prefix, Ipv6Address nextHop, String device) {
+    int row = table.find(prefix);
+    return row >= 0
+        && !table.hasFlag(row, ENDED)
+        && table.hasSameTarget(row, new Route(prefix, nextHop, device, table.table(row)));
   }
 
   /** Notes that a prefix went to another client, so its route from an earlier run is wrong. */

@@ -12,6 +12,7 @@ import bindery.routes.kernel.InterfaceMonitor;
 import bindery.routes.kernel.IpCommand;
 import bindery.routes.kernel.IpRoutes;
 import bindery.routes.kernel.KernelRoutes;
+import bindery.routes.kernel.NeighborProbe;
 import bindery.routes.kernel.RoutesForbiddenException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -32,17 +33,19 @@ import org.slf4j.LoggerFactory;
  * Maintains a Linux relay's kernel routes to the prefixes that are delegated behind it. The routes
  * stay in place however the service stops, and the next run adopts them.
  *
- * <p>One thread queries the servers, each subscription has a thread, and the calling thread watches
- * the interfaces and updates the kernel.
+ * <p>One thread queries the servers, one probes next hops, each subscription has a thread, and the
+ * calling thread watches the interfaces and updates the kernel.
  */
 public final class RouteService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteService.class);
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final RouteOptions options;
   private final InterfaceMonitor interfaces;
   private final RoutePlan plan;
   private final DelegationSync delegationSync;
   private final DelegationTracker delegations;
+  private final NextHopProber prober;
   private final KernelRoutes kernel;
   private final Semaphore changed = new Semaphore(0);
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
@@ -70,10 +73,12 @@ public final class RouteService implements AutoCloseable {
     delegations =
         new DelegationTracker(
             plan,
-            new DelegationTable(plan, calculator, options.scope().relays(), seconds),
+            new DelegationTable(
+                plan, calculator, options.scope().relays(), options.routesAddresses(), seconds),
             this::wake,
             nanos);
     delegationSync = new DelegationSync(options, interfaces, delegations, nanos);
+    prober = new NextHopProber(new NeighborProbe(IpCommand.DEFAULT), interfaces, delegations);
   }
 
   private void wake() {
@@ -95,7 +100,7 @@ public final class RouteService implements AutoCloseable {
     try {
       maintain(new KernelRouteSync(plan, kernel, System::nanoTime));
     } catch (CompletionException e) {
-      throw new IllegalStateException("the thread that queries the servers failed", e.getCause());
+      throw new IllegalStateException("a thread of the route service failed", e.getCause());
     } finally {
       httpServer.ifPresent(PageServer::close);
     }
@@ -109,14 +114,24 @@ public final class RouteService implements AutoCloseable {
         "event=routes_begun started; adopted {} of the kernel's existing routes (protocol {})",
         plan.stats().routes(),
         options.protocol());
-    CompletableFuture<Void> running = startDelegationSync();
+    CompletableFuture<Void> querying = start("delegations", delegationSync::run);
+    CompletableFuture<Void> probing = start("probes", prober::run);
+    int reported = 0;
     int recoveries = 0;
-    while (!running.isDone()) {
+    long deadline = 0;
+    while (!querying.isDone() && !probing.isDone()) {
       int seen = delegations.recoveries();
+      if (seen != recoveries) {
+        recoveries = seen;
+        deadline = System.nanoTime() + NextHopProber.SETTLE_NANOS;
+      }
+      boolean isComplete =
+          seen != reported && (delegations.areProbesSettled() || System.nanoTime() - deadline >= 0);
       delegations.maintain(refreshInterfaces());
       isKernelFailing = !kernelSync.sync();
-      if (!isKernelFailing && seen != recoveries) {
-        recoveries = seen;
+      if (!isKernelFailing && isComplete) {
+        reported = seen;
+        delegations.logProbeResults();
         RoutePlan.Stats stats = plan.stats();
         LOG.info(
             "event=routes_complete routes={} added={} replaced={} removed={} left_out={}"
@@ -129,11 +144,14 @@ public final class RouteService implements AutoCloseable {
             stats.removed(),
             delegations.skippedCount());
       }
-      if (changed.tryAcquire(1, TimeUnit.SECONDS)) {
+      long waitNanos = seen != reported && !isComplete ? deadline - System.nanoTime() : TICK_NANOS;
+      if (changed.tryAcquire(Math.min(waitNanos, TICK_NANOS), TimeUnit.NANOSECONDS)) {
         changed.drainPermits();
       }
     }
-    running.join();
+    close();
+    probing.join();
+    querying.join();
     LOG.info("event=routes_ended stopped; routes left in the kernel: {}", plan.stats().routes());
   }
 
@@ -151,13 +169,17 @@ public final class RouteService implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<Void> startDelegationSync() {
+  private interface Task {
+    void run() throws InterruptedException;
+  }
+
+  private CompletableFuture<Void> start(String name, Task task) {
     CompletableFuture<Void> running = new CompletableFuture<>();
-    new DaemonThreads("delegations")
+    new DaemonThreads(name)
         .newThread(
             () -> {
               try {
-                delegationSync.run();
+                task.run();
                 running.complete(null);
               } catch (InterruptedException | RuntimeException | Error e) {
                 running.completeExceptionally(e); // stops the service, which is then restarted
@@ -228,6 +250,8 @@ public final class RouteService implements AutoCloseable {
         delegationSync
             .queryOnce()
             .orElseThrow(() -> new IOException(delegations.unavailableReason()));
+    prober.settle();
+    delegations.logProbeResults();
     var unusedRefusals =
         new DryRunRoutes(kernel, out, options.protocol()).change(plan::takeChanges);
     return round.answered.isEmpty() ? round.failure() : Optional.empty();
@@ -242,6 +266,7 @@ public final class RouteService implements AutoCloseable {
   /** Requests a stop without waiting for it. Any thread may call this. */
   @Override
   public void close() {
+    prober.close();
     delegationSync.close();
   }
 }

@@ -343,4 +343,35 @@ final class DelegationTableTest {
 
     assertThat(relay.routes()).containsExactly("3fff:0:100::/48 via fe80::2 dev eth1");
   }
+
+  @Test
+  void address_hasAHostRouteOnlyWhileNoConnectedRouteLeadsToItsClient() {
+    HostInterface own = port("eth1", 1, "2001:db8:a::1/64");
+    RoutePipelineFixture router = new RoutePipelineFixture(9, true, own);
+    ClientData data =
+        relayed(
+            1,
+            "::",
+            hop("2001:db8:a::1", "fe80::1").option(18, RouteSamples.name("eth1")),
+            lease("2001:db8:a::1", 60),
+            lease("2001:db8:a::5", 60),
+            lease("2001:db8:c::5", 60));
+    String offLink = "2001:db8:c::5/128 via fe80::1 dev eth1";
+    table.onChange(A, data);
+    assertThat(relay.routes()).as("without --addresses").isEmpty();
+
+    router.table.onChange(A, data);
+    router.table.onChange(A, direct(2, lease("2001:db8:a::6", 60)));
+    assertThat(router.routes()).containsExactly(offLink);
+    assertThat(router.table.skippedCount()).isZero();
+
+    router.host = RouteSamples.host(own, port("eth2", 2, "2001:db8:a::1/64"));
+    router.table.recompute();
+    assertThat(router.routes()).containsExactly("2001:db8:a::5/128 via fe80::1 dev eth1", offLink);
+
+    router.host = RouteSamples.host(own);
+    router.table.recompute();
+    router.table.onChange(A, direct(1, lease("2001:db8:c::5", 0)));
+    assertThat(router.routes()).isEmpty();
+  }
 }

@@ -35,8 +35,17 @@ final class InterfaceChooserTest {
               true,
               Route.MAIN_TABLE,
               List.of(new HostInterface.Address(address("c::1"), 64)),
-              "access"),
-          new HostInterface("down", 10, Kind.PORT, false, Route.MAIN_TABLE, List.of(), ""),
+              "access",
+              Ipv6Address.UNSPECIFIED),
+          new HostInterface(
+              "down",
+              10,
+              Kind.PORT,
+              false,
+              Route.MAIN_TABLE,
+              List.of(),
+              "",
+              Ipv6Address.UNSPECIFIED),
           device("member", 11, Kind.MEMBER, Route.MAIN_TABLE),
           device("ppp0", 12, Kind.PPP, Route.MAIN_TABLE, "2001:db8:9::1/64"));
 
@@ -131,9 +140,16 @@ final class InterfaceChooserTest {
     "8, b::1, bare, bare",
     "9, a::1, 3, office",
     "10, e::1, 4, none: the index of bare",
-    "10, b::1, office, none: matches no interface"
+    "11, b::1, 4, none: -l port#INDEX",
+    "11, b::1, office, none: matches no interface"
   })
   void choose_followsTheTable(int row, String link, String id, String expected) {
-    assertChoice(chooser(link, id).choose(0), expected);
+    InterfaceChooser.Choice choice = chooser(link, id).choose(0);
+    if (choice instanceof InterfaceChooser.Unverified evidence) {
+      PortCheck offline = new PortCheck(evidence, false);
+      offline.record(List.of());
+      choice = offline.choice();
+    }
+    assertChoice(choice, expected);
   }
 }

@@ -47,6 +47,14 @@ final class RouteCalculatorTest {
         (links.isEmpty() ? calculator : calculator.forLinks(links))
             .compute(
                 Ipv6Prefix.parse(P), 9_000, ClientLocation.of(data, List.of(RELAY_ID), now), now);
+    if (result instanceof RouteCalculator.Undecided undecided) {
+      result =
+          calculator.decide(
+              Ipv6Prefix.parse(P),
+              9_000,
+              undecided.evidence().nextHop(),
+              new PortCheck(undecided.evidence(), false).choice());
+    }
     return result instanceof RouteCalculator.Routed routed
         ? routed.route().toString().substring(P.length() + 1)
         : ((RouteCalculator.Skipped) result).reason();
@@ -196,5 +204,25 @@ final class RouteCalculatorTest {
     assertThat(result(data)).contains("does not match the network of exactly one interface");
     host = RouteSamples.host(UP, ONE);
     assertThat(result(data)).isEqualTo("via 2001:db8:a::10 dev port1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ppp0, fe80::1, fe80::1, via fe80::1 dev ppp0",
+    "ppp0, ::, ::, via fe80::1 dev ppp0",
+    "ppp0, fe80::2, fe80::3, peer is fe80::2; add Kea's binding-variables",
+    "line7, fe80::2, fe80::1, that peer is on ppp1",
+    "line7, fe80::2, fe80::3, via fe80::1 dev line7"
+  })
+  void pppSession_getsOnlyTheLeaseOfItsOwnPeer(
+      String session, String peer, String otherPeer, String expected) {
+    host =
+        RouteSamples.host(
+            UP,
+            RouteSamples.session(session, 11, peer),
+            RouteSamples.session("ppp1", 12, otherPeer));
+
+    assertThat(withId(LINK, name(session))).contains(expected);
+    assertThat(withId(LINK, index(11))).contains(expected);
   }
 }

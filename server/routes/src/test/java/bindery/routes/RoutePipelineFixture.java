@@ -17,13 +17,17 @@ final class RoutePipelineFixture {
   int now;
 
   RoutePipelineFixture(int routesMax, HostInterface... devices) {
+    this(routesMax, false, devices);
+  }
+
+  RoutePipelineFixture(int routesMax, boolean routesAddresses, HostInterface... devices) {
     host = RouteSamples.host(devices);
     RouteCalculator calculator =
         new RouteCalculator(RouteSamples.RULES, Optional.empty(), OptionalLong.empty(), () -> host);
     plan =
         new RoutePlan(
             FakeKernelRoutes.PROTOCOL, routesMax, 1_000, calculator::isInManagedTable, () -> now);
-    table = new DelegationTable(plan, calculator, List.of(), () -> now);
+    table = new DelegationTable(plan, calculator, List.of(), routesAddresses, () -> now);
   }
 
   /** Reads the kernel's routes, as the service does at startup. */

@@ -51,7 +51,21 @@ public final class RouteSamples {
                     new HostInterface.Address(
                         Ipv6Address.parse(parts[0]), Integer.parseInt(parts[1])))
             .toList(),
-        "");
+        "",
+        Ipv6Address.UNSPECIFIED);
+  }
+
+  /** Returns a PPP session without a global address. */
+  static HostInterface session(String name, int index, String peer) {
+    return new HostInterface(
+        name,
+        index,
+        HostInterface.Kind.PPP,
+        true,
+        Route.MAIN_TABLE,
+        List.of(),
+        "",
+        Ipv6Address.parse(peer));
   }
 
   public static InterfaceSnapshot host(HostInterface... devices) {
@@ -67,7 +81,7 @@ public final class RouteSamples {
     return MessageBuilder.options().uint16(0x0c00).address(link).address(peer);
   }
 
-  /** Returns the Interface-ID that dhcrelay sends. */
+  /** Returns a numeric Interface-ID. */
   static MessageBuilder index(int index) {
     return MessageBuilder.options()
         .octets(ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(index).array());
@@ -109,6 +123,7 @@ public final class RouteSamples {
         Optional.empty(),
         OptionalLong.empty(),
         RULES,
+        false,
         FakeKernelRoutes.PROTOCOL,
         Duration.ofSeconds(1),
         100,

@@ -116,6 +116,14 @@ public final class RoutesCommand extends BaseCommand {
   private @Nullable Long table;
 
   @Option(
+      names = "--addresses",
+      description =
+          "Also adds a host route for each leased address, unless a connected route leads to its"
+              + " client. Use it with PPP, and with ports that share a /64. Every leased address then"
+              + " counts towards --routes-max.")
+  private boolean routesAddresses;
+
+  @Option(
       names = "--every",
       paramLabel = "DURATION",
       defaultValue = "10s",
@@ -286,6 +294,7 @@ public final class RoutesCommand extends BaseCommand {
               Optional.ofNullable(device),
               table == null ? OptionalLong.empty() : OptionalLong.of(table),
               new RouteRules(shortest),
+              routesAddresses,
               protocol,
               pollInterval,
               ServerArguments.applyOption("--remove-limit", Quantity.PERMILLE::parse, removeLimit),

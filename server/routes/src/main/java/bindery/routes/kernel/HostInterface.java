@@ -12,6 +12,7 @@ import java.util.List;
  * @param table the routing table of its VRF, else the main table
  * @param addresses its IPv6 addresses, except link-local ones
  * @param parent the interface whose link a macvlan or ipvlan shares; otherwise empty
+ * @param peer the link-local address of the other end of a PPP session; {@code ::} if unknown
  */
 public record HostInterface(
     String name,
@@ -20,7 +21,8 @@ public record HostInterface(
     boolean isUp,
     long table,
     List<Address> addresses,
-    String parent) {
+    String parent,
+    Ipv6Address peer) {
   public enum Kind {
     /** The loopback interface or a VRF device: it has addresses, but no clients. */
     LOOPBACK,
@@ -30,6 +32,8 @@ public record HostInterface(
     MEMBER,
     /** A PPP session. The next session may get the same name. */
     PPP,
+    /** Another interface without neighbor discovery. */
+    TUNNEL,
     PORT
   }
 
@@ -45,7 +49,7 @@ public record HostInterface(
 
   /** Returns whether routes to clients can use this interface now. */
   public boolean canRoute() {
-    return isUp && (kind == Kind.PORT || kind == Kind.PPP);
+    return isUp && (kind == Kind.PORT || kind == Kind.PPP || kind == Kind.TUNNEL);
   }
 
   /** Returns whether the address is in one of this interface's networks. */

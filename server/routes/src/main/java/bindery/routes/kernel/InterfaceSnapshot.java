@@ -25,6 +25,7 @@ public final class InterfaceSnapshot {
   private final Map<String, HostInterface> byName = new HashMap<>();
   private final Map<Integer, HostInterface> byIndex = new HashMap<>();
   private final Map<Ipv6Address, List<HostInterface>> owners = new HashMap<>();
+  private final Map<Ipv6Address, HostInterface> byPeer = new HashMap<>();
   private final PrefixTable<HostInterface> networks = new PrefixTable<>();
   private final Set<Ipv6Address> shared = new HashSet<>();
   private final Map<Integer, Long> createdAfter = new HashMap<>();
@@ -34,6 +35,9 @@ public final class InterfaceSnapshot {
     for (HostInterface device : devices) {
       byName.put(device.name(), device);
       byIndex.put(device.index(), device);
+      if (device.isUp() && !device.peer().isUnspecified()) {
+        byPeer.put(device.peer(), device);
+      }
       for (HostInterface.Address address : device.addresses()) {
         List<HostInterface> others =
             owners.computeIfAbsent(address.address(), key -> new ArrayList<>(1));
@@ -63,7 +67,7 @@ public final class InterfaceSnapshot {
     }
   }
 
-  List<HostInterface> devices() {
+  public List<HostInterface> devices() {
     return devices;
   }
 
@@ -102,6 +106,20 @@ public final class InterfaceSnapshot {
         : found;
   }
 
+  /** Returns the port to which connected routes send an address; empty unless there is just one. */
+  public Optional<HostInterface> connectedPort(Ipv6Address address) {
+    List<HostInterface> found = networks.longestMatch(address).values();
+    return found.stream()
+        .findFirst()
+        .map(this::portOf)
+        .filter(port -> found.stream().allMatch(device -> portOf(device).index() == port.index()));
+  }
+
+  /** Returns a PPP session whose other end has this link-local address. */
+  public Optional<HostInterface> findByPeer(Ipv6Address address) {
+    return Optional.ofNullable(byPeer.get(address));
+  }
+
   /** Returns the parent of a macvlan or ipvlan, and any other interface itself. */
   public HostInterface portOf(HostInterface device) {
     return findByName(device.parent())
@@ -138,10 +156,7 @@ public final class InterfaceSnapshot {
     return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
   }
 
-  /**
-   * Returns the interface whose index is this Interface-ID, in host byte order as dhcrelay sends
-   * it.
-   */
+  /** Returns the interface whose index is this Interface-ID, in host byte order. */
   private Optional<HostInterface> findByIndexId(Bytes interfaceId) {
     if (interfaceId.size() != Integer.BYTES) {
       return Optional.empty();

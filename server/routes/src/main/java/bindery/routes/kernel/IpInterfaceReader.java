@@ -58,6 +58,8 @@ public final class IpInterfaceReader {
     private int index;
     private long table;
     private boolean isUp;
+    private boolean isNoArp;
+    private Ipv6Address peer = Ipv6Address.UNSPECIFIED;
 
     void read(JsonParser json) throws IOException {
       while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -73,6 +75,7 @@ public final class IpInterfaceReader {
           case "flags" -> {
             while (json.nextToken() == JsonToken.VALUE_STRING) {
               isUp |= json.getText().equals("UP");
+              isNoArp |= json.getText().equals("NOARP");
             }
           }
           case "addr_info" -> {
@@ -116,6 +119,8 @@ public final class IpInterfaceReader {
           addresses.add(
               new HostInterface.Address(
                   address, Integer.parseInt(fields.getOrDefault("prefixlen", ""))));
+        } else if (fields.containsKey("address")) {
+          peer = Ipv6Address.parse(fields.get("address"));
         }
       } catch (IllegalArgumentException e) {
         throw new IOException(
@@ -131,7 +136,8 @@ public final class IpInterfaceReader {
           isUp,
           vrfs.getOrDefault(kind.equals("vrf") ? name : master, Route.MAIN_TABLE),
           addresses,
-          kind.equals("macvlan") || kind.equals("ipvlan") ? lower : "");
+          kind.equals("macvlan") || kind.equals("ipvlan") ? lower : "",
+          type.equals("ppp") ? peer : Ipv6Address.UNSPECIFIED);
     }
 
     private HostInterface.Kind hostKind() {
@@ -144,7 +150,10 @@ public final class IpInterfaceReader {
       if (addresses.isEmpty() && (masterKind.equals("bridge") || masterKind.equals("bond"))) {
         return HostInterface.Kind.MEMBER;
       }
-      return type.equals("ppp") ? HostInterface.Kind.PPP : HostInterface.Kind.PORT;
+      if (type.equals("ppp")) {
+        return HostInterface.Kind.PPP;
+      }
+      return isNoArp ? HostInterface.Kind.TUNNEL : HostInterface.Kind.PORT;
     }
   }
 }

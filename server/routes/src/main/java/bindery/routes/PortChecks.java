@@ -1,0 +1,192 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import bindery.routes.InterfaceChooser.Choice;
+import bindery.routes.InterfaceChooser.Unverified;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.Neighbor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
+
+/**
+ * Holds the {@link PortCheck} of each prefix that needs one, and schedules their probes in batches,
+ * with exponential backoff. Prefixes without a working route go first. Not thread-safe.
+ */
+final class PortChecks {
+  private static final int BACKOFF_SECONDS_MIN = 2;
+  private static final int URGENT_BACKOFF_SECONDS_MAX = 15;
+  private static final int BACKOFF_SECONDS_MAX = 3_600;
+
+  // Each answer gives a slightly different time for the same exchange.
+  private static final int SAME_EXCHANGE_SECONDS = 3;
+  private static final Comparator<Entry> BY_DUE_TIME =
+      Comparator.<Entry>comparingInt(entry -> entry.due).thenComparing(entry -> entry.prefix);
+
+  private final RoutePlan plan;
+  private final IntSupplier seconds;
+  private final Map<Ipv6Prefix, Entry> entries = new HashMap<>();
+  private final NavigableSet<Entry> urgent = new TreeSet<>(BY_DUE_TIME);
+  private final NavigableSet<Entry> background = new TreeSet<>(BY_DUE_TIME);
+  private final Map<Entry, List<Neighbor>> inFlight = new HashMap<>();
+
+  private static final class Entry {
+    final Ipv6Prefix prefix;
+    final PortCheck check;
+    long lastExchange;
+    int due;
+    int backoff; // 0 until the check has a result
+
+    Entry(Ipv6Prefix prefix, PortCheck check, long lastExchange) {
+      this.prefix = prefix;
+      this.check = check;
+      this.lastExchange = lastExchange;
+    }
+  }
+
+  PortChecks(RoutePlan plan, IntSupplier seconds) {
+    this.plan = plan;
+    this.seconds = seconds;
+  }
+
+  /** Returns the current choice for a prefix, and starts a check if the evidence is new. */
+  Choice choose(Ipv6Prefix prefix, Unverified evidence, long lastExchange) {
+    Entry entry = entries.get(prefix);
+    if (entry == null || !entry.check.evidence().equals(evidence)) {
+      remove(prefix);
+      HostInterface linkPort = evidence.linkPort();
+      boolean isRouted =
+          linkPort != null && plan.hasRoute(prefix, evidence.nextHop(), linkPort.name());
+      entry = new Entry(prefix, new PortCheck(evidence, isRouted), lastExchange);
+      entries.put(prefix, entry);
+      schedule(entry, 0);
+    } else if (lastExchange > entry.lastExchange + SAME_EXCHANGE_SECONDS
+        && queueOf(entry).remove(entry)) {
+      // The client is online again.
+      entry.lastExchange = lastExchange;
+      entry.backoff = 0;
+      schedule(entry, 0);
+    }
+    return entry.check.choice();
+  }
+
+  void remove(Ipv6Prefix prefix) {
+    Entry entry = entries.isEmpty() ? null : entries.remove(prefix);
+    if (entry != null) {
+      queueOf(entry).remove(entry);
+      inFlight.remove(entry);
+    }
+  }
+
+  private NavigableSet<Entry> queueOf(Entry entry) {
+    return entry.check.isUrgent() ? urgent : background;
+  }
+
+  private void schedule(Entry entry, int due) {
+    if (!entry.check.isConfirmed()) {
+      entry.due = due;
+      queueOf(entry).add(entry);
+    }
+  }
+
+  boolean hasDueProbes() {
+    return isDue(urgent) || isDue(background);
+  }
+
+  private boolean isDue(NavigableSet<Entry> queue) {
+    return !queue.isEmpty() && queue.first().due <= seconds.getAsInt();
+  }
+
+  /** Returns at most {@code count} probes that are due. Pass their results to {@link #record}. */
+  Set<Neighbor> takeProbes(InterfaceSnapshot host, int count) {
+    Set<Neighbor> batch = new HashSet<>();
+    for (NavigableSet<Entry> queue : List.of(urgent, background)) {
+      while (batch.size() + 2 <= count && isDue(queue)) {
+        Entry entry = queue.first();
+        queue.remove(entry);
+        List<Neighbor> probes = entry.check.nextProbes(host, count - batch.size() - 1);
+        inFlight.put(entry, probes);
+        batch.addAll(probes);
+      }
+    }
+    return batch;
+  }
+
+  /** Records which probes were answered, and returns the prefixes whose choice has changed. */
+  List<Ipv6Prefix> record(Set<Neighbor> answered) {
+    int now = seconds.getAsInt();
+    Set<Neighbor> otherClients = otherClients(answered);
+    List<Ipv6Prefix> changed = new ArrayList<>();
+    inFlight.forEach(
+        (entry, probes) -> {
+          PortCheck check = entry.check;
+          Choice before = check.choice();
+          check.record(
+              probes.stream()
+                  .filter(answered::contains)
+                  .filter(probe -> !isElsewhere(entry, probe) || !otherClients.contains(probe))
+                  .map(Neighbor::port)
+                  .toList());
+          if (!check.choice().equals(before)) {
+            changed.add(entry.prefix);
+          }
+          if (check.isSearching()) {
+            schedule(entry, now);
+          } else {
+            int max = check.isUrgent() ? URGENT_BACKOFF_SECONDS_MAX : BACKOFF_SECONDS_MAX;
+            entry.backoff = Math.min(max, Math.max(BACKOFF_SECONDS_MIN, 2 * entry.backoff));
+            schedule(entry, now + entry.backoff);
+          }
+        });
+    inFlight.clear();
+    return changed;
+  }
+
+  private static boolean isElsewhere(Entry entry, Neighbor probe) {
+    Unverified evidence = entry.check.evidence();
+    return evidence.linkPort() == null && !probe.port().equals(evidence.numbered());
+  }
+
+  // Many clients use an address such as fe80::1. If another lease places it on the port where it
+  // answers, that says nothing about a client that is offline.
+  private Set<Neighbor> otherClients(Set<Neighbor> answered) {
+    Set<Ipv6Address> foundElsewhere = new HashSet<>();
+    inFlight.forEach(
+        (entry, probes) ->
+            probes.stream()
+                .filter(probe -> answered.contains(probe) && isElsewhere(entry, probe))
+                .forEach(probe -> foundElsewhere.add(probe.address())));
+    Set<Neighbor> clients = new HashSet<>();
+    if (!foundElsewhere.isEmpty()) {
+      for (Entry entry : entries.values()) {
+        Unverified evidence = entry.check.evidence();
+        if (foundElsewhere.contains(evidence.nextHop())) {
+          clients.add(new Neighbor(evidence.nextHop(), evidence.numbered()));
+        }
+      }
+    }
+    return clients;
+  }
+
+  /** Returns whether every check has a result. */
+  boolean isSettled() {
+    return entries.values().stream()
+        .allMatch(entry -> entry.backoff > 0 || entry.check.isConfirmed());
+  }
+
+  /** Returns how many prefixes have no route only because they wait for their first probe. */
+  long pendingCount() {
+    return entries.values().stream()
+        .filter(entry -> entry.backoff == 0 && entry.check.choice().equals(PortCheck.PENDING))
+        .count();
+  }
+}

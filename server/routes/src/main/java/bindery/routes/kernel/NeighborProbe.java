@@ -1,0 +1,158 @@
+package bindery.routes.kernel;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Tests which neighbors answer neighbor discovery (RFC 4861), and removes the entries that this
+ * adds to the kernel's neighbor table.
+ *
+ * <p>An empty UDP datagram to the discard port makes the kernel solicit the address. That needs
+ * neither a raw socket nor a recent iproute2.
+ */
+public record NeighborProbe(IpCommand ip) {
+  // A quarter of the default size of the kernel's table.
+  private static final int BATCH_MAX = 256;
+  private static final int BATCH_MIN = 8;
+
+  // Longer than the round trip of a satellite link. It also limits the rate of probes.
+  private static final long WAIT_MILLIS = 800;
+  private static final int DISCARD_PORT = 9;
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final Path TABLE_LIMIT = Path.of("/proc/sys/net/ipv6/neigh/default/gc_thresh3");
+  private static final Path TABLE_STATISTICS = Path.of("/proc/net/stat/ndisc_cache");
+  private static final Set<String> UNVERIFIED = Set.of("STALE", "DELAY");
+  private static final Set<String> SILENT = Set.of("", "NONE", "INCOMPLETE", "PROBE", "FAILED");
+
+  /** Returns how many neighbors to probe at once. That is fewer if the table is nearly full. */
+  public int batchSize() {
+    try {
+      long limit = Long.parseLong(Files.readAllLines(TABLE_LIMIT).get(0));
+      long used = Long.parseLong(Files.readAllLines(TABLE_STATISTICS).get(1).split(" ", -1)[0], 16);
+      return (int) Math.max(BATCH_MIN, Math.min(BATCH_MAX, (limit - used) / 4));
+    } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
+      return BATCH_MAX; // Only the initial network namespace has these files.
+    }
+  }
+
+  /** Probes the neighbors, and returns those that answer. Blocks for about a second. */
+  public Set<Neighbor> probe(Set<Neighbor> neighbors) throws IOException, InterruptedException {
+    Map<Neighbor, String> before = readStates(neighbors);
+    // An old entry may belong to a client that has left, and the kernel would trust it for 5 s.
+    change(
+        "neighbor change %s nud probe",
+        neighbors.stream().filter(one -> UNVERIFIED.contains(before.getOrDefault(one, ""))));
+    try {
+      for (Neighbor neighbor : neighbors) {
+        if (isSilent(before, neighbor)) {
+          solicit(neighbor);
+        }
+      }
+      TimeUnit.MILLISECONDS.sleep(WAIT_MILLIS);
+      Map<Neighbor, String> after = readStates(neighbors);
+      return neighbors.stream().filter(one -> !isSilent(after, one)).collect(Collectors.toSet());
+    } finally {
+      change("neighbor del %s", neighbors.stream().filter(one -> !before.containsKey(one)));
+    }
+  }
+
+  private static boolean isSilent(Map<Neighbor, String> states, Neighbor neighbor) {
+    return SILENT.contains(states.getOrDefault(neighbor, ""));
+  }
+
+  // Datagrams that wait for silent neighbors would fill the buffer of a shared socket.
+  private static void solicit(Neighbor neighbor) throws IOException {
+    Inet6Address address =
+        Inet6Address.getByAddress(null, neighbor.address().toArray(), neighbor.port().index());
+    try (DatagramChannel channel = DatagramChannel.open()) {
+      channel.send(ByteBuffer.allocate(0), new InetSocketAddress(address, DISCARD_PORT));
+    } catch (SocketException e) {
+      // The neighbor is silent: its port has no carrier or no IPv6, or a firewall blocks it.
+    }
+  }
+
+  // Ignores refused lines: an entry can disappear at any time, and a dry run may be unprivileged.
+  private void change(String format, Stream<Neighbor> neighbors) throws IOException {
+    List<String> lines = neighbors.map(format::formatted).toList();
+    if (lines.isEmpty()) {
+      return;
+    }
+    Process process = ip.start("-6", "-force", "-batch", "-");
+    CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
+    try (Writer out = process.outputWriter(StandardCharsets.US_ASCII)) {
+      out.write(String.join("\n", lines) + "\n");
+    }
+    var unused = IpCommand.awaitExit(process, errors);
+  }
+
+  private Map<Neighbor, String> readStates(Set<Neighbor> neighbors) throws IOException {
+    Map<String, Neighbor> wanted = new HashMap<>();
+    neighbors.forEach(neighbor -> wanted.put(neighbor.toString(), neighbor));
+    Map<Neighbor, String> states = new HashMap<>();
+    ip.list(
+        "neighbors",
+        in -> parse(in, wanted, states),
+        "-j",
+        "-6",
+        "neighbor",
+        "show",
+        "to",
+        "fe80::/10",
+        "nud",
+        "all");
+    return states;
+  }
+
+  private static void parse(
+      InputStream in, Map<String, Neighbor> wanted, Map<Neighbor, String> states)
+      throws IOException {
+    try (JsonParser json = JSON.createParser(in)) {
+      if (json.nextToken() != JsonToken.START_ARRAY) {
+        throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
+      }
+      while (json.nextToken() == JsonToken.START_OBJECT) {
+        String address = "";
+        String device = "";
+        String state = "";
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+          String field = json.currentName();
+          json.nextToken();
+          switch (field) {
+            case "dst" -> address = json.getText();
+            case "dev" -> device = json.getText();
+            case "state" -> {
+              while (json.nextToken() == JsonToken.VALUE_STRING) {
+                state = json.getText();
+              }
+            }
+            default -> json.skipChildren();
+          }
+        }
+        Neighbor neighbor = wanted.get(address + " dev " + device);
+        if (neighbor != null) {
+          states.put(neighbor, state);
+        }
+      }
+    }
+  }
+}
