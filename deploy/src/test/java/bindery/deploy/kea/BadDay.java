@@ -9,12 +9,25 @@ import java.util.stream.Stream;
  * Describes one day of {@code deploy/fault days}: the deployment, and what goes wrong in it.
  *
  * @param seed also decides which customers vanish
- * @param allowsStaleReads whether the nodes have {@code reads: bounded} and {@code max-staleness:
- *     unlimited}
  */
-record BadDay(long seed, Setup setup, boolean allowsStaleReads, List<BadDayEvent> events) {
-  /** The name of the day that every build runs. Other days are named by their seeds. */
+record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> events) {
+  /** The name of the day that every build runs. Generated days are named by their seeds. */
   static final String FIXED = "fixed";
+
+  /** The name of the day on which only the feeder fails, for longer than a lease lasts. */
+  static final String FEEDER_STOPPED = "feeder-stopped";
+
+  /** The optional parts of a deployment. Half of the generated days have each. */
+  enum Feature {
+    /** The nodes have {@code reads: bounded} and {@code max-staleness: unlimited}. */
+    STALE_READS,
+    /** Routers also query through a {@link BadDayProxy}. */
+    HAPROXY,
+    /** The shared network has a subnet without a relay address, which Kea's answers omit. */
+    OVERFLOW_SUBNET,
+    /** One router runs all day, and is judged after each event. */
+    RUNNING_ROUTER
+  }
 
   /** The Kea servers and their feeders. */
   enum Setup {
@@ -33,13 +46,22 @@ record BadDay(long seed, Setup setup, boolean allowsStaleReads, List<BadDayEvent
   }
 
   static BadDay named(String name) {
-    return name.equals(FIXED)
-        ? new BadDay(
-            0,
-            Setup.KEA_CSV,
-            false,
-            List.of(BadDayEvent.KEA_LOSES_POWER, BadDayEvent.CLUSTER_OUTAGE))
-        : generate(Long.parseLong(name));
+    List<Feature> features =
+        List.of(Feature.HAPROXY, Feature.OVERFLOW_SUBNET, Feature.RUNNING_ROUTER);
+    return switch (name) {
+      case FIXED ->
+          new BadDay(
+              0,
+              Setup.KEA_CSV,
+              features,
+              List.of(
+                  BadDayEvent.PREFIX_LENGTH_CHANGES,
+                  BadDayEvent.KEA_LOSES_POWER,
+                  BadDayEvent.CLUSTER_OUTAGE));
+      case FEEDER_STOPPED ->
+          new BadDay(0, Setup.KEA_CSV, features, List.of(BadDayEvent.LONG_FEEDER_OUTAGE));
+      default -> generate(Long.parseLong(name));
+    };
   }
 
   /** Chooses two or three different events. Consecutive seeds use the setups in turn. */
@@ -57,12 +79,17 @@ record BadDay(long seed, Setup setup, boolean allowsStaleReads, List<BadDayEvent
         events.add(possible.get(random.nextInt(possible.size())));
       }
     }
-    return new BadDay(seed, setup, random.nextBoolean(), List.copyOf(events));
+    List<Feature> features =
+        Stream.of(Feature.values()).filter(unused -> random.nextBoolean()).toList();
+    return new BadDay(seed, setup, features, List.copyOf(events));
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
   }
 
   @Override
   public String toString() {
-    return "%s, %s reads, %s"
-        .formatted(setup, allowsStaleReads ? "bounded" : "linearizable", events);
+    return "%s with %s: %s".formatted(setup, features, events);
   }
 }

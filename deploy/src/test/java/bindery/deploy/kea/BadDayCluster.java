@@ -1,10 +1,13 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.BackupCheck;
 import bindery.deploy.PackagedProgram;
 import bindery.deploy.SocketRequestor;
 import bindery.deploy.fault.SystemCommands;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -25,8 +28,7 @@ final class BadDayCluster {
   private final List<KeaTestbedNode> started = new ArrayList<>();
 
   /** Prepares the nodes without starting them. */
-  BadDayCluster(
-      PackagedProgram program, Path directory, boolean allowsStaleReads, SimulatedTime time)
+  BadDayCluster(PackagedProgram program, Path directory, BadDay day, SimulatedTime time)
       throws IOException {
     this.program = program;
     this.directory = directory;
@@ -36,14 +38,29 @@ final class BadDayCluster {
       KeaTestbedNode node =
           KeaTestbedNode.create(
               program, directory, number, KeaHostNamespaces.NODES_ADDRESS, clock.environment());
-      if (allowsStaleReads) {
+      if (day.has(BadDay.Feature.STALE_READS)) {
         node.editConfig(
             text ->
                 text.replace(
                     "leasequery:", "leasequery:\n  reads: bounded\n  max-staleness: unlimited"));
       }
+      if (day.has(BadDay.Feature.HAPROXY)) {
+        node.editConfig(BadDayCluster::allowProxy);
+      }
       nodes.add(node);
     }
+  }
+
+  // HAProxy connects to every node over IPv4. Its routers are local, so they have its address.
+  private static String allowProxy(String config) {
+    return config
+        .replace("[" + KeaTestbed.KEA_ADDRESS + "]:", "[::]:")
+        .replace("requestors: [", "requestors: [ \"" + BadDayProxy.SOURCE + "\",")
+        .replace("leasequery:", "leasequery:\n  proxies: [ \"" + BadDayProxy.SOURCE + "\" ]");
+  }
+
+  List<KeaTestbedNode> nodes() {
+    return List.copyOf(nodes);
   }
 
   SimulatedTime.HostClock clock() {
@@ -107,13 +124,29 @@ final class BadDayCluster {
             SimulatedRelayHop.parseAddress(BootedRouter.linkAddress(1)));
     BadDayRun.waitFor("cluster time " + target)
         .until(
-            () -> query(runningNodes().get(0), query).baseTime().orElse(target),
+            () ->
+                query(runningNodes().get(0).leasequerySocketAddress(), query)
+                    .baseTime()
+                    .orElse(target),
             time -> time >= target);
   }
 
-  static SocketRequestor.Answer query(KeaTestbedNode node, byte[] query) throws IOException {
-    return SocketRequestor.send(
-        node.leasequerySocketAddress(), query, QUERY_TIMEOUT_MILLIS, QUERY_TIMEOUT_MILLIS);
+  /** Waits until the nodes have noticed that no feeder runs, which takes real time. */
+  void awaitSourcesDisconnected() {
+    for (KeaTestbedNode node : runningNodes()) {
+      BadDayRun.waitFor("disconnected sources")
+          .pollInterval(Duration.ofSeconds(1))
+          .until(() -> !node.hasMetric("bindery_source_disconnected", 0));
+    }
+  }
+
+  static SocketRequestor.Answer query(InetSocketAddress server, byte[] query) throws IOException {
+    return SocketRequestor.send(server, query, QUERY_TIMEOUT_MILLIS, QUERY_TIMEOUT_MILLIS);
+  }
+
+  /** Checks that a backup of the present state can be verified and restored. */
+  void checkBackup() throws IOException, InterruptedException {
+    BackupCheck.run(program, directory, apiAddress(runningNodes().get(0)));
   }
 
   void saveSnapshot() {

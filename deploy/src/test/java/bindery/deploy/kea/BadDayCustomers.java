@@ -1,5 +1,7 @@
 package bindery.deploy.kea;
 
+import static bindery.deploy.kea.BadDayKeaConfig.CHANGED_PREFIX_LENGTH;
+import static bindery.deploy.kea.BadDayKeaConfig.INITIAL_PREFIX_LENGTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.ParsedClientData;
@@ -14,8 +16,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Simulates customers who each get one prefix through a relay, and then renew it or vanish without
@@ -26,14 +31,21 @@ final class BadDayCustomers {
   private static final int RETRANSMIT_MILLIS = 500;
   private static final int IA_HEADER_OCTETS = 12;
   private static final int VANISH_ONE_IN = 3;
+  // Even, so that these customers are on port 1. They are so few that a router's limit on removals
+  // does not protect them.
+  private static final int OVERFLOW_ONE_IN = 10;
   private static final int LIFETIME_SECONDS = (int) BadDayKeaConfig.LIFETIME.toSeconds();
   private static final byte[] RELAY_ID = HexFormat.of().parseHex("0003000102005e100001");
 
   private final SimulatedTime time;
   private final Random random;
   private final DatagramSocket relay;
-  private final List<Grant> grants = new ArrayList<>();
+  private final boolean hasOverflowSubnet;
+  private final Map<Integer, Grant> grants = new TreeMap<>();
+  private final List<Grant> revoked = new ArrayList<>();
   private final Set<Integer> vanishing = new HashSet<>();
+  private int prefixLength = INITIAL_PREFIX_LENGTH;
+  private int customerCount;
   private int transaction;
 
   /**
@@ -51,6 +63,12 @@ final class BadDayCustomers {
       return "via " + peerAddress(customer) + " dev port" + port(customer);
     }
 
+    /** Returns the part of this prefix that another customer may have had at the initial length. */
+    Optional<String> formerPrefixInside() {
+      String former = prefix.substring(0, prefix.lastIndexOf('/') + 1) + INITIAL_PREFIX_LENGTH;
+      return former.equals(prefix) ? Optional.empty() : Optional.of(former);
+    }
+
     @Override
     public String toString() {
       return "%s (grant %d, until %s)".formatted(prefix, serial, Instant.ofEpochSecond(end));
@@ -58,27 +76,53 @@ final class BadDayCustomers {
   }
 
   /** Opens the relay's socket, which stays open until this process exits. */
-  BadDayCustomers(SimulatedTime time, long seed) throws IOException {
+  BadDayCustomers(SimulatedTime time, BadDay day) throws IOException {
     this.time = time;
-    random = new Random(seed);
+    random = new Random(day.seed());
+    hasOverflowSubnet = day.has(BadDay.Feature.OVERFLOW_SUBNET);
     String address = DhcpLoadGenerator.relayAddress(0);
     SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
     relay = new DatagramSocket(new InetSocketAddress(address, DHCP_PORT));
     relay.setSoTimeout(RETRANSMIT_MILLIS);
   }
 
-  /** Returns each customer's last grant, even if it has ended. */
+  /** Returns each customer's last grant, even if it has ended, unless it was revoked. */
   List<Grant> grants() {
-    return List.copyOf(grants);
+    return List.copyOf(grants.values());
+  }
+
+  /** Returns the grants that nobody has used since the prefix length changed. */
+  List<Grant> revoked() {
+    return List.copyOf(revoked);
+  }
+
+  /** Revokes all grants, and returns the customers who will {@link #connect} again. */
+  List<Integer> changePrefixLength() {
+    prefixLength = CHANGED_PREFIX_LENGTH;
+    revoked.addAll(grants.values());
+    grants.clear();
+    return revoked.stream()
+        .map(Grant::customer)
+        .filter(customer -> !vanishing.contains(customer))
+        .toList();
+  }
+
+  boolean isInOverflowSubnet(int customer) {
+    return hasOverflowSubnet && customer % OVERFLOW_ONE_IN == 0;
   }
 
   /** Connects a new customer. */
   void add(BadDayKeaHost server) throws IOException {
-    int customer = grants.size();
+    int customer = customerCount++;
     if (random.nextInt(VANISH_ONE_IN) == 0) {
       vanishing.add(customer);
     }
-    grants.add(request(server, customer, 0));
+    connect(server, customer);
+  }
+
+  /** Gets a prefix for a customer who has none. */
+  void connect(BadDayKeaHost server, int customer) throws IOException {
+    grants.put(customer, request(server, customer, 0));
   }
 
   /** Extends the leases that are past half of their lifetime, unless the customer has vanished. */
@@ -88,9 +132,7 @@ final class BadDayCustomers {
       if (remaining > 0
           && remaining <= LIFETIME_SECONDS / 2
           && !vanishing.contains(grant.customer())) {
-        Grant renewal = request(server, grant.customer(), grant.serial() + 1);
-        assertThat(renewal.prefix()).as("the renewed prefix").isEqualTo(grant.prefix());
-        grants.set(grant.customer(), renewal);
+        grants.put(grant.customer(), request(server, grant.customer(), grant.serial() + 1));
       }
     }
   }
@@ -110,6 +152,9 @@ final class BadDayCustomers {
     var lease =
         new SimulatedDhcpClient.Lease(
             RawDhcpMessage.IA_PD, new SimulatedDhcpClient.HexBytes(HexFormat.of().formatHex(body)));
+    assertThat(lease.key())
+        .as("the granted prefix")
+        .isEqualTo(AnswerJudge.key(wantedAddress(customer) + "/" + prefixLength));
     long valid = lease.validSeconds();
     assertThat(valid - ByteBuffer.wrap(body).getInt())
         .as("valid minus preferred lifetime")
@@ -140,17 +185,22 @@ final class BadDayCustomers {
   }
 
   // Each customer asks for another prefix, so that a Kea that has lost its leases grants none
-  // twice.
-  private static byte[] buildIa(int customer, int serial) {
-    byte[] prefix =
-        SimulatedRelayHop.parseAddress("3fff:%d:%x::".formatted(port(customer), customer));
+  // twice. After the length has changed, it asks for another customer's place in the same subnet.
+  private String wantedAddress(int customer) {
+    int subnet = isInOverflowSubnet(customer) ? BadDayKeaConfig.OVERFLOW_SUBNET : port(customer);
+    int place = prefixLength == INITIAL_PREFIX_LENGTH ? customer : customer + OVERFLOW_ONE_IN;
+    return "3fff:%d:%x::".formatted(subnet, place);
+  }
+
+  private byte[] buildIa(int customer, int serial) {
+    byte[] prefix = SimulatedRelayHop.parseAddress(wantedAddress(customer));
     byte[] hint =
         RawDhcpMessage.option(
             RawDhcpMessage.IAPREFIX,
             ByteBuffer.allocate(25)
                 .putInt(LIFETIME_SECONDS - serial)
                 .putInt(LIFETIME_SECONDS)
-                .put((byte) 56)
+                .put((byte) prefixLength)
                 .put(prefix)
                 .array());
     return ByteBuffer.allocate(IA_HEADER_OCTETS + hint.length)

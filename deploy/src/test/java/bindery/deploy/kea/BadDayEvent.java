@@ -25,14 +25,24 @@ enum BadDayEvent {
   KEA_STOPS_WHILE_AHEAD,
   STANDBY_CLOCK_AHEAD,
   FEEDERS_STOP,
+  /**
+   * The feeders return after more than a lifetime. Every minute is judged, which needs a healthy
+   * deployment, so this can only be the first event.
+   */
+  LONG_FEEDER_OUTAGE,
   /** The feeders restart without their state directories. */
   FEEDERS_LOSE_STATE,
   /** A configuration without one subnet is saved, but Kea does not load it. */
   UNLOADED_CONFIGURATION,
-  /** Kea restarts with each subnet of its shared network as a separate link. */
+  /** Kea restarts with each port of its shared network as a separate link. */
   SHARED_NETWORK_SPLIT,
   /** Kea starts without its lease file, and grants a lease before its feeder starts. */
   LEASE_FILE_LOST,
+  /**
+   * Kea restarts without its leases, and delegates larger prefixes from the same pools. Each
+   * customer's new prefix contains another customer's old one.
+   */
+  PREFIX_LENGTH_CHANGES,
   /** The cluster is lost, and three new nodes are built from a snapshot. */
   RESTORE,
   /** Another feeder starts to report the same leases as a second source. */
@@ -51,6 +61,7 @@ enum BadDayEvent {
   /** Returns false if this event needs something that the earlier one has taken away. */
   boolean canFollow(BadDayEvent earlier) {
     return this != earlier
+        && this != LONG_FEEDER_OUTAGE
         && switch (earlier) {
           case ONLY_ONE_NODE_RETURNS ->
               this == KEA_LOSES_POWER || this == FEEDERS_STOP || setsNodeClocks();
@@ -58,6 +69,8 @@ enum BadDayEvent {
           case FEEDERS_STOP, PRIMARY_LOSES_POWER, STANDBY_CLOCK_AHEAD ->
               affectsOnlyNodes() || this == KEA_LOSES_POWER || this == FEEDERS_STOP;
           case KEA_CLOCK_AHEAD, KEA_CLOCK_BEHIND -> !setsKeaClock();
+          // The old source would still report the old prefixes, and reported prefixes may nest.
+          case RETIRED_SOURCE -> this != PREFIX_LENGTH_CHANGES;
           default -> true;
         };
   }

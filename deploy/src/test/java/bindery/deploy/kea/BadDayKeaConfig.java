@@ -4,11 +4,20 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Builds Kea's configuration for a {@link BadDay}, with one subnet for each port of the router. */
+/**
+ * Builds the configuration of one Kea server of a {@link BadDay}. Each port of the router has a
+ * subnet, whose id is the port's number.
+ */
 final class BadDayKeaConfig {
   static final Duration LIFETIME = Duration.ofMinutes(30);
+  static final int INITIAL_PREFIX_LENGTH = 56;
+  static final int CHANGED_PREFIX_LENGTH = 52;
+
+  /** The id of a further subnet of port 1, in which the router has no address. */
+  static final int OVERFLOW_SUBNET = 3;
 
   // Kea's timers do not follow skipped time, so the drill triggers the reclamation by command.
   private static final String TEMPLATE =
@@ -29,24 +38,58 @@ final class BadDayKeaConfig {
       } }
       """;
 
-  private BadDayKeaConfig() {}
+  private final BadDay day;
+  private final int host;
+  private boolean arePortsShared = true;
+  private int prefixLength = INITIAL_PREFIX_LENGTH;
 
-  /**
-   * Returns the configuration of the server on a host.
-   *
-   * @param ports the ports that get a subnet
-   * @param isShared whether the subnets form one shared network
-   */
-  static String build(BadDay.Setup setup, int host, List<Integer> ports, boolean isShared)
-      throws IOException {
-    String subnets =
-        ports.stream().map(BadDayKeaConfig::subnet).collect(joining(", ", "\"subnet6\": [ ", " ]"));
+  BadDayKeaConfig(BadDay day, int host) {
+    this.day = day;
+    this.host = host;
+  }
+
+  /** Makes each port a separate link. Until then, all subnets form one shared network. */
+  void separatePorts() {
+    arePortsShared = false;
+  }
+
+  void changePrefixLength() {
+    prefixLength = CHANGED_PREFIX_LENGTH;
+  }
+
+  /** Returns the configuration with the subnets of these ports. */
+  String build(List<Integer> ports) throws IOException {
+    List<String> hooks = new ArrayList<>();
+    if (day.has(BadDay.Feature.HAPROXY)) {
+      hooks.add(leaseQueryHook());
+    }
+    if (day.setup().usesHaHook()) {
+      hooks.add(haHooks());
+    }
     return TEMPLATE.formatted(
         KeaHostNamespaces.ipv6Address(host),
         host,
         LIFETIME.toSeconds(),
-        setup.usesHaHook() ? hooks(host, setup.serverCount() == 2) : "",
-        isShared ? "\"shared-networks\": [ { \"name\": \"town\", " + subnets + " } ]" : subnets);
+        String.join(", ", hooks),
+        networks(ports));
+  }
+
+  private String networks(List<Integer> ports) {
+    boolean hasOverflow = day.has(BadDay.Feature.OVERFLOW_SUBNET);
+    List<Integer> shared = new ArrayList<>();
+    List<Integer> separate = new ArrayList<>();
+    for (int port : ports) {
+      (arePortsShared || (hasOverflow && port == 1) ? shared : separate).add(port);
+    }
+    if (hasOverflow) {
+      shared.add(OVERFLOW_SUBNET);
+    }
+    String network = shared.isEmpty() ? "" : "{ \"name\": \"town\", " + subnets(shared) + " }";
+    return subnets(separate) + ", \"shared-networks\": [ " + network + " ]";
+  }
+
+  private String subnets(List<Integer> ids) {
+    return ids.stream().map(this::subnet).collect(joining(", ", "\"subnet6\": [ ", " ]"));
   }
 
   /** Returns the URL of a server's HA listener. */
@@ -54,15 +97,26 @@ final class BadDayKeaConfig {
     return "http://" + KeaHostNamespaces.ipv4Address(host) + ":8005/";
   }
 
-  private static String subnet(int port) {
+  private String subnet(int id) {
     return """
     { "id": %1$d, "subnet": "2001:db8:%1$d::/64", "rapid-commit": true,
-      "pd-pools": [ { "prefix": "3fff:%1$d::", "prefix-len": 32, "delegated-len": 56 } ] }
+      "pd-pools": [ { "prefix": "3fff:%1$d::", "prefix-len": 32, "delegated-len": %2$d } ] }
     """
-        .formatted(port);
+        .formatted(id, prefixLength);
   }
 
-  private static String hooks(int host, boolean isPair) throws IOException {
+  private String leaseQueryHook() throws IOException {
+    return """
+    { "library": "%s/libdhcp_lease_query.so", "parameters": {
+      "requesters": [ "2001:db8:ff:%d::1" ],
+      "advanced": { "bulk-query-enabled": true, "extended-info-tables-enabled": true,
+        "lease-query-ip": "%s", "lease-query-tcp-port": 5547, "max-requester-connections": 10 } } }
+    """
+        .formatted(KeaVersion.SID.hooksDirectory(), host, KeaHostNamespaces.ipv6Address(host));
+  }
+
+  private String haHooks() throws IOException {
+    boolean isPair = day.setup().serverCount() == 2;
     return """
     { "library": "%1$s/libdhcp_lease_cmds.so" },
     { "library": "%1$s/libdhcp_ha.so", "parameters": { "high-availability": [ {

@@ -28,15 +28,15 @@ final class BadDayKeaHost {
   private final SimulatedTime.HostClock clock;
   private final KeaProcess kea;
   private final List<RestartableProcess> feeders = new ArrayList<>();
-  private boolean hasSharedNetwork = true;
+  private final BadDayKeaConfig config;
   private boolean areFeedersStarted;
 
   /** Prepares the host with this number in {@link KeaHostNamespaces}, without starting anything. */
-  BadDayKeaHost(
-      PackagedProgram program, Path directory, BadDay.Setup setup, int number, SimulatedTime time)
+  BadDayKeaHost(PackagedProgram program, Path directory, BadDay day, int number, SimulatedTime time)
       throws IOException {
     this.program = program;
-    this.setup = setup;
+    setup = day.setup();
+    config = new BadDayKeaConfig(day, number);
     this.number = number;
     home = directory.resolve("kea" + number);
     // Kea runs in a chroot, where this directory is /etc/kea.
@@ -90,14 +90,13 @@ final class BadDayKeaHost {
   /** Saves a configuration with the subnets of these ports. A running Kea does not load it. */
   void saveConfig(List<Integer> ports) throws IOException {
     Path next = home.resolve("etc/next.conf");
-    Files.writeString(next, BadDayKeaConfig.build(setup, number, ports, hasSharedNetwork));
+    Files.writeString(next, config.build(ports));
     Files.move(next, home.resolve("etc/kea-dhcp6.conf"), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  void restartWithoutSharedNetwork() throws IOException {
-    hasSharedNetwork = false;
-    killKea();
-    startKea();
+  /** Returns the configuration, whose changes take effect when Kea starts. */
+  BadDayKeaConfig config() {
+    return config;
   }
 
   void deleteLeaseFile() throws IOException {

@@ -19,7 +19,7 @@ import org.awaitility.core.ConditionFactory;
 /**
  * Plays one {@link BadDay} in private namespaces: {@code BadDayRun DIRECTORY DAY LAUNCHER}. An
  * empty launcher selects this build. Routers boot after the last event, and again after everything
- * is repaired.
+ * is repaired. The day ends with a backup and its restore.
  */
 final class BadDayRun {
   /** Time skips in steps that are too small for the cluster to take them for an outage. */
@@ -37,6 +37,7 @@ final class BadDayRun {
   private static final Duration COMMIT_INDEX_DELAY = Duration.ofSeconds(2);
   private static final long DAY_TIMEOUT_MINUTES = 15;
   private static final int NEW_CUSTOMERS_PER_STEP = 2;
+  private static final int EARLY_CUSTOMERS = 10;
 
   private final long startNanos = System.nanoTime();
   private final SimulatedTime time = new SimulatedTime();
@@ -51,11 +52,11 @@ final class BadDayRun {
     KeaHostNamespaces.create(day.setup().serverCount());
     BootedRouter.createPorts();
     for (int number = 1; number <= day.setup().serverCount(); number++) {
-      hosts.add(new BadDayKeaHost(program, directory, day.setup(), number, time));
+      hosts.add(new BadDayKeaHost(program, directory, day, number, time));
     }
     primary = hosts.get(0);
-    cluster = new BadDayCluster(program, directory, day.allowsStaleReads(), time);
-    customers = new BadDayCustomers(time, day.seed());
+    cluster = new BadDayCluster(program, directory, day, time);
+    customers = new BadDayCustomers(time, day);
     oracle = new RouteOracle(day, time, customers, cluster, hosts);
     judge = new RouteJudge(program, directory, cluster, oracle);
   }
@@ -68,7 +69,7 @@ final class BadDayRun {
     System.out.println("day " + name + ": " + BadDay.named(name));
     String result =
         "FAILED; logs: %s; replay: deploy/fault days %s"
-            .formatted(directory, name.equals(BadDay.FIXED) ? name : "1 " + name);
+            .formatted(directory, name.matches("\\d+") ? "1 " + name : name);
     try {
       NamespaceRunner.run(
           BadDayRun.class,
@@ -89,7 +90,7 @@ final class BadDayRun {
         arguments[2].isEmpty()
             ? PackagedProgram.unpack(directory)
             : PackagedProgram.ofLauncher(Path.of(arguments[2]), directory);
-    new BadDayRun(day, program, directory).run(day.events());
+    new BadDayRun(day, program, directory).run(day);
   }
 
   /** Begins a wait that polls in the calling thread. */
@@ -101,17 +102,31 @@ final class BadDayRun {
         .pollInterval(Duration.ofMillis(200));
   }
 
-  private void run(List<BadDayEvent> events) throws IOException {
+  private void run(BadDay day) throws IOException, InterruptedException {
     // Kea first runs alone, so that it has leases of every age.
     startKeaServers();
     pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
     cluster.startAll();
     hosts.forEach(BadDayKeaHost::resync);
     judge.awaitDelivery();
-    for (BadDayEvent event : events) {
+    if (day.has(BadDay.Feature.HAPROXY)) {
+      judge.startProxy();
+    }
+    if (day.has(BadDay.Feature.RUNNING_ROUTER)) {
+      judge.startRunningRouter();
+    }
+    for (BadDayEvent event : day.events()) {
       log(event.toString());
       play(event);
       pass(BETWEEN_EVENTS);
+      judge.judgeRunningRouter();
+    }
+    // Only after this wait could HAProxy turn to Kea too early.
+    if (day.has(BadDay.Feature.HAPROXY)
+        && primary.isKeaRunning()
+        && cluster.hasQuorum()
+        && !oracle.isFed()) {
+      cluster.awaitSourcesDisconnected();
     }
     log("routers boot: " + expectation());
     judge.judgeDuringFailure();
@@ -119,10 +134,12 @@ final class BadDayRun {
     repair();
     log("routers boot: " + expectation() + ", " + oracle.ended().size() + " ended");
     judge.judgeAfterRepair();
+    log("backup");
+    cluster.checkBackup();
     log("done");
   }
 
-  private void play(BadDayEvent event) throws IOException {
+  private void play(BadDayEvent event) throws IOException, InterruptedException {
     switch (event) {
       case CLUSTER_OUTAGE -> {
         passOutage();
@@ -152,6 +169,7 @@ final class BadDayRun {
         hosts.forEach(BadDayKeaHost::resync);
       }
       case FEEDERS_STOP -> hosts.forEach(BadDayKeaHost::killFeeders);
+      case LONG_FEEDER_OUTAGE -> passLongFeederOutage();
       case FEEDERS_LOSE_STATE -> {
         hosts.forEach(BadDayKeaHost::killFeeders);
         hosts.forEach(BadDayKeaHost::deleteFeederState);
@@ -160,11 +178,14 @@ final class BadDayRun {
       case UNLOADED_CONFIGURATION -> primary.saveConfig(BootedRouter.PORTS.subList(0, 1));
       case SHARED_NETWORK_SPLIT -> {
         for (BadDayKeaHost host : hosts) {
-          host.restartWithoutSharedNetwork();
+          host.config().separatePorts();
+          host.killKea();
+          host.startKea();
           awaitPair();
         }
       }
       case LEASE_FILE_LOST -> loseLeaseFile();
+      case PREFIX_LENGTH_CHANGES -> changePrefixLength();
       case RESTORE -> restore();
       case NEW_SOURCE -> {
         primary.addFeeder("second", false);
@@ -182,6 +203,17 @@ final class BadDayRun {
   private void passOutage() throws IOException {
     cluster.killAll();
     pass(OUTAGE);
+  }
+
+  private void passLongFeederOutage() throws IOException, InterruptedException {
+    hosts.forEach(BadDayKeaHost::killFeeders);
+    cluster.awaitSourcesDisconnected();
+    while (oracle.unfedSeconds() < BadDayKeaConfig.LIFETIME.plus(OUTAGE).toSeconds()) {
+      judge.judgeWithoutFeeders();
+      pass(Duration.ofMinutes(1));
+    }
+    hosts.forEach(BadDayKeaHost::startFeeders);
+    judge.awaitDelivery();
   }
 
   private void restartOneNodeAlone() throws IOException {
@@ -212,6 +244,25 @@ final class BadDayRun {
     primary.startKea();
     customers.add(primary);
     primary.resync();
+  }
+
+  // Some customers return before the resync whose sweep is held, and most after it.
+  private void changePrefixLength() throws IOException {
+    hosts.forEach(BadDayKeaHost::powerOff);
+    for (BadDayKeaHost host : hosts) {
+      host.deleteLeaseFile();
+      host.config().changePrefixLength();
+    }
+    time.skip(STEP);
+    startKeaServers();
+    List<Integer> returning = customers.changePrefixLength();
+    for (int customer : returning.subList(0, EARLY_CUSTOMERS)) {
+      customers.connect(primary, customer);
+    }
+    hosts.forEach(BadDayKeaHost::resync);
+    for (int customer : returning.subList(EARLY_CUSTOMERS, returning.size())) {
+      customers.connect(primary, customer);
+    }
   }
 
   private void restore() throws IOException {

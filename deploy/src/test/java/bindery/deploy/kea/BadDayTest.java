@@ -18,6 +18,9 @@ final class BadDayTest {
     List<BadDay> days = LongStream.range(0, 500).mapToObj(BadDay::generate).toList();
 
     assertThat(days).flatMap(BadDay::events).contains(BadDayEvent.values());
+    assertThat(days.stream().map(BadDay::features).distinct())
+        .as("combinations of features")
+        .hasSize(1 << BadDay.Feature.values().length);
     for (BadDay day : days) {
       assertThat(day.events()).hasSizeBetween(2, 3).doesNotHaveDuplicates();
       assertThat(BadDay.named(String.valueOf(day.seed()))).isEqualTo(day);

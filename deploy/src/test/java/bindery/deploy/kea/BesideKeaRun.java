@@ -181,8 +181,7 @@ final class BesideKeaRun {
     feed.addAll(KeaTestbed.serverOptions());
     RestartableProcess feeder = testbed.startFeeder("kea-csv", feed);
     RestartableProcess haproxy =
-        startHaproxy(
-            testbed.program().binDirectory().resolveSibling("etc/haproxy/haproxy.cfg"), PROXY);
+        startHaproxy(HaproxyFiles.packagedConfig(testbed.program()), PROXY);
 
     awaitUp(haproxy, "leasequery", 3);
     queryFromAllRelays("all nodes up");
@@ -240,16 +239,7 @@ final class BesideKeaRun {
   private RestartableProcess startHaproxy(Path template, InetSocketAddress address)
       throws IOException {
     String config =
-        Files.readString(template)
-            .replace("bind [::]:547", "bind [::]:" + address.getPort())
-            .replace("src 2001:db8:ff::7", "src " + RELAY_PREFIX + "/64");
-    for (int number = 1; number <= KeaTestbed.NODE_COUNT; number++) {
-      KeaTestbedNode node = testbed.nodes().get(number - 1);
-      config =
-          config.replace(
-              "[2001:db8:ff::1" + number + "]:547",
-              node.leasequeryAddress() + " addr " + node.httpAddress().replace(":", " port "));
-    }
+        HaproxyFiles.adapt(template, address.getPort(), RELAY_PREFIX + "/64", testbed.nodes());
     String name = "haproxy-" + address.getPort();
     Path file = Files.writeString(testbed.directory().resolve(name + ".cfg"), config);
     return testbed.startFeeder(name, List.of("haproxy", "-db", "-f", file.toString()), Map.of());
@@ -265,18 +255,9 @@ final class BesideKeaRun {
             () -> {
               assertWhole(SocketRequestor.sendFrom(RELAY_PREFIX + "1", PROXY, QUERY));
               assertThat(List.of("n1", "n2", "n3"))
-                  .filteredOn(node -> isUp(haproxy, backend + "/" + node))
+                  .filteredOn(node -> HaproxyFiles.isUp(haproxy, backend + "/" + node))
                   .hasSize(count);
             });
-  }
-
-  private static boolean isUp(RestartableProcess haproxy, String server) {
-    return !haproxy
-        .log()
-        .lines()
-        .filter(line -> line.contains("Server " + server + " is "))
-        .reduce("", (first, second) -> second)
-        .contains(" is DOWN");
   }
 
   private void queryFromAllRelays(String state) throws Exception {

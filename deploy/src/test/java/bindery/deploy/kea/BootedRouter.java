@@ -5,30 +5,44 @@ import static java.util.stream.Collectors.toMap;
 import bindery.deploy.PackagedProgram;
 import bindery.deploy.ParsedClientData;
 import bindery.deploy.fault.SystemCommands;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Runs {@code bindery routes} against one node, starting with an empty kernel routing table.
- * Several routers can run at once: they share the ports, but each has its own table.
+ * Runs {@code bindery routes}, starting with an empty kernel routing table. Several routers can run
+ * at once: they share the ports, but each has its own table.
  */
 final class BootedRouter implements AutoCloseable {
   /** The numbers of the customer-facing interfaces. */
   static final List<Integer> PORTS = List.of(1, 2);
 
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
   private final int table;
   private final RestartableProcess process;
 
   /** Starts a router. No earlier one may have used its table. */
-  BootedRouter(PackagedProgram program, Path directory, KeaTestbedNode node, int table) {
+  BootedRouter(
+      PackagedProgram program,
+      Path directory,
+      String label,
+      List<InetSocketAddress> servers,
+      int table) {
     this.table = table;
     List<String> command =
         program.commandLine(
-            "routes", "--server", node.leasequeryAddress(), "--table", String.valueOf(table));
+            "routes", "--table=" + table, "--every=" + POLL_INTERVAL.toSeconds() + "s");
+    for (InetSocketAddress server : servers) {
+      String host = server.getAddress().getHostAddress();
+      command.add(
+          "--server=" + (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getPort());
+    }
     PORTS.forEach(port -> command.addAll(List.of("--link", linkAddress(port))));
-    String name = "router-" + table + "-of-" + node.process().name();
+    String name = "router-" + table + "-" + label;
     process = new RestartableProcess(name, command, Map.of(), directory.resolve(name + ".log"));
     process.start();
   }
@@ -58,6 +72,7 @@ final class BootedRouter implements AutoCloseable {
    * {@link ParsedClientData}.
    */
   Map<String, String> routes() {
+    process.requireAlive();
     // Listing one table fails until it has had a route. The kernel can repeat a route if the
     // table changes during the listing.
     return Pattern.compile("(?m)^(\\S+) (via \\S+ dev \\S+) table " + table + " ")

@@ -13,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -149,22 +148,36 @@ final class KeaTestbedNode {
 
   /** Waits until the node reports ready over HTTP. */
   void awaitReady() {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint(number, HTTP) + "/readyz")).build();
     await()
         .atMost(READY_TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
-        .ignoreExceptions() // not listening yet
         .failFast(process::requireAlive)
-        .until(
-            () -> CLIENT.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+        .until(() -> passes("/readyz"));
+  }
+
+  /** Returns true if the node listens, and a health endpoint returns 200. */
+  boolean passes(String path) throws InterruptedException {
+    try {
+      return get(path).statusCode() == 200;
+    } catch (IOException notListening) {
+      return false;
+    }
   }
 
   /** Returns true if the node's metrics report that it is the leader. */
   boolean isLeader() throws IOException, InterruptedException {
+    return hasMetric("bindery_raft_is_leader", 1);
+  }
+
+  /** Returns true if the metric has this value for any labels. */
+  boolean hasMetric(String name, int value) throws IOException, InterruptedException {
+    String sample = name + "\\S* " + value + "(\\.0)?";
+    return get("/metrics").body().lines().anyMatch(line -> line.matches(sample));
+  }
+
+  private HttpResponse<String> get(String path) throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint(number, HTTP) + "/metrics")).build();
-    List<String> lines = CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body().toList();
-    return lines.stream().anyMatch(line -> line.matches("bindery_raft_is_leader\\S* 1(\\.0)?"));
+        HttpRequest.newBuilder(URI.create("http://" + httpAddress() + path)).build();
+    return CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
   }
 }

@@ -19,6 +19,7 @@ final class RouteOracle {
   // A lease this close to its end is not judged: while time skips, a clock report can be wrong by
   // one step.
   private static final long MARGIN_SECONDS = BadDayRun.STEP.toSeconds() + 10;
+  private static final long OUTDATED_SECONDS = BadDayKeaConfig.LIFETIME.toSeconds() / 4;
 
   private final BadDay day;
   private final SimulatedTime time;
@@ -31,7 +32,7 @@ final class RouteOracle {
   private Map<String, Grant> inSnapshot = Map.of();
   private Map<String, Grant> wellBeforeCrash = Map.of();
   private Set<Grant> lostByServer = Set.of();
-  private boolean maySweepLost;
+  private long lastFedByNodeClock;
 
   RouteOracle(
       BadDay day,
@@ -55,9 +56,7 @@ final class RouteOracle {
         stored.put(grant.prefix(), grant);
       }
     }
-    maySweepLost |=
-        !lostByServer.isEmpty()
-            && 2 * live().stream().filter(lostByServer::contains).count() <= live().size();
+    lastFedByNodeClock = cluster.clock().now();
   }
 
   /** Records that a node that restarts alone must have all that is stored now. */
@@ -83,7 +82,28 @@ final class RouteOracle {
   }
 
   boolean mustAnswer() {
-    return cluster.hasQuorum() || day.allowsStaleReads();
+    return cluster.hasQuorum() || day.has(BadDay.Feature.STALE_READS);
+  }
+
+  /** Returns the age of the cluster's data by the nodes' clock; 0 while it is being fed. */
+  long unfedSeconds() {
+    return isFed() ? 0 : cluster.clock().now() - lastFedByNodeClock;
+  }
+
+  /** Returns true if {@code /queryz?quorum} must fail. */
+  boolean isOutdated() {
+    return !cluster.hasQuorum() || unfedSeconds() > OUTDATED_SECONDS + MARGIN_SECONDS;
+  }
+
+  /** Returns false if {@code /queryz?quorum} must pass. */
+  boolean mayBeOutdated() {
+    // When their clock steps back, the nodes cannot know how much time has passed.
+    return isOutdated() || Math.abs(unfedSeconds()) > OUTDATED_SECONDS - MARGIN_SECONDS;
+  }
+
+  /** Returns true if HAProxy must send queries to Kea. */
+  boolean mustKeaAnswer() {
+    return hosts.get(0).isKeaRunning() && isOutdated();
   }
 
   /** Returns the grants that are live at Kea, but that no answer has contained yet. */
@@ -103,16 +123,41 @@ final class RouteOracle {
     return live().stream().filter(grant -> excuse(grant).isEmpty()).toList();
   }
 
+  /** Returns the grants that an answer through HAProxy must contain now. */
+  List<Grant> requiredThroughProxy() {
+    if (!hosts.get(0).isKeaRunning() || !mayBeOutdated()) {
+      return required();
+    }
+    return (mustKeaAnswer() ? live() : required()).stream().filter(this::isInKeasAnswer).toList();
+  }
+
+  private boolean isInKeasAnswer(Grant grant) {
+    return !customers.isInOverflowSubnet(grant.customer())
+        && !lostByServer.contains(grant)
+        && grant.serverEnd() > hosts.get(0).clock().now() + MARGIN_SECONDS;
+  }
+
+  /** Returns the grants whose routes a router must keep, even if Kea or nobody answers it. */
+  List<Grant> requiredOnceInstalled() {
+    return live().stream()
+        .filter(grant -> excuses(grant).allMatch(RouteExcuse.NO_QUORUM::equals))
+        .toList();
+  }
+
   /** Returns the grants that have ended for both the customer and a server with the right time. */
   List<Grant> ended() {
-    return customers.grants().stream()
+    return Stream.concat(customers.grants().stream(), customers.revoked().stream())
         .filter(grant -> Math.max(grant.end(), grant.serverEnd()) < time.now() - MARGIN_SECONDS)
         .toList();
   }
 
   /** Returns why a live grant may lack a route now. */
   Optional<RouteExcuse> excuse(Grant grant) {
-    return Stream.of(RouteExcuse.values()).filter(excuse -> applies(excuse, grant)).findFirst();
+    return excuses(grant).findFirst();
+  }
+
+  private Stream<RouteExcuse> excuses(Grant grant) {
+    return Stream.of(RouteExcuse.values()).filter(excuse -> applies(excuse, grant));
   }
 
   private boolean applies(RouteExcuse excuse, Grant grant) {
@@ -123,7 +168,8 @@ final class RouteOracle {
           !cluster.hasQuorum() && !isLive(wellBeforeCrash.get(grant.prefix()));
       case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
-      case LOST_BY_THE_SERVER -> maySweepLost && lostByServer.contains(grant);
+      // Here Kea loses all leases or none, so the sweep is always held.
+      case LOST_BY_THE_SERVER -> false;
     };
   }
 
